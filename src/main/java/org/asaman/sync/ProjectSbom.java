@@ -73,9 +73,9 @@ public record ProjectSbom(
   private List<SyncTarget> targets(SyncPlan plan) {
     LockOptions kind = plan.request().kind();
     refuseIf(
-        !kind.minors().containsAll(pythons) || !kind.platforms().containsAll(platforms),
+        !kind.minorVersions().containsAll(pythons) || !kind.platforms().containsAll(platforms),
         "your wheels are only for Python "
-            + String.join(", ", kind.minors())
+            + String.join(", ", kind.minorVersions())
             + Platform.messageSuffix(kind.platforms()),
         "name one of these, or add the other with asaman sync");
     return plan.project().targets().stream()

@@ -189,7 +189,7 @@ public record Sync(
     LockOptions kind = plan.request().kind();
     return ProblemFormatter.count(wheels.size(), "wheel")
         + " for Python "
-        + String.join(", ", kind.minors())
+        + String.join(", ", kind.minorVersions())
         + Platform.messageSuffix(kind.platforms())
         + (counts.isEmpty() ? "" : ": " + counts)
         + (published.isEmpty() ? "" : " (as published: " + published + ")");

@@ -37,83 +37,84 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 
-/// Fetches all that the builds of a lock need: every sdist, the extra sources, and the wheels of
-/// the build requirements; of these only the seeds and those allowed when the rest is to be built.
+/// Downloads everything needed to build a lock's packages offline: sdists, extra sources, published
+/// wheels, build tools, conda packages and crates. With `--build-deps=source`, the only build tool
+/// wheels included are bootstrap seeds and those that `--allow-binary` names.
 public final class BundleCreator {
   private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
 
   private final BuildPlan plan;
-  private final SourcePreparer sources;
-  private final BuildToolSelector tools;
-  private final PublishedWheelDownloader publishedWheels;
+  private final SourcePreparer sourcePreparer;
+  private final BuildToolSelector toolSelector;
+  private final PublishedWheelDownloader wheelDownloader;
   private final RepairTools repairTools;
-  private final CrateProvider packageCrates;
+  private final CrateProvider crateProvider;
   private final ProgressListener listener;
 
   public BundleCreator(
       BuildPlan plan,
-      SourcePreparer sources,
-      BuildToolSelector tools,
-      PublishedWheelDownloader publishedWheels,
+      SourcePreparer sourcePreparer,
+      BuildToolSelector toolSelector,
+      PublishedWheelDownloader wheelDownloader,
       RepairTools repairTools,
-      CrateProvider packageCrates,
+      CrateProvider crateProvider,
       ProgressListener listener) {
     this.plan = plan;
-    this.sources = sources;
-    this.tools = tools;
-    this.publishedWheels = publishedWheels;
+    this.sourcePreparer = sourcePreparer;
+    this.toolSelector = toolSelector;
+    this.wheelDownloader = wheelDownloader;
     this.repairTools = repairTools;
-    this.packageCrates = packageCrates;
+    this.crateProvider = crateProvider;
     this.listener = listener;
   }
 
-  /// The files by their names in the bundle.
-  public SortedMap<String, Digest> run(BuildLock lock) throws InterruptedException {
-    List<PackagePlan> requested = plan.packages();
-    List<PublishedWheelPlan> published = plan.published();
+  /// Downloads the files into the cache, and returns their digests by path in the bundle.
+  public SortedMap<String, Digest> fetchAll(BuildLock lock) throws InterruptedException {
+    List<PackagePlan> requestedPackages = plan.packages();
+    List<PublishedWheelPlan> publishedWheels = plan.published();
     BuildSettings settings = plan.request().settings();
-    PinSource.Locked first = requested.getFirst().locked().orElseThrow();
+    PinSource.Locked pinSource = requestedPackages.getFirst().locked().orElseThrow();
 
-    List<PackagePlan> packages = new ArrayList<>(requested);
+    List<PackagePlan> packages = new ArrayList<>(requestedPackages);
     Set<PinnedBuildRequirement> pins = new LinkedHashSet<>();
-    for (LockedPackage locked : lock.packages().values()) {
-      pins.addAll(lock.pins(locked));
-      if (requested.stream()
-          .noneMatch(planned -> entry(planned).release().equals(locked.release()))) {
-        packages.add(requested.getFirst().ofTool(locked.release()));
+    for (LockedPackage entry : lock.packages().values()) {
+      pins.addAll(lock.toolPins(entry));
+      if (requestedPackages.stream()
+          .noneMatch(packagePlan -> lockEntry(packagePlan).release().equals(entry.release()))) {
+        packages.add(requestedPackages.getFirst().ofTool(entry.release()));
       }
     }
-    pins.removeIf(pin -> lock.requirement(pin.release()).isSource());
+    pins.removeIf(pin -> lock.requirement(pin.release()).isSourceOnly());
     if (settings.buildsToolsFromSource()) {
-      pins.removeIf(pin -> lock.requirement(pin.release()).binary().isEmpty());
+      pins.removeIf(pin -> lock.requirement(pin.release()).binaryOrigin().isEmpty());
     }
     List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
-    packages.forEach(planned -> sources(planned, fetches));
-    for (PublishedWheelPlan wheel : published) {
+    packages.forEach(packagePlan -> queueSourceFetches(packagePlan, fetches));
+    for (PublishedWheelPlan wheel : publishedWheels) {
       if (wheel.locked().isEmpty()) {
         throw AsamanException.staleLock(
-            first.pinFile(), "the published wheel of " + wheel.subject() + " is not locked");
+            pinSource.pinFile(), "the published wheel of " + wheel.subject() + " is not locked");
       }
     }
-    publishedWheels
-        .fetchAll(published)
+    wheelDownloader
+        .fetchAll(publishedWheels)
         .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
-    BuildToolWheelProvider wheels = tools.wheelProviderFor(requested.getFirst());
+    BuildToolWheelProvider wheelProvider = toolSelector.wheelProviderFor(requestedPackages.getFirst());
     for (PinnedBuildRequirement pin : pins) {
-      fetches.add(() -> fetch(pin.release().subject(), () -> wheel(wheels, pin)));
+      fetches.add(() -> fetchWithProgress(pin.release().subject(), () -> addToolWheel(wheelProvider, pin)));
     }
     listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
     ValueOrProblem.throwIfAnyFailed(ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
-    toolchain(lock);
-    packages.removeIf(planned -> entry(planned).crates().crates().isEmpty());
+    addToolchain(lock);
+    packages.removeIf(packagePlan -> lockEntry(packagePlan).crates().crates().isEmpty());
     ValueOrProblem.throwIfAnyFailed(
-        ParallelTasks.map(settings.jobs(), packages, planned -> crates(planned, first.pinFile()))
+        ParallelTasks.map(settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinSource.pinFile()))
             .stream());
     return files;
   }
 
-  /// The packages of conda-forge, and the repair tools if every build needs them.
-  private void toolchain(BuildLock lock) {
+  /// Adds the pinned conda packages, and the wheel repair tools if the builds bundle libraries.
+  private void addToolchain(BuildLock lock) {
     Stream.concat(
             Stream.of(PackagePins.NONE), lock.packages().values().stream().map(LockedPackage::pins))
         .distinct()
@@ -126,69 +127,70 @@ public final class BundleCreator {
     }
   }
 
-  private ValueOrProblem<String> fetch(String subject, ValueOrProblem.Step<String> step)
+  private ValueOrProblem<String> fetchWithProgress(String subject, ValueOrProblem.Step<String> step)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, "fetch"));
     return ValueOrProblem.capture(
         subject,
         listener,
         () -> {
-          String name = step.run();
-          listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FETCHED, name));
-          return name;
+          String path = step.run();
+          listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FETCHED, path));
+          return path;
         });
   }
 
-  /// The sdist of a package, and the extra sources that its settings name.
-  private void sources(
-      PackagePlan planned, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
-    Config config = planned.installer().config();
-    LockedPackage entry = entry(planned);
+  /// Queues the downloads of a package's sdist and of the extra sources in its settings.
+  private void queueSourceFetches(
+      PackagePlan packagePlan, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
+    Config config = packagePlan.installer().config();
+    LockedPackage entry = lockEntry(packagePlan);
     fetches.add(() ->
-        fetch(
-            planned.wanted().subject(),
+        fetchWithProgress(
+            packagePlan.wanted().subject(),
             () -> {
               SourcePackage.SdistFile sdist =
-                  sources.withPins(planned, sources.fetch(planned)).sdist();
+                  sourcePreparer.withPins(packagePlan, sourcePreparer.fetch(packagePlan)).sdist();
               entry.pins().wraps().forEach(wrap -> add("sources", wrap.name(), wrap.content()));
               return add("sdists", sdist.fileName(), sdist.digest());
             }));
     for (ExtraSource source :
         config.forPackage(entry.release().name(), entry.release().version()).sources()) {
       fetches.add(() ->
-          fetch(
-              planned.wanted().subject(),
-              () -> add("sources", SourceFetcher.fileName(source.url()), sources.sourceFetcher().get(source))));
+          fetchWithProgress(
+              packagePlan.wanted().subject(),
+              () -> add("sources", SourceFetcher.fileName(source.url()), sourcePreparer.sourceFetcher().get(source))));
     }
   }
 
-  private String wheel(BuildToolWheelProvider wheels, PinnedBuildRequirement pin) {
-    BuildToolWheel wheel = wheels.fetch(pin.release().subject(), pin);
+  private String addToolWheel(BuildToolWheelProvider wheelProvider, PinnedBuildRequirement pin) {
+    BuildToolWheel wheel = wheelProvider.fetch(pin.release().subject(), pin);
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private ValueOrProblem<Integer> crates(PackagePlan planned, PinFile lock)
+  private ValueOrProblem<Integer> addCrates(PackagePlan packagePlan, PinFile pinFile)
       throws InterruptedException {
-    LockedPackage entry = entry(planned);
+    LockedPackage entry = lockEntry(packagePlan);
     return ValueOrProblem.capture(
-        planned.wanted().subject(),
+        packagePlan.wanted().subject(),
         listener,
         () -> {
           Map<Crate, Digest> crates =
-              packageCrates.fetchCrateArchives(sources.fetch(planned).with(entry.pins()), entry.crates(), lock);
-          crates.forEach((crate, file) -> add("crates", crate.fileName(), file));
+              crateProvider.fetchCrateArchives(sourcePreparer.fetch(packagePlan).with(entry.pins()), entry.crates(), pinFile);
+          crates.forEach((crate, digest) -> add("crates", crate.fileName(), digest));
           return crates.size();
         });
   }
 
-  /// Its hash keeps files of one name apart.
+  /// Adds a file to the bundle and returns its path there. The path includes the hash, so files
+  /// with the same name do not collide.
   private String add(String folder, String name, Digest digest) {
     String path = folder + "/" + digest.hash() + "/" + name;
     files.put(path, digest);
     return path;
   }
 
-  private static LockedPackage entry(PackagePlan planned) {
-    return planned.locked().orElseThrow().entry();
+  private static LockedPackage lockEntry(PackagePlan packagePlan) {
+    return packagePlan.locked().orElseThrow().entry();
   }
 }

@@ -25,68 +25,67 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Describes sdists and build tools as a lock lists them.
-///
-/// @param folder where the lock will lie
+/// Creates the build lock's entries for sdists and build tools.
 public record LockEntryFactory(
-    Path folder,
-    SourceFetcher sources,
+    Path lockFolder,
+    SourceFetcher sourceFetcher,
     IndexClient buildIndex,
-    BuildToolWheelProvider offered,
-    SourceToolBuilder sourceTools,
+    BuildToolWheelProvider wheelProvider,
+    SourceToolBuilder sourceToolBuilder,
     Interpreter interpreter) {
-  /// The sdist as a lock describes it: its address is public, or a path on this machine; its hash
-  /// is by every algorithm that the requirements use.
-  DistributionFile sdist(SourcePackage source, Optional<RequirementLine> named) {
+  /// Returns the lock entry for an sdist. Its location is a public URL or a local path. It is
+  /// hashed with SHA-256 and with every algorithm that the requirement's own hashes use.
+  DistributionFile sdistEntry(SourcePackage source, Optional<RequirementLine> requirement) {
     SourcePackage.SdistFile file = source.sdist();
-    URI place =
-        file.url().orElseGet(() -> folder.toAbsolutePath().resolve(file.fileName()).toUri());
+    URI url =
+        file.url().orElseGet(() -> lockFolder.toAbsolutePath().resolve(file.fileName()).toUri());
     SortedSet<String> algorithms = new TreeSet<>(Set.of("sha256"));
-    if (named.isPresent()) {
-      RequirementLine line = named.get();
+    if (requirement.isPresent()) {
+      RequirementLine line = requirement.get();
       line.hashes().forEach(hash -> algorithms.add(hash.algorithm()));
       if (line.target() instanceof RequirementTarget.ArchivePath path) {
-        place = path.path().toAbsolutePath().normalize().toUri();
+        url = path.path().toAbsolutePath().normalize().toUri();
       }
     }
     return new DistributionFile(
         file.fileName(),
-        place,
-        FileHasher.hashFile(sources.store().verifiedPath(file.digest()), algorithms),
-        sources.uploadTime(source),
+        url,
+        FileHasher.hashFile(sourceFetcher.store().verifiedPath(file.digest()), algorithms),
+        sourceFetcher.uploadTime(source),
         OptionalLong.of(file.digest().size()));
   }
 
-  /// A build tool as a lock describes it: by its sdist alone if it was built here, or else by the
-  /// files that the build constraints allow.
-  LockedRequirement requirement(SourcePackage user, PinnedBuildRequirement pin) {
+  /// Returns the lock entry for a build tool of `dependent`. A tool built from source lists only
+  /// its sdist. Any other tool lists the index files that the build constraints allow.
+  LockedRequirement toolEntry(SourcePackage dependent, PinnedBuildRequirement pin) {
     List<InstallerSettings.Constraint> constraints =
-        user.installer().constraints(interpreter.markers());
+        dependent.installer().constraints(interpreter.markers());
     return new LockedRequirement(
         pin.release(),
-        sourceTools
+        sourceToolBuilder
             .find(pin)
             .map(tool ->
-                tool.sdist().map(source -> sdist(source, Optional.empty())).stream().toList())
+                tool.sdist().map(source -> sdistEntry(source, Optional.empty())).stream().toList())
             .orElseGet(() ->
-                files(buildIndex, pin, offered.fetch(user.subject(), pin)).stream()
+                listIndexFiles(buildIndex, pin, wheelProvider.fetch(dependent.subject(), pin)).stream()
                     .filter(file ->
                         constraints.stream()
-                            .allMatch(limit -> limit.allows(pin.release(), file::hasAnyHash)))
+                            .allMatch(constraint -> constraint.allows(pin.release(), file::hasAnyHash)))
                     .toList()),
         Optional.empty());
   }
 
-  /// Every file of the version that an index states a hash of, and the one that was installed.
-  private static List<DistributionFile> files(
-      IndexClient index, PinnedBuildRequirement pin, BuildToolWheel installed) {
+  /// Returns the pinned version's files that have a known hash. The installed wheel is included
+  /// even if the index gives no hash for it.
+  private static List<DistributionFile> listIndexFiles(
+      IndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
     return index.listFiles(pin.name()).stream()
         .filter(file -> file.belongsTo(pin.release()))
         .flatMap(file -> {
-          boolean here = file.filename().equals(installed.fileName());
+          boolean isInstalled = file.filename().equals(installedWheel.fileName());
           Set<Hash> hashes = new TreeSet<>(file.hashes());
-          if (here) {
-            hashes.add(Hash.sha256(installed.digest().hash()));
+          if (isInstalled) {
+            hashes.add(Hash.sha256(installedWheel.digest().hash()));
           }
           return hashes.isEmpty()
               ? Stream.empty()
@@ -96,7 +95,7 @@ public record LockEntryFactory(
                       IndexClient.urlForLock(file.url()),
                       List.copyOf(hashes),
                       file.uploadTime(),
-                      here ? OptionalLong.of(installed.digest().size()) : file.size()));
+                      isInstalled ? OptionalLong.of(installedWheel.digest().size()) : file.size()));
         })
         .distinct()
         .toList();

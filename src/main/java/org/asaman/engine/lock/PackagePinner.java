@@ -44,67 +44,69 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 
-/// Finds out what a lock says of each package. If its wheel is wanted too, one start of its backend
-/// gives both.
+/// Creates each package's entry in the build lock by asking its backend for its build requirements.
+/// If the package's wheel is requested too, the build itself yields the entry, which saves a
+/// backend run.
 public final class PackagePinner {
   private final Map<Release, LockedRequirement> requirements = new ConcurrentHashMap<>();
   private final WheelBuilder builder;
-  private final BuildToolPrefetcher preparation;
-  private final LockEntryFactory entries;
-  private final PinFile file;
-  private final Optional<CondaUpgradeScope> upgrade;
+  private final BuildToolPrefetcher prefetcher;
+  private final LockEntryFactory entryFactory;
+  private final PinFile pinFile;
+  private final Optional<CondaUpgradeScope> upgradeScope;
   private final ProgressListener listener;
 
   public PackagePinner(
       WheelBuilder builder,
-      BuildToolPrefetcher preparation,
-      LockEntryFactory entries,
+      BuildToolPrefetcher prefetcher,
+      LockEntryFactory entryFactory,
       LockPlan plan,
       ProgressListener listener) {
-    this.file = plan.file();
-    this.upgrade = plan.upgrade();
+    this.pinFile = plan.file();
+    this.upgradeScope = plan.upgrade();
     this.builder = builder;
-    this.preparation = preparation;
-    this.entries = entries;
+    this.prefetcher = prefetcher;
+    this.entryFactory = entryFactory;
     this.listener = listener;
   }
 
-  /// The files of all build requirements that were found so far.
+  /// Returns the build requirements pinned so far, with their files.
   Map<Release, LockedRequirement> requirements() {
     return requirements;
   }
 
-  /// The wheels that are built while packages are pinned, and where they go.
-  public record Builds(BuildPlan wheels, WheelOutputHandler output) {
-    boolean wants(PackagePlan plan) {
-      return wheels.packages().contains(plan);
+  /// The wheels to build while pinning, and the handler that receives them.
+  public record RequestedBuilds(BuildPlan buildPlan, WheelOutputHandler output) {
+    boolean includes(PackagePlan plan) {
+      return buildPlan.packages().contains(plan);
     }
   }
 
-  /// How one package ended. After a failed build it has both parts.
+  /// The result of pinning one package. A package whose build failed can still have an entry.
   ///
-  /// @param entry empty if its backend did not say what it requires
-  /// @param outcome its wheel or its failure
-  record Pinned(Optional<LockedPackage> entry, Optional<WheelOutputHandler.Pending> outcome) {}
+  /// @param entry the lock entry; empty if the backend did not report its build requirements
+  /// @param outcome the wheel or the failure; empty if the package was pinned without a build
+  record Result(Optional<LockedPackage> entry, Optional<WheelOutputHandler.PendingOutcome> outcome) {}
 
-  /// Gives the results in the order of the plans. A plan that has its pins is only built.
+  /// Pins the packages concurrently, and returns the results in the order of `plans`. A package
+  /// that is already locked is only built.
   ///
-  /// @param newestKept the newest upload time of the lock's other packages
-  List<Pinned> pin(List<PackagePlan> plans, Builds builds, Optional<Instant> newestKept, int atOnce)
+  /// @param latestLockedUpload the latest sdist upload time among the packages already in the lock
+  List<Result> pin(List<PackagePlan> plans, RequestedBuilds builds, Optional<Instant> latestLockedUpload, int jobs)
       throws InterruptedException {
-    Pass pass = new Pass(plans, builds, newestKept);
+    PinningSteps steps = new PinningSteps(plans, builds, latestLockedUpload);
     new PackagePipeline(
             builder.sourcePreparer(),
             plans,
             Collections.nCopies(plans.size(), Set.of()),
-            pass,
+            steps,
             builder.executesRemotely(),
             listener)
-        .run(atOnce);
-    return IntStream.range(0, plans.size()).mapToObj(pass::result).toList();
+        .run(jobs);
+    return IntStream.range(0, plans.size()).mapToObj(steps::result).toList();
   }
 
-  /// Returns an entry with the newer packages of conda-forge that `--upgrade` names.
+  /// Returns a copy of the entry with newer versions of the conda packages that `--upgrade` names.
   LockedPackage upgrade(PackagePlan plan, LockedPackage entry) throws InterruptedException {
     SourcePackage source =
         builder
@@ -112,149 +114,151 @@ public final class PackagePinner {
             .withPins(
                 builder.sourcePreparer().fetch(plan),
                 Optional.of(entry.pins()),
-                entries.sources().index(),
+                entryFactory.sourceFetcher().index(),
                 CachePolicy.REFRESH,
                 listener);
-    return entry.withPins(upgrader(entry, source).orElseThrow().upgrade());
+    return entry.withPins(createUpgrader(entry, source).orElseThrow().upgrade());
   }
 
-  private Optional<CondaPinUpgrader> upgrader(LockedPackage entry, SourcePackage source) {
-    return upgrade.flatMap(
-        libraries -> builder.system().pinUpgrader(libraries, entry, source, listener));
+  private Optional<CondaPinUpgrader> createUpgrader(LockedPackage entry, SourcePackage source) {
+    return upgradeScope.flatMap(
+        scope -> builder.system().pinUpgrader(scope, entry, source, listener));
   }
 
-  private final class Pass implements PackagePipeline.Steps {
-    private final Map<Integer, LockedPackage> found = new ConcurrentHashMap<>();
-    private final Map<Integer, WheelOutputHandler.Pending> outcomes = new ConcurrentHashMap<>();
+  private final class PinningSteps implements PackagePipeline.Steps {
+    private final Map<Integer, LockedPackage> newEntries = new ConcurrentHashMap<>();
+    private final Map<Integer, WheelOutputHandler.PendingOutcome> outcomes = new ConcurrentHashMap<>();
     private final List<PackagePlan> plans;
-    private final Builds builds;
-    private final Optional<Instant> newestKept;
+    private final RequestedBuilds builds;
+    private final Optional<Instant> latestLockedUpload;
 
-    Pass(List<PackagePlan> plans, Builds builds, Optional<Instant> newestKept) {
+    PinningSteps(List<PackagePlan> plans, RequestedBuilds builds, Optional<Instant> latestLockedUpload) {
       this.plans = plans;
       this.builds = builds;
-      this.newestKept = newestKept;
+      this.latestLockedUpload = latestLockedUpload;
     }
 
-    Pinned result(int task) {
-      return new Pinned(
+    Result result(int task) {
+      return new Result(
           plans
               .get(task)
               .locked()
               .map(PinSource.Locked::entry)
-              .or(() -> Optional.ofNullable(found.get(task))),
+              .or(() -> Optional.ofNullable(newEntries.get(task))),
           Optional.ofNullable(outcomes.get(task)));
     }
 
     @Override
     public boolean prepare(int task, SourcePackage source) {
-      if (builds.wants(plans.get(task))) {
-        preparation.begin(() -> builds.output().expect(source));
+      if (builds.includes(plans.get(task))) {
+        prefetcher.begin(() -> builds.output().expect(source));
       }
-      preparation.begin(plans.get(task), source);
+      prefetcher.begin(plans.get(task), source);
       return true;
     }
 
     @Override
-    public void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
+    public void work(int task, SourcePackage source, Supplier<Optional<Instant>> latestUpload)
         throws InterruptedException {
       PackagePlan plan = plans.get(task);
-      BuildToolSelector tools = builder.toolSelector();
-      BuildRequirementProvider from =
-          tools.select(
+      BuildToolSelector toolSelector = builder.toolSelector();
+      BuildRequirementProvider requirementProvider =
+          toolSelector.select(
               plan,
               source,
               () ->
-                  Stream.concat(newestKept.stream(), newest.get().stream())
+                  Stream.concat(latestLockedUpload.stream(), latestUpload.get().stream())
                       .max(Comparator.naturalOrder()),
-              tools.wheelProviderFor(plan),
+              toolSelector.wheelProviderFor(plan),
               OnMissingWheel.BUILD);
-      if (builds.wants(plan)) {
-        WheelRepairSettings repair = builds.wheels().request().settings().repair();
-        outcomes.put(task, builds.output().wheel(build(task, source, from, repair)));
+      if (builds.includes(plan)) {
+        WheelRepairSettings repair = builds.buildPlan().request().settings().repair();
+        outcomes.put(task, builds.output().wheel(build(task, source, requirementProvider, repair)));
       } else {
-        keep(task, source, builder.frontend().queryRequirements(source, from));
+        addEntry(task, source, builder.frontend().queryRequirements(source, requirementProvider));
         listener.onEvent(new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.LOCKED, ""));
       }
     }
 
-    private BuiltWheel build(int task, SourcePackage source, BuildRequirementProvider from, WheelRepairSettings repair)
+    private BuiltWheel build(int task, SourcePackage source, BuildRequirementProvider requirementProvider, WheelRepairSettings repair)
         throws InterruptedException {
       if (plans.get(task).locked().isPresent()) {
-        return builder.buildExclusively(source, from, repair);
+        return builder.buildExclusively(source, requirementProvider, repair);
       }
-      // Colleagues and verifiers will check these pins, so a lock that they would refuse fails
-      // here.
+      // Everyone who later uses or verifies the lock checks these conda pins. Fail now instead of
+      // writing a lock that they would reject.
       if (!source.pins().packages().isEmpty()) {
-        builder.sourcePreparer().system().checkPins(file, source, listener);
+        builder.sourcePreparer().system().checkPins(pinFile, source, listener);
       }
       BuiltWheel wheel;
       try {
-        wheel = builder.buildExclusively(source, from, repair);
+        wheel = builder.buildExclusively(source, requirementProvider, repair);
       } catch (AsamanException failure) {
-        // A failed build does not say what it required. Without that, no lock could be written.
+        // A failed build does not report its build requirements. Query the backend separately, so
+        // that the lock can still be written.
         if (!failure.problem().mayPass()) {
-          ValueOrProblem.capture(source.subject(), _ -> {}, () -> builder.frontend().queryRequirements(source, from))
+          ValueOrProblem.capture(source.subject(), _ -> {}, () -> builder.frontend().queryRequirements(source, requirementProvider))
               .value()
-              .ifPresent(asked -> keep(task, source, asked));
+              .ifPresent(attempt -> addEntry(task, source, attempt));
         }
         throw failure;
       }
-      keep(task, source, wheel.attempt());
+      addEntry(task, source, wheel.attempt());
       return wheel;
     }
 
-    private void keep(int task, SourcePackage source, BuildFrontend.Attempt attempt) {
-      LockedPackage entry = entry(plans.get(task).wanted(), source, attempt);
-      found.put(task, entry);
-      upgrader(entry, source).ifPresent(CondaPinUpgrader::reportHeldBack);
+    private void addEntry(int task, SourcePackage source, BuildFrontend.Attempt attempt) {
+      LockedPackage entry = createEntry(plans.get(task).wanted(), source, attempt);
+      newEntries.put(task, entry);
+      createUpgrader(entry, source).ifPresent(CondaPinUpgrader::reportHeldBack);
     }
 
     @Override
     public boolean locates(int task) {
-      return builds.wheels().packages().isEmpty();
+      return builds.buildPlan().packages().isEmpty();
     }
 
     @Override
-    public void failed(int task, PackageOutcome.Failed why) {
-      outcomes.put(task, () -> why);
+    public void failed(int task, PackageOutcome.Failed failure) {
+      outcomes.put(task, () -> failure);
     }
   }
 
-  private LockedPackage entry(SdistRequest wanted, SourcePackage source, BuildFrontend.Attempt attempt) {
-    ResolvedBuildRequirements resolved = attempt.requirements();
-    for (String text : resolved.cutoffWarnings(entries.sources().index())) {
-      ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + text);
-      // The lock pins the tools anyway, so their date matters only if the user named it.
+  private LockedPackage createEntry(SdistRequest request, SourcePackage source, BuildFrontend.Attempt attempt) {
+    ResolvedBuildRequirements resolution = attempt.requirements();
+    for (String message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
+      ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + message);
+      // The lock pins the build tools anyway, so warn about the cutoff date only if the user set
+      // it.
       listener.onEvent(
-          resolved.cutoff().filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED).isPresent()
+          resolution.cutoff().filter(cutoff -> cutoff.reason() == ResolutionCutoff.Reason.ASKED).isPresent()
               ? warning
               : new ProgressEvent.VerboseMessage(warning));
     }
 
-    for (PinnedBuildRequirement pin : resolved.pins()) {
+    for (PinnedBuildRequirement pin : resolution.pins()) {
       if (!requirements.containsKey(pin.release())) {
-        requirements.put(pin.release(), entries.requirement(source, pin));
+        requirements.put(pin.release(), entryFactory.toolEntry(source, pin));
       }
     }
     return new LockedPackage(
         source.release(),
         Optional.of(
-            entries.sdist(
+            entryFactory.sdistEntry(
                 source,
-                wanted instanceof SdistRequest.Line line
+                request instanceof SdistRequest.Line line
                     ? Optional.of(line.line())
                     : Optional.empty())),
-        !(wanted instanceof SdistRequest.ForBuild),
-        resolved.cutoff(),
-        resolved.undatedProjects(),
+        !(request instanceof SdistRequest.ForBuild),
+        resolution.cutoff(),
+        resolution.undatedProjects(),
         source.buildSystem().backend(),
         source.buildSystem().backendPath(),
         source.requires(),
         attempt.dynamicRequirements(),
-        resolved.pins().stream().map(PinnedBuildRequirement::release).toList(),
+        resolution.pins().stream().map(PinnedBuildRequirement::release).toList(),
         source.config().lockLines(),
-        CrateProvider.toLockedCrates(attempt.crates(), entries.sources().store()),
+        CrateProvider.toLockedCrates(attempt.crates(), entryFactory.sourceFetcher().store()),
         source.pins(),
         source.installer());
   }

@@ -32,50 +32,51 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 
-/// Pins one set of build tools for a project's source distribution and its wheel. The lock names
-/// neither, so it holds for later commits.
+/// Pins one set of build tools for building both the sdist and the wheel of a local project. The
+/// lock refers to neither artifact, so it stays valid for later commits.
 public record ProjectLocker(
     TargetSystem target,
-    ProjectSdistBuilder build,
+    ProjectSdistBuilder sdistBuilder,
     BuildFrontend frontend,
-    LockEntryFactory entries,
+    LockEntryFactory entryFactory,
     ProgressListener listener) {
-  /// What the backend needs for both steps.
-  private record Needs(SourcePackage folder, SourcePackage sdist, List<String> dynamic) {}
+  /// The project as a folder and as an sdist, with the dynamic build requirements that its backend
+  /// reported for the sdist build and the wheel build.
+  private record BackendRequirements(SourcePackage folder, SourcePackage sdist, List<String> dynamicRequires) {}
 
-  /// Keeps the plan's lock if that still holds.
-  public BuildLock make(ProjectPlan plan) throws InterruptedException {
-    Optional<BuildLock> old = plan.lock();
-    ProjectSdistBuilder.ProjectSnapshot folder = build.readProject(plan.folder());
-    ResolutionCutoff moment = build.settings().asOf().orElse(ResolutionCutoff.today(Instant.now()));
-    if (old.isPresent() && holds(plan, folder, moment)) {
-      return old.get().with(target.toolchain());
+  /// Returns the project's build lock, reusing the existing pins if they are still valid.
+  public BuildLock lock(ProjectPlan plan) throws InterruptedException {
+    Optional<BuildLock> oldLock = plan.lock();
+    ProjectSdistBuilder.ProjectSnapshot folder = sdistBuilder.readProject(plan.folder());
+    ResolutionCutoff cutoff = sdistBuilder.settings().asOf().orElse(ResolutionCutoff.today(Instant.now()));
+    if (oldLock.isPresent() && isLockValid(plan, folder, cutoff)) {
+      return oldLock.get().withToolchain(target.toolchain());
     }
-    Needs needs =
-        ask(build.build(ProjectPlan.unlocked(plan.folder(), plan.installer()), folder, moment));
+    BackendRequirements requirements =
+        queryBackend(sdistBuilder.build(ProjectPlan.unlocked(plan.folder(), plan.installer()), folder, cutoff));
 
-    List<String> requires = LockedBuildTools.sdistAndWheelRequirements(needs.sdist());
+    List<String> requires = LockedBuildTools.sdistAndWheelRequirements(requirements.sdist());
     ResolvedBuildRequirements tools =
-        entries
-            .sourceTools()
+        entryFactory
+            .sourceToolBuilder()
             .resolve(
-                needs.sdist(),
-                Stream.concat(requires.stream(), needs.dynamic().stream())
+                requirements.sdist(),
+                Stream.concat(requires.stream(), requirements.dynamicRequires().stream())
                     .map(Requirement::parse)
                     .toList(),
                 new SourceToolBuilder.ResolveOptions(
-                    () -> List.of(moment), plan.installer(), OnMissingWheel.BUILD));
-    tools.cutoffWarnings(entries.sources().index()).forEach(listener::warn);
-    SortedMap<Release, LockedRequirement> files = new TreeMap<>();
+                    () -> List.of(cutoff), plan.installer(), OnMissingWheel.BUILD));
+    tools.cutoffWarnings(entryFactory.sourceFetcher().index()).forEach(listener::warn);
+    SortedMap<Release, LockedRequirement> lockedTools = new TreeMap<>();
     for (PinnedBuildRequirement pin : tools.pins()) {
-      LockedRequirement now = entries.requirement(needs.sdist(), pin);
-      files.put(
+      LockedRequirement newTool = entryFactory.toolEntry(requirements.sdist(), pin);
+      lockedTools.put(
           pin.release(),
-          old.map(lock -> lock.requirements().get(pin.release()))
-              .map(before -> before.with(now))
-              .orElse(now));
+          oldLock.map(lock -> lock.requirements().get(pin.release()))
+              .map(oldTool -> oldTool.merge(newTool))
+              .orElse(newTool));
     }
-    BuildSystemTable system = needs.sdist().buildSystem();
+    BuildSystemTable buildSystem = requirements.sdist().buildSystem();
     LockedPackage entry =
         new LockedPackage(
             SourcePackage.FOLDER,
@@ -83,29 +84,29 @@ public record ProjectLocker(
             /* requested= */ true,
             tools.cutoff(),
             tools.undatedProjects(),
-            system.backend(),
-            system.backendPath(),
+            buildSystem.backend(),
+            buildSystem.backendPath(),
             requires,
-            needs.dynamic(),
-            List.copyOf(files.keySet()),
-            target.locksLibraries() ? needs.folder().config().libraryLockLines() : List.of(),
+            requirements.dynamicRequires(),
+            List.copyOf(lockedTools.keySet()),
+            target.locksLibraries() ? requirements.folder().config().libraryLockLines() : List.of(),
             LockedCrates.NONE,
-            needs.folder().pins(),
-            needs.sdist().installer());
-    return BuildLockAssembler.forProject(target.python(), entry, files).with(target.toolchain());
+            requirements.folder().pins(),
+            requirements.sdist().installer());
+    return BuildLockAssembler.forProject(target.python(), entry, lockedTools).withToolchain(target.toolchain());
   }
 
-  private boolean holds(ProjectPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ResolutionCutoff moment)
+  private boolean isLockValid(ProjectPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ResolutionCutoff cutoff)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
-    // Other compilers need no other build tools.
-    if (!lock.holdsWith(target.toolchain())
-        || LockStatus.of(plan, target.python(), build.settings()).differences().stream()
-            .anyMatch(one -> one.reason() != LockStatus.Reason.TOOLCHAIN)) {
+    // A change of compilers alone does not invalidate the pinned build tools.
+    if (!lock.isValidWith(target.toolchain())
+        || LockStatus.of(plan, target.python(), sdistBuilder.settings()).differences().stream()
+            .anyMatch(difference -> difference.reason() != LockStatus.Reason.TOOLCHAIN)) {
       return false;
     }
     try {
-      Needs _ = ask(build.build(plan, folder, moment));
+      BackendRequirements _ = queryBackend(sdistBuilder.build(plan, folder, cutoff));
       return true;
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.StaleLock || e.problem() instanceof Problem.BadPin) {
@@ -115,14 +116,14 @@ public record ProjectLocker(
     }
   }
 
-  private Needs ask(ProjectSdist made) throws InterruptedException {
-    SourcePackage sdist = build.sourcePreparer().prepare(made.wheelPlan());
-    BuildFrontend.Attempt wheel = frontend.queryRequirements(sdist, build.toolSelector().select(made.wheelPlan(), sdist));
+  private BackendRequirements queryBackend(ProjectSdist projectSdist) throws InterruptedException {
+    SourcePackage sdist = sdistBuilder.sourcePreparer().prepare(projectSdist.wheelPlan());
+    BuildFrontend.Attempt wheelAttempt = frontend.queryRequirements(sdist, sdistBuilder.toolSelector().select(projectSdist.wheelPlan(), sdist));
     listener.onEvent(new ProgressEvent.Waiting(sdist.subject()));
-    return new Needs(
-        made.buildResult().source(),
+    return new BackendRequirements(
+        projectSdist.buildResult().source(),
         sdist,
-        Stream.of(made.buildResult().attempt(), wheel)
+        Stream.of(projectSdist.buildResult().attempt(), wheelAttempt)
             .flatMap(attempt -> attempt.dynamicRequirements().stream())
             .distinct()
             .toList());

@@ -32,70 +32,71 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// Makes the lock of a requirements file: asks every backend, and if the chain is wanted that of
-/// every build requirement, of theirs, and so on.
+/// Creates the build lock for a requirements file by querying each package's backend. Build tools
+/// that must be built from source, as with `--build-deps=source`, are pinned recursively.
 public final class RequirementsLocker {
   private final SortedMap<Release, LockedPackage> packages = new TreeMap<>();
   private final LockPlan plan;
   private final PackagePinner pinner;
-  private final PublishedWheelDownloader publishedWheels;
+  private final PublishedWheelDownloader wheelDownloader;
 
-  public RequirementsLocker(LockPlan plan, PackagePinner pinner, PublishedWheelDownloader publishedWheels) {
+  public RequirementsLocker(LockPlan plan, PackagePinner pinner, PublishedWheelDownloader wheelDownloader) {
     this.plan = plan;
     this.pinner = pinner;
-    this.publishedWheels = publishedWheels;
+    this.wheelDownloader = wheelDownloader;
   }
 
-  /// Pins the packages, and builds the wanted wheels on the way.
-  public TargetBuildResult run(PackagePinner.Builds builds, int jobs) throws InterruptedException {
-    for (PackagePlan kept : plan.requested()) {
-      LockedPackage entry = kept.locked().orElseThrow().entry();
+  /// Pins the packages, and builds the requested wheels in the same pass.
+  public TargetBuildResult run(PackagePinner.RequestedBuilds builds, int jobs) throws InterruptedException {
+    for (PackagePlan packagePlan : plan.requested()) {
+      LockedPackage entry = packagePlan.locked().orElseThrow().entry();
       packages.put(entry.release(), entry.withRequested(true));
     }
-    List<PackagePlan> wanted = new ArrayList<>(plan.unlocked().packages());
-    // An upgrade may still change the pins of a kept package, so its wheel must wait for the lock.
+    List<PackagePlan> packagePlans = new ArrayList<>(plan.unlocked().packages());
+    // An upgrade may still change the pins of an already locked package. In that case its wheel is
+    // built only after the lock is complete.
     if (plan.upgrade().isEmpty()) {
-      plan.requested().stream().filter(builds::wants).forEach(wanted::add);
+      plan.requested().stream().filter(builds::includes).forEach(packagePlans::add);
     }
-    List<PublishedWheelPlan> taken = plan.unlocked().published();
-    List<ValueOrProblem<DistributionFile>> published = new ArrayList<>();
-    List<PackagePinner.Pinned> pinned = new ArrayList<>();
+    List<PublishedWheelPlan> publishedPlans = plan.unlocked().published();
+    List<ValueOrProblem<DistributionFile>> downloads = new ArrayList<>();
+    List<PackagePinner.Result> results = new ArrayList<>();
     ParallelTasks.runAll(
-        () -> published.addAll(publishedWheels.fetchEach(taken)),
-        () -> pinned.addAll(pin(wanted, builds, jobs)));
-    for (List<PackagePlan> tools = missing();
-        isComplete(pinned) && !tools.isEmpty();
-        tools = missing()) {
-      pinned.addAll(pin(tools, builds, jobs));
+        () -> downloads.addAll(wheelDownloader.fetchEach(publishedPlans)),
+        () -> results.addAll(pin(packagePlans, builds, jobs)));
+    for (List<PackagePlan> tools = planUnpinnedTools();
+        areAllPinned(results) && !tools.isEmpty();
+        tools = planUnpinnedTools()) {
+      results.addAll(pin(tools, builds, jobs));
     }
 
-    upgradeKept();
-    List<WheelOutputHandler.Pending> pending = new ArrayList<>();
-    pinned.forEach(result -> result.outcome().ifPresent(pending::add));
-    List<PublishedWheelPlan> fetched = new ArrayList<>();
-    for (int i = 0; i < taken.size(); i++) {
-      PublishedWheelPlan wheel = taken.get(i);
-      Optional<DistributionFile> file = published.get(i).value();
-      published
+    upgradeReusedEntries();
+    List<WheelOutputHandler.PendingOutcome> pendingOutcomes = new ArrayList<>();
+    results.forEach(result -> result.outcome().ifPresent(pendingOutcomes::add));
+    List<PublishedWheelPlan> downloadedWheels = new ArrayList<>();
+    for (int i = 0; i < publishedPlans.size(); i++) {
+      PublishedWheelPlan wheel = publishedPlans.get(i);
+      Optional<DistributionFile> file = downloads.get(i).value();
+      downloads
           .get(i)
           .problem()
-          .ifPresent(problem -> pending.add(() -> WheelOutputHandler.failure(wheel, problem)));
-      if (file.isPresent() && builds.wheels().published().contains(wheel)) {
-        fetched.add(new PublishedWheelPlan(wheel.line(), file, wheel.lock()));
+          .ifPresent(problem -> pendingOutcomes.add(() -> WheelOutputHandler.downloadFailure(wheel, problem)));
+      if (file.isPresent() && builds.buildPlan().published().contains(wheel)) {
+        downloadedWheels.add(new PublishedWheelPlan(wheel.line(), file, wheel.lock()));
       }
     }
     List<DistributionFile> files =
-        published.stream().flatMap(result -> result.value().stream()).toList();
+        downloads.stream().flatMap(result -> result.value().stream()).toList();
     return new TargetBuildResult(
-        isComplete(pinned) && files.size() == taken.size()
-            ? Optional.of(make(files))
+        areAllPinned(results) && files.size() == publishedPlans.size()
+            ? Optional.of(assembleLock(files))
             : Optional.empty(),
-        builds.output().finish(pending, fetched, jobs));
+        builds.output().finish(pendingOutcomes, downloadedWheels, jobs));
   }
 
-  /// Gives the kept entries the libraries and compilers that `--upgrade` names. Their other pins
-  /// stay, so no backend runs.
-  private void upgradeKept() throws InterruptedException {
+  /// Upgrades the libraries and compilers that `--upgrade` names in the entries reused from the old
+  /// lock. Their other pins do not change, so no backend has to run.
+  private void upgradeReusedEntries() throws InterruptedException {
     List<LockedPackage> entries =
         packages.values().stream()
             .filter(entry ->
@@ -103,72 +104,73 @@ public final class RequirementsLocker {
                     && plan.upgrade().filter(upgrade -> upgrade.mayChange(entry)).isPresent())
             .toList();
     for (LockedPackage entry : entries) {
-      PackagePlan source =
+      PackagePlan sourcePlan =
           plan.requested().stream()
-              .filter(kept -> kept.locked().orElseThrow().entry().release().equals(entry.release()))
+              .filter(packagePlan -> packagePlan.locked().orElseThrow().entry().release().equals(entry.release()))
               .findFirst()
-              .orElseGet(() -> forBuild(entry.release()));
-      packages.put(entry.release(), pinner.upgrade(source, entry));
+              .orElseGet(() -> planToolBuild(entry.release()));
+      packages.put(entry.release(), pinner.upgrade(sourcePlan, entry));
     }
   }
 
-  private static boolean isComplete(List<PackagePinner.Pinned> pinned) {
-    return pinned.stream().allMatch(one -> one.entry().isPresent());
+  private static boolean areAllPinned(List<PackagePinner.Result> results) {
+    return results.stream().allMatch(result -> result.entry().isPresent());
   }
 
-  private List<PackagePinner.Pinned> pin(
-      List<PackagePlan> wanted, PackagePinner.Builds builds, int atOnce)
+  private List<PackagePinner.Result> pin(
+      List<PackagePlan> packagePlans, PackagePinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
-    List<PackagePinner.Pinned> pinned =
+    List<PackagePinner.Result> results =
         pinner.pin(
-            wanted,
+            packagePlans,
             builds,
             packages.values().stream()
-                .flatMap(one -> one.sdist().uploadTime().stream())
+                .flatMap(entry -> entry.sdist().uploadTime().stream())
                 .max(Comparator.naturalOrder()),
-            atOnce);
-    pinned.stream()
-        .flatMap(one -> one.entry().stream())
-        .forEach(entry -> packages.merge(entry.release(), entry, (a, b) -> a.requested() ? a : b));
-    return pinned;
+            jobs);
+    results.stream()
+        .flatMap(result -> result.entry().stream())
+        .forEach(entry -> packages.merge(entry.release(), entry, (first, second) -> first.requested() ? first : second));
+    return results;
   }
 
-  private BuildLock make(List<DistributionFile> published) {
-    SortedMap<Release, LockedRequirement> files = new TreeMap<>(plan.old());
+  private BuildLock assembleLock(List<DistributionFile> publishedWheels) {
+    SortedMap<Release, LockedRequirement> requirements = new TreeMap<>(plan.old());
     pinner
         .requirements()
-        .forEach((release, now) -> files.merge(release, now, LockedRequirement::with));
-    return BuildLockAssembler.make(
+        .forEach((release, requirement) -> requirements.merge(release, requirement, LockedRequirement::merge));
+    return BuildLockAssembler.assemble(
             plan.unlocked().python(),
             plan.fromSource(),
             packages,
-            files,
+            requirements,
             plan.config().seeds(),
             plan.config().allowBinary())
-        .with(plan.unlocked().system().toolchain())
-        .withPublished(published);
+        .withToolchain(plan.unlocked().system().toolchain())
+        .withPublishedWheels(publishedWheels);
   }
 
-  /// The build requirements that have no package yet; those that were locked before are kept.
-  private List<PackagePlan> missing() {
-    Map<Release, PackagePlan> missing = new LinkedHashMap<>();
-    Deque<LockedPackage> users = new ArrayDeque<>(packages.values());
-    while (!users.isEmpty()) {
-      for (Release release : users.remove().buildRequirements()) {
-        LockedPackage kept = plan.kept().get(release);
-        if (packages.containsKey(release) || !needsPackage(release)) {
+  /// Returns plans for the build tools that still need a package entry. If the old lock has a valid
+  /// entry for a tool, adds that to `packages` instead.
+  private List<PackagePlan> planUnpinnedTools() {
+    Map<Release, PackagePlan> unpinnedTools = new LinkedHashMap<>();
+    Deque<LockedPackage> queue = new ArrayDeque<>(packages.values());
+    while (!queue.isEmpty()) {
+      for (Release release : queue.remove().buildRequirements()) {
+        LockedPackage existingEntry = plan.kept().get(release);
+        if (packages.containsKey(release) || !needsPackageEntry(release)) {
           continue;
         }
-        if (kept == null) {
-          missing.computeIfAbsent(release, this::forBuild);
+        if (existingEntry == null) {
+          unpinnedTools.computeIfAbsent(release, this::planToolBuild);
         } else {
-          packages.put(release, kept);
-          users.add(kept);
+          packages.put(release, existingEntry);
+          queue.add(existingEntry);
         }
       }
     }
     AsamanException.throwIfAny(
-        missing.keySet().stream()
+        unpinnedTools.keySet().stream()
             .filter(tool -> sdistHashes(tool).isEmpty())
             .<Problem>map(tool ->
                 new Problem.ForBuild(
@@ -178,20 +180,21 @@ public final class RequirementsLocker {
                         "on the index",
                         "use its wheel with --allow-binary " + tool.name())))
             .toList());
-    return List.copyOf(missing.values());
+    return List.copyOf(unpinnedTools.values());
   }
 
-  /// A tool from a folder of the project changes with each commit, so no lock describes its build.
-  private boolean needsPackage(Release tool) {
-    if (!requirement(tool).isSource()) {
+  /// Returns true if a build tool is built from source and so needs its own package entry. A tool
+  /// in a folder of the project gets none, because it changes with every commit.
+  private boolean needsPackageEntry(Release tool) {
+    if (!requirement(tool).isSourceOnly()) {
       return plan.fromSource() && !plan.config().allowBinary().contains(tool.name());
     }
-    boolean folder = requirement(tool).isFromProject();
+    boolean isFromProject = requirement(tool).isFromProject();
     refuseIf(
-        folder && plan.fromSource(),
+        isFromProject && plan.fromSource(),
         "--build-deps=source cannot pin the source of " + tool.name(),
         "leave that option out");
-    return !folder;
+    return !isFromProject;
   }
 
   private LockedRequirement requirement(Release release) {
@@ -206,14 +209,14 @@ public final class RequirementsLocker {
         .toList();
   }
 
-  private PackagePlan forBuild(Release release) {
+  private PackagePlan planToolBuild(Release release) {
     LockedRequirement requirement = requirement(release);
     return new PackagePlan(
         new SdistRequest.ForBuild(
             release,
             sdistHashes(release),
             plan.config(),
-            requirement.files().stream().findFirst().filter(_ -> requirement.isSource())),
+            requirement.files().stream().findFirst().filter(_ -> requirement.isSourceOnly())),
         new PinSource.None(),
         plan.unlocked().inputs().getFirst().installer());
   }

@@ -6,12 +6,12 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.formats.problem.AsamanException;
 
-/// The pins and the wheels of one Python on one platform.
+/// The result of locking and building for one Python on one platform.
 ///
-/// @param lock the new pins; empty if none were asked for, or if a package could not be pinned
-/// @param outcomes each wheel, and each failure
+/// @param lock the new build lock; empty if none was requested, or if a package could not be pinned
+/// @param outcomes the wheels and the failures
 public record TargetBuildResult(Optional<BuildLock> lock, List<PackageOutcome> outcomes) {
-  /// Returns the new pins, or throws with the problems of all packages.
+  /// Returns the new build lock. If any package failed, throws with all of the failures.
   public BuildLock lockOrThrow() {
     AsamanException.throwIfAny(
         PackageOutcome.failures(outcomes).stream().map(PackageOutcome.Failed::problem).toList());

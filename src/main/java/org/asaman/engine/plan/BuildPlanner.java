@@ -157,7 +157,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
       List<PublishedWheelPlan> published) {
     Optional<Wanted> toolchain = lock.toolchain().map(Wanted::exactly);
     BuildPlan plan =
-        lock.hermetic().isPresent()
+        lock.hermeticToolchain().isPresent()
             ? plan(
                 request,
                 hermetic(request, toolchain.orElseThrow(), CachePolicy.USE),
@@ -245,11 +245,11 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
     Map<Path, BuildRequest> locks = new LinkedHashMap<>();
     request.requirements().stream()
         .filter(file -> PipedInput.text(file).isEmpty())
-        .forEach(file -> locks.put(BuildLockFile.of(file), request.withOnlyInputs(List.of(file), List.of())));
+        .forEach(file -> locks.put(BuildLockFile.pathFor(file), request.withOnlyInputs(List.of(file), List.of())));
     request
         .projects()
         .forEach(folder ->
-            locks.put(BuildLockFile.ofProject(folder), request.withOnlyInputs(List.of(), List.of(folder))));
+            locks.put(BuildLockFile.pathForProject(folder), request.withOnlyInputs(List.of(), List.of(folder))));
     if (locks.size()
         < request.requirements().size() + request.projects().size() + request.sources().size()) {
       listener.warn(
@@ -272,8 +272,8 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
     for (Path file : request.requirements()) {
       Config config = files.settings(file);
       Set<Release> known = new HashSet<>();
-      lock.all().forEach(target -> known.addAll(target.packages().keySet()));
-      lock.all().forEach(target -> known.addAll(target.releases()));
+      lock.locks().forEach(target -> known.addAll(target.packages().keySet()));
+      lock.locks().forEach(target -> known.addAll(target.releases()));
       Set<ProjectName> locked = known.stream().map(Release::name).collect(Collectors.toSet());
       // A setting may be for the project itself, or for another group or platform.
       Set<ProjectName> others =
@@ -435,7 +435,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
   private void nameWhatIsLeftOut(BuildPlan plan) {
     List<RequirementsInput> inputs = plan.inputs();
     inputs.forEach(input -> input.installer().warnings().forEach(listener::warn));
-    if (plan.request().packages().synced()) {
+    if (plan.request().packages().isSynced()) {
       return; // `asaman sync` names them when the choice is made
     }
     inputs.forEach(input -> input.omissions().notesForBuild(input.path()).forEach(listener::note));

@@ -65,7 +65,7 @@ public final class InputFileCache {
       Supplier<Optional<MultiTargetLock>> toRenew) {
     /// Its toolchains, if it is hermetic.
     public List<ToolchainSpec> hermetic() {
-      return summary.get().hermetic();
+      return summary.get().hermeticSpecs();
     }
 
     /// A lock that is replaced need not be sound.
@@ -74,17 +74,17 @@ public final class InputFileCache {
     }
 
     Optional<BuildLock> of(Interpreter python) {
-      return content.get().map(lock -> lock.nearest(python.target()));
+      return content.get().map(lock -> lock.bestMatch(python.target()));
     }
   }
 
   public Lock lockOf(Path requirements) {
     return lock(
-        new PinFile(BuildLockFile.of(requirements), PinFile.Kind.REQUIREMENTS_LOCK), requirements);
+        new PinFile(BuildLockFile.pathFor(requirements), PinFile.Kind.REQUIREMENTS_LOCK), requirements);
   }
 
   Lock lockOfProject(Path folder) {
-    return lock(new PinFile(BuildLockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK), folder);
+    return lock(new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK), folder);
   }
 
   private Lock lock(PinFile pins, Path input) {
@@ -94,7 +94,7 @@ public final class InputFileCache {
           Lazy<Optional<MultiTargetLock>> content = new Lazy<>(() -> BuildLockFile.read(file, input));
           return new Lock(
               pins,
-              new Lazy<>(() -> BuildLockFile.summary(file, content)),
+              new Lazy<>(() -> BuildLockFile.readHeader(file, content)),
               content,
               new Lazy<>(
                   () -> ExceptionTranslator.get(content).orElseGet(() -> BuildLockFile.readForUpdate(file, input))));
@@ -118,7 +118,7 @@ public final class InputFileCache {
 
   /// The lock of the request's bundle, whose files go into the store.
   Optional<BuildLock> bundled(BuildRequest request, CacheStore store) {
-    return request.bundle().map(file -> bundles.get(file, () -> OfflineBundle.take(file, store)));
+    return request.bundle().map(file -> bundles.get(file, () -> OfflineBundle.importIntoCache(file, store)));
   }
 
   /// Throws with what is wrong for every Python, before one is downloaded.

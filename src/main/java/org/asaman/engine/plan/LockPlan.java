@@ -56,7 +56,7 @@ public record LockPlan(
               PinSource.Locked pins = plan.locked().orElseThrow();
               return upgrade.filter(libraries -> libraries.mayChange(pins.entry())).isEmpty()
                   && pins.entry().buildRequirements().stream()
-                      .noneMatch(tool -> pins.lock().requirement(tool).isSource());
+                      .noneMatch(tool -> pins.lock().requirement(tool).isSourceOnly());
             });
     return unlocked.withPackages(
         Stream.concat(unlocked.packages().stream(), ready)
@@ -85,7 +85,7 @@ public record LockPlan(
             : before
                 .toRenew()
                 .get()
-                .map(lock -> lock.nearest(plan.python().target()))
+                .map(lock -> lock.bestMatch(plan.python().target()))
                 .filter(lock -> !lock.packages().isEmpty());
     ProjectPlan project = ProjectPlan.toLock(folder, installer, old);
     return new LockPlan(
@@ -110,7 +110,7 @@ public record LockPlan(
     Optional<BuildLock> old = status.map(LockStatus::lock);
     Optional<LockStatus> usable =
         status.filter(one ->
-            !one.has(LockStatus.Reason.PYTHON) && one.lock().holdsWith(plan.system().toolchain()));
+            !one.has(LockStatus.Reason.PYTHON) && one.lock().isValidWith(plan.system().toolchain()));
     Config config =
         old.map(input::configWithBinariesOf)
             .orElse(input.config())
@@ -121,7 +121,7 @@ public record LockPlan(
     SortedMap<Release, LockedPackage> kept = new TreeMap<>();
     usable.stream()
         .flatMap(one -> one.held().stream())
-        .filter(entry -> !entry.needsAnyOf(choice.upgrades()))
+        .filter(entry -> !entry.isOrNeedsAnyOf(choice.upgrades()))
         .filter(entry ->
             entry.buildRequirements().stream()
                 .map(Release::name)

@@ -93,7 +93,7 @@ public record LockStatus(
   /// Compares the lock of a requirements file with the lines that apply to `python`.
   public static LockStatus of(
       MultiTargetLock all, LockedInterpreter python, RequirementsInput input, BuildRequest request) {
-    LockStatus status = start(all.nearest(python.target()), python, request.settings());
+    LockStatus status = start(all.bestMatch(python.target()), python, request.settings());
     LockOptions kind = LockOptions.of(all);
     request
         .packages()
@@ -101,11 +101,11 @@ public record LockStatus(
         .map(PackageSelection.Stated::kind)
         .filter(wanted ->
             request.bundle().isEmpty()
-                && !(wanted.withPythons(wanted.minors()).equals(kind)
+                && !(wanted.withPythons(wanted.minorVersions()).equals(kind)
                     && (!kind.hermetic() || kind.targets().equals(all.targets()))))
         .ifPresent(
             wanted -> status.add(Reason.CHOICES, "it is for " + kind + "; you chose " + wanted));
-    if (request.packages().synced() && request.settings().toolchain().spec().isEmpty()) {
+    if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
       status.compareToolchain(input.config());
     }
     status.compareLines(input, request.packages(), python.target());
@@ -121,7 +121,7 @@ public record LockStatus(
   public static LockStatus of(ProjectPlan project, Interpreter python, BuildSettings settings) {
     LockStatus status = start(project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
     status.compareTools(
-        status.lock.project(), project.installer(), project.currentSettings(), settings);
+        status.lock.projectEntry(), project.installer(), project.currentSettings(), settings);
     return status;
   }
 
@@ -179,21 +179,21 @@ public record LockStatus(
   }
 
   private void compareLines(RequirementsInput input, PackageSelection choice, PythonTarget target) {
-    List<LockedPackage> requested = lock.requested();
+    List<LockedPackage> requested = lock.requestedPackages();
     Set<LockedPackage> ofBuilt = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
       if (input.takesPublished(line, choice, target)) {
-        lock.published(line)
+        lock.findPublishedWheel(line)
             .filter(wheel -> new PublishedWheelCheck(lock, line, wheel).isPlausible())
             .ifPresentOrElse(
                 wheel -> published.put(line, wheel),
                 () -> add(Reason.PUBLISHED, "it lacks the published wheel of " + line.target()));
         continue;
       }
-      List<LockedPackage> named = requested.stream().filter(entry -> entry.isAbout(line)).toList();
+      List<LockedPackage> named = requested.stream().filter(entry -> entry.matchesName(line)).toList();
       ofBuilt.addAll(named);
       named.stream()
-          .filter(entry -> entry.meets(line))
+          .filter(entry -> entry.satisfies(line))
           .findFirst()
           .ifPresentOrElse(
               entry -> entries.put(line, entry), () -> add(Reason.PACKAGES, whyNot(named, line)));
@@ -205,13 +205,13 @@ public record LockStatus(
       if (!used.contains(entry.release()) && !replaced) {
         boolean ofInput =
             input.omissions().isOmittedByGroupOrExtra(entry.release())
-                || input.lines().stream().anyMatch(entry::isAbout);
+                || input.lines().stream().anyMatch(entry::matchesName);
         add(
             ofInput ? Reason.UNSELECTED : Reason.PACKAGES,
             entry.release().subject() + " is locked, and no line asks for it");
       }
     }
-    lock.published().stream()
+    lock.publishedWheels().stream()
         .filter(wheel -> !published.containsValue(wheel))
         .forEach(wheel ->
             add(
@@ -248,18 +248,18 @@ public record LockStatus(
           entry,
           release.subject()
               + " has different settings: "
-              + LockedSettingsCheck.difference(entry.settings(), now));
+              + LockedSettingsCheck.describeChanges(entry.settings(), now));
     }
     compareTools(entry, input.installer(), input.installer().forPackage(release.name()), settings);
     entry.buildRequirements().stream()
         .map(lock::requirement)
-        .filter(tool -> tool.binary().isPresent())
+        .filter(tool -> tool.binaryOrigin().isPresent())
         .forEach(tool -> compareBinary(entry, tool, input.configWithBinariesOf(lock)));
   }
 
   /// With `build-deps = "source"`, only the settings can let a build tool be a published wheel.
   private void compareBinary(LockedPackage entry, LockedRequirement tool, Config config) {
-    boolean seed = tool.binary().equals(Optional.of(BuildToolWheel.Origin.SEED));
+    boolean seed = tool.binaryOrigin().equals(Optional.of(BuildToolWheel.Origin.SEED));
     if (!(seed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
       add(
           Reason.TOOL_SOURCE,
@@ -276,17 +276,17 @@ public record LockStatus(
           Reason.INSTALLER_SETTINGS,
           entry,
           "the settings of your installer changed ("
-              + LockedSettingsCheck.difference(entry.installer().lockLines(), now.lockLines())
+              + LockedSettingsCheck.describeChanges(entry.installer().lockLines(), now.lockLines())
               + ")");
     }
     if (settings.asOf().isPresent()
-        && entry.asOf().isPresent()
-        && !settings.asOf().equals(entry.asOf())) {
+        && entry.cutoff().isPresent()
+        && !settings.asOf().equals(entry.cutoff())) {
       add(Reason.DATE, entry, "its build tools are of another date");
     }
     entry.buildRequirements().stream()
         .filter(tool ->
-            !lock.requirement(tool).isSource()
+            !lock.requirement(tool).isSourceOnly()
                 && installer.needsSourceBuild(tool, entry.installer(), lock.fromSource()))
         .forEach(tool ->
             add(
@@ -312,7 +312,7 @@ public record LockStatus(
     if (place == null || place.folder().isPresent()) {
       return tool.isFromProject() != (place != null);
     }
-    return !tool.isSource()
+    return !tool.isSourceOnly()
         && installer
             .findRequirement(name)
             .map(entries::get)

@@ -41,23 +41,23 @@ record PackagePlanner(
 
   /// Adds a plan for each line to one of the two lists, and says which lock is used.
   void plan(List<PackagePlan> built, List<PublishedWheelPlan> taken, ProgressListener listener) {
-    Path file = BuildLockFile.of(input.path());
+    Path file = BuildLockFile.pathFor(input.path());
     boolean ignored = !request.settings().isolation();
     Optional<BuildLock> lock = ignored ? Optional.empty() : lock(file);
     if (ignored && Files.exists(file)) {
       listener.note(file + " is not used: --no-isolation installs nothing");
     }
-    if (!request.packages().synced()) {
+    if (!request.packages().isSynced()) {
       nameIdle(lock, listener);
     }
     // Without a table in the settings, the lock may choose published wheels.
     PackageSelection choice =
         request.packages().stated().isPresent()
             ? request.packages()
-            : request.packages().withPublishedOf(lock.stream().toList(), input.lines());
+            : request.packages().withOnlyBinaryFrom(lock.stream().toList(), input.lines());
     List<RequirementLine> lines = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
-      Optional<DistributionFile> wheel = lock.flatMap(one -> one.published(line));
+      Optional<DistributionFile> wheel = lock.flatMap(one -> one.findPublishedWheel(line));
       if (input.takesPublished(line, choice, interpreter.target())) {
         taken.add(new PublishedWheelPlan(line, wheel, Optional.of(pinFile())));
       } else {
@@ -99,10 +99,10 @@ record PackagePlanner(
       throw otherToolchain(shown, lock.get());
     }
     status.requireUsable(pinFile());
-    if (!request.packages().synced()) {
+    if (!request.packages().isSynced()) {
       listener.note("using the build tools pinned in " + shown);
     }
-    lock.get().otherPython(interpreter).ifPresent(text -> listener.warn(shown + " " + text));
+    lock.get().pythonMismatchWarning(interpreter).ifPresent(text -> listener.warn(shown + " " + text));
     status.warnings(shown).forEach(listener::warn);
     for (RequirementLine line : lines) {
       PinSource.Locked pins =
@@ -116,7 +116,7 @@ record PackagePlanner(
     ToolchainOptions asked = request.settings().toolchain();
     return AsamanException.badFile(
         shown,
-        asked.hermetic() && lock.hermetic().isEmpty()
+        asked.hermetic() && lock.hermeticToolchain().isEmpty()
             ? "is not hermetic"
             : "does not pin the toolchain " + asked.spec().orElseThrow(),
         "run " + command() + " " + asked.toCommandLine());
@@ -128,8 +128,8 @@ record PackagePlanner(
       return own;
     }
     if (own.isPresent()
-        && !BuildLockWriter.portable(own.get().only(bundled.get().packages().keySet()))
-            .equals(BuildLockWriter.portable(bundled.get()))) {
+        && !BuildLockWriter.renderPortable(own.get().restrictTo(bundled.get().packages().keySet()))
+            .equals(BuildLockWriter.renderPortable(bundled.get()))) {
       throw AsamanException.staleLock(pinFile(), "it was made with a different " + file);
     }
     return bundled;
@@ -175,9 +175,9 @@ record PackagePlanner(
 
   /// A sync and a hermetic build write their lock with the same options as they build with.
   private boolean isAsOf(BuildLock lock, ResolutionCutoff asked) {
-    return (lock.hermetic().isPresent() || request.packages().synced())
+    return (lock.hermeticToolchain().isPresent() || request.packages().isSynced())
         && lock.packages().values().stream()
-            .flatMap(one -> one.asOf().stream())
+            .flatMap(one -> one.cutoff().stream())
             .allMatch(date -> date.instant().equals(asked.instant()));
   }
 }

@@ -26,7 +26,7 @@ public sealed interface PinSource {
     }
 
     public boolean pinsPython() {
-      return lock.hermetic().isPresent();
+      return lock.hermeticToolchain().isPresent();
     }
 
     /// Markers are evaluated for the Python among the shared packages of a hermetic lock. Throws

@@ -32,12 +32,12 @@ public record ProjectPlan(
   }
 
   public PinFile pinFile() {
-    return new PinFile(BuildLockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK, strict);
+    return new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK, strict);
   }
 
   /// The installer's settings for the project. Its lock decides, if there is one.
   public InstallerSettings settings() {
-    return lock.map(pinned -> pinned.project().installer()).orElseGet(this::currentSettings);
+    return lock.map(pinned -> pinned.projectEntry().installer()).orElseGet(this::currentSettings);
   }
 
   public InstallerSettings currentSettings() {

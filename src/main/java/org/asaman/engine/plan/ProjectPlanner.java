@@ -41,7 +41,7 @@ record ProjectPlanner(BuildPlan run, InputFileCache files, ProgressListener list
       }
       return ProjectPlan.unlocked(folder, installer);
     }
-    Optional<ResolutionCutoff> date = lock.project().asOf();
+    Optional<ResolutionCutoff> date = lock.projectEntry().cutoff();
     refuseIf(
         date.isPresent()
             && settings
@@ -65,7 +65,7 @@ record ProjectPlanner(BuildPlan run, InputFileCache files, ProgressListener list
             strict);
     if (plan.lock().isPresent()) {
       listener.note("using the build tools pinned in " + file);
-      lock.otherPython(python).ifPresent(text -> listener.warn(file + " " + text));
+      lock.pythonMismatchWarning(python).ifPresent(text -> listener.warn(file + " " + text));
       LockStatus status = LockStatus.of(plan, python, settings);
       status.requireUsable(found.file());
       status.warnings(file).forEach(listener::warn);

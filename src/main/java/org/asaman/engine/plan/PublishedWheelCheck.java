@@ -28,11 +28,11 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   boolean isPlausible() {
     // A 32-bit Python on Linux reports the platform of its 64-bit kernel.
     boolean mayBe32Bit =
-        lock.hermetic().isEmpty() && wheel.filename().matches(".*_(i686|armv7l)\\.whl");
+        lock.hermeticToolchain().isEmpty() && wheel.filename().matches(".*_(i686|armv7l)\\.whl");
     return wheel.isPermittedBy(line)
         && wheel.mayHaveAnyHash(line.hashesOf(wheel.filename()))
         && WheelName.tryParse(wheel.filename())
-            .filter(name -> mayBe32Bit || lock.mayBuild(name))
+            .filter(name -> mayBe32Bit || lock.canProduce(name))
             .isPresent();
   }
 
@@ -47,7 +47,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
     if (systems.stream().noneMatch(system -> system.isCompatible(wheel))) {
       throw file.refuse(
           "the published " + wheel.filename() + " does not fit Python " + lock.target(),
-          lock.hermetic().isPresent() ? "" : "verify on the kind of system that made this lock");
+          lock.hermeticToolchain().isPresent() ? "" : "verify on the kind of system that made this lock");
     }
     if (line.target() instanceof RequirementTarget.Named && line.files().isEmpty()) {
       requireListedName(file, release, index.get());
@@ -104,9 +104,9 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   /// glibc or macOS.
   private Stream<SupportedTags> systems(Supplier<List<Interpreter>> pythons) {
     LockedInterpreter locked = lock.interpreter();
-    if (lock.hermetic().isPresent()) {
+    if (lock.hermeticToolchain().isPresent()) {
       return Stream.of(
-          SupportedTags.ofCPython(locked.name(), locked.platform(), lock.hermetic().get().glibcVersion()));
+          SupportedTags.ofCPython(locked.name(), locked.platform(), lock.hermeticToolchain().get().glibcVersion()));
     }
     SupportedTags machine =
         pythons.get().stream()

@@ -35,12 +35,12 @@ public record RequirementsInput(
     return config.findSyncTable(path).isPresent()
         ? config
         : config.withSeedsAndAllowBinary(
-            lock.binaries(BuildToolWheel.Origin.SEED), lock.binaries(BuildToolWheel.Origin.ALLOWED));
+            lock.binaryTools(BuildToolWheel.Origin.SEED), lock.binaryTools(BuildToolWheel.Origin.ALLOWED));
   }
 
   /// Whether the published wheel of a line is taken. No patch can apply to that.
   public boolean takesPublished(RequirementLine line, PackageSelection choice, PythonTarget target) {
-    if (!choice.isBinary(line, config, target)) {
+    if (!choice.usesPublishedWheel(line, config, target)) {
       return false;
     }
     if (isPatched(line)) {

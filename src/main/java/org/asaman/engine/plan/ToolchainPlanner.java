@@ -65,10 +65,10 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
                 hermetic.stream()
                     .findFirst()
                     .flatMap(lock -> lock.content().get())
-                    .map(MultiTargetLock::all))
+                    .map(MultiTargetLock::locks))
             .orElse(List.of())
             .stream()
-            .flatMap(one -> one.hermetic().stream())
+            .flatMap(one -> one.hermeticToolchain().stream())
             .toList();
     if (locked.isEmpty()) {
       List<Path> plain =
@@ -177,20 +177,20 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
     }
     Optional<ToolchainSpec> stated = before.hermetic().stream().findFirst();
     HermeticBuildRules rules = kind.rules();
-    List<String> pythons = kind.minors();
+    List<String> pythons = kind.minorVersions();
     refuseIf(
         (pythons.size() > 1 || !kind.platforms().equals(List.of(Platform.BUILD_HOST)))
             && !rules.hasLockTargets(),
         "a lock with the first build rules holds one Python, on " + Platform.BUILD_HOST,
         "run asaman lock " + before.file().input() + " --upgrade first, which changes your wheels");
     refuseIf(
-        pythons.size() > MultiTargetLock.MOST,
-        "a lock holds at most " + MultiTargetLock.MOST + " Pythons",
+        pythons.size() > MultiTargetLock.MAX_PYTHONS,
+        "a lock holds at most " + MultiTargetLock.MAX_PYTHONS + " Pythons",
         "name fewer");
     return kind.targets().stream()
         .map(target -> {
           Optional<PinnedToolchain> old =
-              choice.findReusableToolchain(there.map(lock -> lock.nearest(target)));
+              choice.findReusableToolchain(there.map(lock -> lock.bestMatch(target)));
           ToolchainSpec spec =
               spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), target)
                   .with(rules);
@@ -207,8 +207,8 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
             .packages()
             .stated()
             .map(PackageSelection.Stated::kind)
-            .or(() -> locks.getFirst().summary().get().kind())
-            .orElse(LockOptions.PLAIN);
+            .or(() -> locks.getFirst().summary().get().options())
+            .orElse(LockOptions.DEFAULT);
     boolean hermetic = had.hermetic() || request.settings().toolchain().hermetic();
     refuseIf(
         !hermetic && Math.max(request.pythons().size(), had.pythons().size()) > 1,
@@ -224,7 +224,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, P
             choice.buildDeps().map(BuildDepsMode.SOURCE::equals).orElse(had.fromSource()));
     return !hermetic || (request.pythons().isEmpty() && !kind.pythons().isEmpty())
         ? kind
-        : kind.forMinors(pythons());
+        : kind.withMinorVersions(pythons());
   }
 
   /// The minor versions that the request names. They need not be installed.

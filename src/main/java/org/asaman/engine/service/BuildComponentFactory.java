@@ -149,7 +149,7 @@ final class BuildComponentFactory {
             settings.isolation(),
             new Lazy<>(plan::projectsOfInputs),
             system.buildStrategy());
-    crateProvider = new CrateProvider(store, this::newCrateVendorer, plan.request().packages().synced(), listener);
+    crateProvider = new CrateProvider(store, this::newCrateVendorer, plan.request().packages().isSynced(), listener);
     frontend =
         new BuildFrontend(
             store,
@@ -289,11 +289,11 @@ final class BuildComponentFactory {
       case TargetPlan.ToCache cache -> outputHandler = newCacheOutputHandler(cache.existingWheels());
       case TargetPlan.ToLoadTest loadTest -> {
         return new TargetBuildResult(
-            Optional.empty(), newCacheOutputHandler(loadTest.existingWheels()).tryShared(loadTest.sharedWheels()));
+            Optional.empty(), newCacheOutputHandler(loadTest.existingWheels()).loadTestShared(loadTest.sharedWheels()));
       }
     }
     return target.lock().isPresent()
-        ? lockAndBuild(target.lock().get(), new PackagePinner.Builds(target.buildPlan(), outputHandler), jobs)
+        ? lockAndBuild(target.lock().get(), new PackagePinner.RequestedBuilds(target.buildPlan(), outputHandler), jobs)
         : new TargetBuildResult(
             Optional.empty(), outputHandler.finish(buildAll(projects, jobs, outputHandler), plan.published(), jobs));
   }
@@ -302,7 +302,7 @@ final class BuildComponentFactory {
     WheelOutputHandler outputHandler =
         newOutputHandler(store.createTempFolder("wheels"), new ReusableWheels(), /* locked= */ true);
     existingWheels.forEach(
-        (release, wheel) -> outputHandler.wheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
+        (release, wheel) -> outputHandler.completedWheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
     return outputHandler;
   }
 
@@ -362,11 +362,11 @@ final class BuildComponentFactory {
         otherPlan -> new BuildComponentFactory(context, otherPlan, cluster, listener).newRecipeRebuilder(systemFactory));
   }
 
-  private TargetBuildResult lockAndBuild(LockPlan lockPlan, PackagePinner.Builds builds, int jobs)
+  private TargetBuildResult lockAndBuild(LockPlan lockPlan, PackagePinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
     if (!plan.projects().isEmpty()) {
       ProjectLocker locker = new ProjectLocker(system, newProjectSdistBuilder(), frontend, newLockEntryFactory(lockPlan), listener);
-      return new TargetBuildResult(Optional.of(locker.make(plan.projects().getFirst())), List.of());
+      return new TargetBuildResult(Optional.of(locker.lock(plan.projects().getFirst())), List.of());
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
       PackagePinner pinner =

@@ -137,7 +137,7 @@ public final class BuildService implements AutoCloseable {
       result
           .lock()
           .ifPresent(lock ->
-              new LockedSettingsCheck(store(), target.lock().orElseThrow().file()).remember(lock));
+              new LockedSettingsCheck(store(), target.lock().orElseThrow().file()).markTrusted(lock));
       return result;
     }
   }
@@ -164,27 +164,27 @@ public final class BuildService implements AutoCloseable {
                 context,
                 planner.listener())
             : Optional.empty();
-    Optional<List<PackageOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildCache::find);
+    Optional<List<PackageOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildCache::restore);
     if (cachedOutcomes.isPresent()) {
       return new BuildResult(
-          List.of(new BuildResult.Python(draftPlans.getFirst().python(), cachedOutcomes.get())), inputs);
+          List.of(new BuildResult.InterpreterResult(draftPlans.getFirst().python(), cachedOutcomes.get())), inputs);
     }
     // From here on, the last-run cache records notes and warnings, so that a cache hit can replay
     // them.
-    ProgressListener listener = lastBuildCache.<ProgressListener>map(LastBuildCache::memory).orElse(planner.listener());
+    ProgressListener listener = lastBuildCache.<ProgressListener>map(LastBuildCache::runCache).orElse(planner.listener());
     BuildPlanner recordingPlanner = new BuildPlanner(context, planner.files(), planner.systems(), listener);
     BuildResult result =
         new BuildResult(
             buildPlans(draftPlans.stream().map(recordingPlanner::complete).toList(), recordingPlanner), inputs);
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(PackageOutcome.Failed.class::isInstance)) {
-      result.pythons().stream().flatMap(MissingDependencyCheck::of).forEach(listener::warn);
+      result.interpreterResults().stream().flatMap(MissingDependencyCheck::warnings).forEach(listener::warn);
     }
-    lastBuildCache.ifPresent(cache -> cache.keep(result.outcomes()));
+    lastBuildCache.ifPresent(cache -> cache.save(result.outcomes()));
     return result;
   }
 
-  private List<BuildResult.Python> buildPlans(List<BuildPlan> plans, BuildPlanner planner)
+  private List<BuildResult.InterpreterResult> buildPlans(List<BuildPlan> plans, BuildPlanner planner)
       throws InterruptedException {
     ProgressListener listener = planner.listener();
     List<List<ProjectSdist>> sdists = new ArrayList<>();
@@ -195,7 +195,7 @@ public final class BuildService implements AutoCloseable {
           !sdists.isEmpty() && plan.request().settings().layout() != OutputLayout.WHEELS;
       sdists.add(buildSdists(plan, reuseSdists ? sdists.getFirst() : List.of(), listener));
     }
-    List<BuildResult.Python> results = new ArrayList<>();
+    List<BuildResult.InterpreterResult> results = new ArrayList<>();
     ReusableWheels reusableWheels = new ReusableWheels();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
@@ -205,7 +205,7 @@ public final class BuildService implements AutoCloseable {
           new TargetPlan(
               plan, Optional.empty(), new TargetPlan.ToOutput(sdists.get(results.size()), reusableWheels));
       results.add(
-          new BuildResult.Python(
+          new BuildResult.InterpreterResult(
               plan.python(), build(target, newPlanner(planner.files(), listener)).outcomes()));
     }
     return results;
@@ -270,8 +270,8 @@ public final class BuildService implements AutoCloseable {
         return components.buildAll(sdists, jobs, handler);
       }
       WheelOutputHandler outputHandler = components.newOutputHandler(new ReusableWheels());
-      List<WheelOutputHandler.Pending> pendingWheels = new CopyOnWriteArrayList<>();
-      List<T> results = new ArrayList<>(components.buildAll(sdists, jobs, outputHandler.before(handler, pendingWheels)));
+      List<WheelOutputHandler.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
+      List<T> results = new ArrayList<>(components.buildAll(sdists, jobs, outputHandler.andThen(handler, pendingWheels)));
       for (PackageOutcome outcome : outputHandler.finish(pendingWheels, plan.published(), jobs)) {
         if (outcome instanceof PackageOutcome.Failed failure) {
           results.add(handler.failed(failure));
@@ -342,13 +342,13 @@ public final class BuildService implements AutoCloseable {
     BuildLock lock =
         entries.stream()
             .findFirst()
-            .map(firstEntry -> firstEntry.lock().only(releases))
+            .map(firstEntry -> firstEntry.lock().restrictTo(releases))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     request.requirements().getFirst(),
                     "has no line that applies here and is built from source",
                     ""));
-    SortedMap<String, Digest> files = newLocalComponents(plan, listener).newBundleCreator().run(lock);
+    SortedMap<String, Digest> files = newLocalComponents(plan, listener).newBundleCreator().fetchAll(lock);
     OfflineBundle.write(output, lock, files, request.settings().epoch(), context.store());
     return files;
   }

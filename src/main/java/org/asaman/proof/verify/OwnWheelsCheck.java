@@ -65,7 +65,7 @@ final class OwnWheelsCheck {
           "install the wheels first");
     }
     warn();
-    EnvironmentComparison comparison = check.compareAll(wheels, Optional.of(folder.place()));
+    EnvironmentComparison comparison = check.compareAll(wheels, Optional.of(folder.location()));
     wheels
         .keySet()
         .forEach(release -> {
@@ -95,7 +95,7 @@ final class OwnWheelsCheck {
             List.of(),
             false,
             Optional.empty(),
-            Optional.of(folder.place()),
+            Optional.of(folder.location()),
             false));
   }
 
@@ -120,7 +120,7 @@ final class OwnWheelsCheck {
   private boolean isLabelledBuild(Release release, LockedPackages locked) {
     Version plain = release.version().withoutLocal();
     return locked.has(new Release(release.name(), plain))
-        && folder.of(release).stream()
+        && folder.wheelsOf(release).stream()
             .flatMap(wheel -> wheel.buildRecord().stream())
             .anyMatch(
                 record -> Version.tryParse(record.inputs().version()).equals(Optional.of(plain)));
@@ -160,8 +160,8 @@ final class OwnWheelsCheck {
   }
 
   private void identifyAmongOurs(Release release) {
-    Optional<WheelFolder.Checked> ours =
-        folder.of(release).stream()
+    Optional<WheelFolder.CheckedWheel> ours =
+        folder.wheelsOf(release).stream()
             .min(
                 Comparator.comparingLong(wheel -> check.compare(release, wheel.file()).distance()));
     boolean same =
@@ -170,21 +170,21 @@ final class OwnWheelsCheck {
             .isPresent();
     Optional<Path> published = same ? Optional.empty() : published(release);
     published
-        .or(() -> ours.map(WheelFolder.Checked::file))
+        .or(() -> ours.map(WheelFolder.CheckedWheel::file))
         .ifPresent(wheel -> wheels.put(release, wheel));
     String what = published.isPresent() ? "the published wheel is installed" : "is installed";
     if (ours.isEmpty()) {
       fail(
           release,
           Result.DIFFERS,
-          what + ", and " + folder.place() + " has no wheel of it; build it, or uninstall it");
+          what + ", and " + folder.location() + " has no wheel of it; build it, or uninstall it");
     } else if (published.isPresent()) {
       fail(
           release,
           Result.DIFFERS,
           what
               + ", not the one in "
-              + folder.place()
+              + folder.location()
               + "; run asaman sync, or install again as asaman build says");
     } else {
       results.put(release, equal(ours.get()));
@@ -192,7 +192,7 @@ final class OwnWheelsCheck {
   }
 
   private void warn() {
-    folder.passedOver().forEach(text -> check.listener().warn(text));
+    folder.warnings().forEach(text -> check.listener().warn(text));
     Set<ProjectName> installed =
         results.keySet().stream().map(Release::name).collect(Collectors.toSet());
     List<String> unused =
@@ -203,7 +203,7 @@ final class OwnWheelsCheck {
     if (!unused.isEmpty()) {
       check
           .listener()
-          .note("in " + folder.place() + ", and not installed: " + ProblemFormatter.some(unused, 10));
+          .note("in " + folder.location() + ", and not installed: " + ProblemFormatter.some(unused, 10));
     }
   }
 
@@ -217,10 +217,10 @@ final class OwnWheelsCheck {
     return !WheelContents.of(ZipArchive.listFileNames(wheel).orElse(List.of())).lacks(installed).isEmpty();
   }
 
-  private VerificationResult equal(WheelFolder.Checked wheel) {
+  private VerificationResult equal(WheelFolder.CheckedWheel wheel) {
     Artifact artifact = Artifact.of(WheelName.of(wheel.file()), wheel.hash().hex());
     List<Cause> causes =
-        WheelFolder.hasRecord(wheel.file()) || folder.fetched().test(wheel.file())
+        WheelFolder.hasRecord(wheel.file()) || folder.isOwnWheel().test(wheel.file())
             ? List.of()
             : List.of(Cause.NO_RECORD);
     return VerificationResult.of(

@@ -55,7 +55,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
           file,
           "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python));
     }
-    lock.otherPython(python).ifPresent(text -> log.warn(file.path() + " " + text));
+    lock.pythonMismatchWarning(python).ifPresent(text -> log.warn(file.path() + " " + text));
     return new TargetPlan.ToCache(plan.finished(target));
   }
 }

@@ -106,7 +106,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
             results.outcomes().stream().flatMap(outcome -> outcome.placed().stream()))
         .forEach(file -> {
           WheelName name = WheelName.of(file);
-          if (python.installs(name)) {
+          if (python.canInstall(name)) {
             existing.put(name.release(), file);
           }
         });

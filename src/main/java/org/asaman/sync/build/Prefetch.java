@@ -119,7 +119,7 @@ final class Prefetch implements AutoCloseable {
       Supplier<PinnedToolchain> solver =
           plan.project().needsNewLock()
               ? planner.toolchainToLock(request, channel)
-              : target.lock().hermetic()::orElseThrow;
+              : target.lock().hermeticToolchain()::orElseThrow;
       OnceMap<PythonTarget, PinnedToolchain> solutions = new OnceMap<>();
       shared = () -> solutions.get(target.key(), solver::get);
     }

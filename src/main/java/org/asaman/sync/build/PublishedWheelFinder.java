@@ -59,7 +59,7 @@ final class PublishedWheelFinder {
             .allMatch(planned ->
                 !planned.target().input().isPatched(planned.line())
                     && publishedFor(planned.line()).orElse(List.of()).stream()
-                        .anyMatch(planned.target().python()::installs));
+                        .anyMatch(planned.target().python()::canInstall));
   }
 
   /// Makes an entry for one platform or Python apply everywhere, if its wheel fits other targets
@@ -69,14 +69,14 @@ final class PublishedWheelFinder {
         wheelsOf(name).stream()
             .flatMap(planned ->
                 publishedFor(planned.line()).orElse(List.of()).stream()
-                    .filter(planned.target().python()::installs))
+                    .filter(planned.target().python()::canInstall))
             .toList();
     Predicate<WheelName> fitsOthers =
         wheel ->
             wheel.isForAnyPlatform()
                 || plan.project().targets().stream()
                     .anyMatch(target ->
-                        !target.key().isCoveredBy(name) && target.python().mayInstall(wheel));
+                        !target.key().isCoveredBy(name) && target.python().matchesAbiAndPlatform(wheel));
     return !fitting.isEmpty() && fitting.stream().allMatch(fitsOthers)
         ? OnlyBinary.of(name.name())
         : name;
@@ -100,7 +100,7 @@ final class PublishedWheelFinder {
     return wheelsOf(name).stream()
         .anyMatch(planned ->
             publishedFor(planned.line())
-                .filter(all -> all.stream().noneMatch(planned.target().python()::installs))
+                .filter(all -> all.stream().noneMatch(planned.target().python()::canInstall))
                 .isPresent());
   }
 
@@ -118,7 +118,7 @@ final class PublishedWheelFinder {
       for (PlannedWheel planned : wheelsOf(name)) {
         if (planned.action() == PlannedWheel.Action.DOWNLOAD
             && publishedFor(planned.line())
-                .filter(all -> all.stream().noneMatch(planned.target().python()::mayInstall))
+                .filter(all -> all.stream().noneMatch(planned.target().python()::matchesAbiAndPlatform))
                 .isPresent()) {
           throw AsamanException.notFound(
               "a wheel of " + planned.subject() + " for Python " + planned.target().key(),

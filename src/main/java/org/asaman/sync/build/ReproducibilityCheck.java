@@ -64,7 +64,7 @@ final class ReproducibilityCheck {
         ? project
             .committedLock()
             .flatMap(lock -> lock.find(planned.target().key()))
-            .filter(old -> old.pinsAlike(planned.lockedRelease(), planned.target().lock()))
+            .filter(old -> old.hasSamePins(planned.lockedRelease(), planned.target().lock()))
             .isPresent()
         : oldInputs.contains(wheel.inputs().orElseThrow());
   }

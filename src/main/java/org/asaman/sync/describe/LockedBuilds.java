@@ -54,9 +54,9 @@ public final class LockedBuilds {
   private static List<Part> tools(LockedPackage entry, BuildLock lock) {
     return Stream.concat(
             Stream.of(entry),
-            lock.withSourceTools(entry.release()).stream()
+            lock.sourceBuildClosure(entry.release()).stream()
                 .flatMap(tool -> Stream.ofNullable(lock.packages().get(tool))))
-        .flatMap(user -> lock.pins(user).stream())
+        .flatMap(user -> lock.toolPins(user).stream())
         .map(pin -> tool(pin, lock))
         .distinct()
         .toList();
@@ -65,7 +65,7 @@ public final class LockedBuilds {
   /// A build tool gets a hash only if the lock allows a single wheel of it.
   private static Part tool(PinnedBuildRequirement pin, BuildLock lock) {
     List<String> hashes =
-        lock.files(pin).orElse(List.of()).stream()
+        lock.filesFor(pin).orElse(List.of()).stream()
             .filter(DistributionFile::isWheel)
             .map(file -> file.sha256().orElse(""))
             .toList();

@@ -78,7 +78,7 @@ final class FolderHashes implements HashSource {
             .flatMap(planned -> planned.published().stream())
             .map(DistributionFile::filename)
             .collect(Collectors.toSet());
-    return WheelFolder.in(
+    return WheelFolder.scan(
         wheels,
         layout.input(),
         VerifiedNotes.noted(List.of(layout.verifiedFile()))
@@ -99,7 +99,7 @@ final class FolderHashes implements HashSource {
   public List<MarkerEnvironment> environments() {
     return lock.hermetic().isEmpty()
         ? List.of(MarkerEnvironment.of(host))
-        : lock.content().get().orElseThrow().all().stream()
+        : lock.content().get().orElseThrow().locks().stream()
             .map(target ->
                 new MarkerEnvironment(
                     new Lazy<>(() -> target.interpreter().markers(host)),
@@ -113,7 +113,7 @@ final class FolderHashes implements HashSource {
         ? folder.get()
         : folder
             .get()
-            .only((release, wheel) ->
+            .filter((release, wheel) ->
                 GeneratedFiles.isForTarget(
                     plan.get(), environment.target().get(), release, wheel.hash()));
   }

@@ -67,7 +67,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
                 + plan.request().verifiedFile()
                 + " counts; run asaman sync")
         .without(absent::contains)
-        .only((release, wheel) ->
+        .filter((release, wheel) ->
             environment
                 .target()
                 .map(target -> GeneratedFiles.isForTarget(plan, target, release, wheel.hash()))
@@ -94,7 +94,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
     Set<Hash> hashes =
         content.lines().stream()
             .flatMap(line -> line.wheels().stream())
-            .map(WheelFolder.Checked::hash)
+            .map(WheelFolder.CheckedWheel::hash)
             .collect(Collectors.toSet());
     List<Problem> problems = new ArrayList<>();
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {

@@ -57,7 +57,7 @@ public final class WheelProvenanceCheck {
   public void require(VerifiedFile file, Optional<Witnesses> builders) {
     List<Problem> problems = new ArrayList<>();
     for (VerifiedFile.Line line : file.lines()) {
-      for (WheelFolder.Checked wheel : line.wheels()) {
+      for (WheelFolder.CheckedWheel wheel : line.wheels()) {
         if (WheelFolder.hasRecord(wheel.file()) || (builders.isPresent() && !isOnlyBinary(line))) {
           checkWheel(wheel.file(), builders).ifPresent(problems::add);
         }
@@ -73,8 +73,8 @@ public final class WheelProvenanceCheck {
     return line.published()
         && (installer.get().config().onlyBinary().contains(name)
             || lock.get().stream()
-                .flatMap(targets -> targets.all().stream())
-                .flatMap(target -> target.published().stream())
+                .flatMap(targets -> targets.locks().stream())
+                .flatMap(target -> target.publishedWheels().stream())
                 .anyMatch(wheel -> wheel.version(name).isPresent()));
   }
 
@@ -86,7 +86,7 @@ public final class WheelProvenanceCheck {
         Stream.concat(installer.get().requirements().stream(), input.lines().stream()).toList();
     List<Optional<BuildLock>> targets =
         lock.get()
-            .map(found -> found.all().stream().map(Optional::of).toList())
+            .map(found -> found.locks().stream().map(Optional::of).toList())
             .orElse(List.of(Optional.empty()));
     ExpectedBuildInputs expected =
         targets.stream()
@@ -101,7 +101,7 @@ public final class WheelProvenanceCheck {
               wheel.toString(),
               "",
               "is not the version in "
-                  + BuildLockFile.of(input.path())
+                  + BuildLockFile.pathFor(input.path())
                   + "; delete it, and run asaman build"));
     }
     return expected

@@ -83,7 +83,7 @@ public final class InstallStep {
         WheelsToInstall.of(
             target.select(input.lines()),
             new MultiTargetLock(project.targets().stream().map(SyncTarget::lock).toList())
-                .nearest(python.target()),
+                .bestMatch(python.target()),
             planned,
             python,
             request.installer());
@@ -105,7 +105,7 @@ public final class InstallStep {
     // Older versions kept no list of their installs, so assume they installed all that they built.
     Set<ProjectName> oldLock =
         project.committedLock().stream()
-            .flatMap(lock -> lock.all().stream())
+            .flatMap(lock -> lock.locks().stream())
             .flatMap(lock -> lock.releases().stream())
             .map(Release::name)
             .collect(Collectors.toSet());
@@ -128,9 +128,9 @@ public final class InstallStep {
       }
       // The installed files are hard links into uv's cache, so deleting that changes their ctime.
       planner.host().store().awaitDiscards();
-      log.memory().wrote(venv.folder());
-      log.memory().wrote(venv.folder().resolve(VirtualEnvironment.CONFIG));
-      venv.tool().stream().flatMap(tool -> tool.files(venv.folder())).forEach(log.memory()::wrote);
+      log.memory().recordWrite(venv.folder());
+      log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG));
+      venv.tool().stream().flatMap(tool -> tool.files(venv.folder())).forEach(log.memory()::recordWrite);
       return report;
     } catch (AsamanException e) {
       environment = readEnvironment();

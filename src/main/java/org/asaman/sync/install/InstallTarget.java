@@ -69,7 +69,7 @@ public record InstallTarget(
                   + wanted.name()
                   + ", so uv run would replace this environment of Python "
                   + python.name().minor(),
-              request.kind().minors().contains(wanted.minor()) && environment.exists()
+              request.kind().minorVersions().contains(wanted.minor()) && environment.exists()
                   ? "delete " + environment.folder() + " and run this again, or unset UV_PYTHON"
                   : "unset UV_PYTHON, or add that Python with asaman sync --python");
         });
@@ -109,7 +109,7 @@ public record InstallTarget(
     Function<Path, Interpreter> probe =
         program ->
             Interpreter.probe(program.toString(), host.environment(), ExecutionContext.HOST, host.hostFileCache());
-    List<String> chosen = finder.planner().kindToLock(request.build(), request.upgrade()).minors();
+    List<String> chosen = finder.planner().kindToLock(request.build(), request.upgrade()).minorVersions();
     List<LockedInterpreter> pythons =
         locked.stream()
             .filter(python -> !request.kind().hermetic() || chosen.contains(python.minor()))
@@ -124,7 +124,7 @@ public record InstallTarget(
           .or(() ->
               finder
                   .uvProgram()
-                  .filter(named -> pythons.stream().anyMatch(LockedInterpreter.of(named)::fits)))
+                  .filter(named -> pythons.stream().anyMatch(LockedInterpreter.of(named)::isCompatibleWith)))
           .orElseGet(() -> finder.installed(pythons, ", or add --no-install"));
     }
     if (!Files.exists(environment.python())) {

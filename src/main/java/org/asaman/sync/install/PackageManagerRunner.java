@@ -93,7 +93,7 @@ public record PackageManagerRunner(
           Optional<Path> venv = adapter().queryLocation(this);
           venv.ifPresent(folder -> {
             files(folder).forEach(memory::watch);
-            memory.keep(folder.toString());
+            memory.save(folder.toString());
           });
           return venv;
         });

@@ -49,16 +49,16 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
     Map<Release, List<WheelFile>> anyLocal =
         wheels.stream().collect(Collectors.groupingBy(wheel -> wheel.release().withoutLocal()));
     BestWheelSelector choice = new BestWheelSelector(python::tags);
-    List<LockedPackage> locked = lock.requested();
+    List<LockedPackage> locked = lock.requestedPackages();
     Map<ProjectName, Entry> byName = new TreeMap<>();
     List<RequirementLine> missing = new ArrayList<>();
     for (RequirementLine line : lines) {
       Optional<WheelFile> match =
-          lock.published(line)
+          lock.findPublishedWheel(line)
               .map(file -> WheelName.parse(file.filename()).release())
               .or(() ->
                   locked.stream()
-                      .filter(pin -> pin.meets(line))
+                      .filter(pin -> pin.satisfies(line))
                       .findFirst()
                       .map(LockedPackage::release))
               .flatMap(release ->
@@ -67,7 +67,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
                       WheelFile::name));
       if (match.isEmpty()) {
         refuseIf(
-            lock.interpreter().fits(LockedInterpreter.of(python))
+            lock.interpreter().isCompatibleWith(LockedInterpreter.of(python))
                 && line.project()
                     .filter(name ->
                         lock.releases().stream().noneMatch(release -> release.name().equals(name)))
@@ -104,7 +104,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   private static String samePlatformHint(
       List<RequirementLine> missing, BuildLock lock, Interpreter python) {
 
-    return lock.interpreter().fits(LockedInterpreter.of(python))
+    return lock.interpreter().isCompatibleWith(LockedInterpreter.of(python))
             && python.tags().stream().anyMatch(tag -> tag.toString().contains("-manylinux_2_28_"))
         ? "they need a newer system, so take the published wheels with "
             + String.join(
@@ -119,7 +119,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
 
   private static String otherPlatformHint(BuildLock lock, Interpreter python, PackageManager tool) {
     return Platform.find(python.platform())
-        .filter(_ -> lock.hermetic().isPresent())
+        .filter(_ -> lock.hermeticToolchain().isPresent())
         .map(platform ->
             "use %s here, or run asaman sync --platform %s --platform %s on x86-64 Linux"
                 .formatted(tool.format().installCommand(), lock.target().platform(), platform))

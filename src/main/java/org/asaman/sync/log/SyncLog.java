@@ -45,7 +45,7 @@ public final class SyncLog implements ProgressListener {
 
   /// Reports a written file, and records its new state so that the next run sees it as unchanged.
   public void wrote(Path file, SyncChange change) {
-    memory.wrote(file);
+    memory.recordWrite(file);
     report(change);
   }
 
@@ -90,7 +90,7 @@ public final class SyncLog implements ProgressListener {
   public void remember(String summary) {
     if (!worked || !warned) {
       memory.watchReads();
-      memory.keep(summary);
+      memory.save(summary);
     }
   }
 }

@@ -142,16 +142,16 @@ public record PlannedWheel(
   public boolean hasInstallerSettings() {
     BuildLock lock = target.lock();
     return entry().stream()
-        .flatMap(entry -> lock.withSourceTools(entry.release()).stream())
+        .flatMap(entry -> lock.sourceBuildClosure(entry.release()).stream())
         .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
         .allMatch(entry ->
-            LockedSettingsCheck.outdated(
+            LockedSettingsCheck.findMismatch(
                     lockFile(false), entry, target.input().installer().forPackage(entry.release().name()))
                 .isEmpty());
   }
 
   private PinFile lockFile(boolean strict) {
-    return new PinFile(BuildLockFile.of(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
+    return new PinFile(BuildLockFile.pathFor(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
   }
 
   /// Whether a build tool comes from a local folder or git. Such a tool can change without a new
@@ -161,7 +161,7 @@ public record PlannedWheel(
         .flatMap(entry -> entry.buildRequirements().stream())
         .anyMatch(tool ->
             target.input().installer().nonIndexSources().containsKey(tool.name())
-                && target.lock().requirement(tool).isSource());
+                && target.lock().requirement(tool).isSourceOnly());
   }
 
   PlannedWheel with(Action newAction, Optional<WheelFile> newWheel) {

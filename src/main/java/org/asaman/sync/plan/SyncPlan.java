@@ -108,7 +108,7 @@ public final class SyncPlan {
         .filter(
             other -> other.line().project().equals(name) && source(other).equals(source(missing)))
         .flatMap(other -> other.wheel().stream())
-        .filter(wheel -> missing.target().python().installs(wheel.name()))
+        .filter(wheel -> missing.target().python().canInstall(wheel.name()))
         .findFirst()
         .map(wheel -> missing.with(PlannedWheel.Action.SHARE, Optional.of(wheel)));
   }
@@ -142,7 +142,7 @@ public final class SyncPlan {
   private void requireOnlyForItsTarget(PlannedWheel planned) {
     Optional<WheelName> name = planned.published().map(file -> WheelName.parse(file.filename()));
     for (SyncTarget other : project.targets()) {
-      if (name.filter(other.python()::mayInstall).isPresent()
+      if (name.filter(other.python()::matchesAbiAndPlatform).isPresent()
           && !other.takesPublished(planned.line(), request())) {
         throw AsamanException.usage(
             "the published " + name.get().fileName() + " also fits Python " + other.key(),
@@ -265,7 +265,7 @@ public final class SyncPlan {
                 project.wheelsOf(release).stream()
                     .filter(project.listed()::has)
                     .map(WheelFile::name))
-            .filter(planned.target().python()::installs)
+            .filter(planned.target().python()::canInstall)
             .toList();
     return planned.needsBuildTag()
         || (!names.isEmpty()

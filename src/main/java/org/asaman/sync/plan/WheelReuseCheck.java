@@ -57,7 +57,7 @@ public final class WheelReuseCheck {
                 .map(file -> wheel.fileName().equals(file.filename()))
                 .orElseGet(() ->
                     planned.accepts(wheel.release())
-                        && planned.target().lock().interpreter().installs(wheel.name())))
+                        && planned.target().lock().interpreter().canInstall(wheel.name())))
         .sorted(
             Comparator.comparing((WheelFile wheel) -> !listed.has(wheel))
                 .thenComparing(wheel -> wheel.record().isEmpty()))

@@ -74,19 +74,19 @@ public record CommandLineOptions(
     if (!kind.hermetic()) {
       kind =
           named || kind.pythons().isEmpty()
-              ? kind.forMinors(List.of(pythons().defaultPython().name().minor()))
+              ? kind.withMinorVersions(List.of(pythons().defaultPython().name().minor()))
               : kind;
     } else {
       if (!named && stored.pythons().isEmpty()) {
         kind = kind.withPythons(List.of(projectPython()));
-      } else if (request.locked() && stored.minors().containsAll(kind.minors())) {
+      } else if (request.locked() && stored.minorVersions().containsAll(kind.minorVersions())) {
         // With --locked, --python only picks the environment's Python, as in a CI matrix.
         kind = kind.withPythons(stored.pythons());
       }
       if (request.locked() && stored.platforms().containsAll(kind.platforms())) {
         kind = kind.withPlatforms(stored.platforms());
       }
-      requireSupported(kind.minors());
+      requireSupported(kind.minorVersions());
       // The order of the Pythons may change only if no existing wheel depends on it.
       if (!request.locked()
           && (request.upgrade().upgradeAll() || Files.notExists(request.lockFile()))) {
@@ -116,7 +116,7 @@ public record CommandLineOptions(
             .lockOf(request.input())
             .summary()
             .get()
-            .kind()
+            .options()
             .orElse(LockOptions.newHermetic(List.of(), List.of()));
     return switch (request.layout().source()) {
       case TABLE -> request.build().packages().stated().orElseThrow().kind();

@@ -136,14 +136,14 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     boolean sameSelection = recorded.selection().equals(request.build().packages().selection());
     List<String> dropped =
         project.committedLock().stream()
-            .flatMap(lock -> lock.all().stream())
+            .flatMap(lock -> lock.locks().stream())
             .flatMap(lock -> lock.releases().stream())
             .distinct()
             .filter(omissions::isOmittedByGroupOrExtra)
             .map(Release::subject)
             .toList();
     if (!request.layout().hasTable()
-        && !recorded.synced()
+        && !recorded.isSynced()
         && sameSelection
         && recorded.selection().toOptions().isEmpty()
         && !dropped.isEmpty()) {
@@ -153,7 +153,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
           "name it once with --group or --extra, or drop these pins with asaman lock "
               + request.input());
     }
-    if (!recorded.synced() || !sameSelection) {
+    if (!recorded.isSynced() || !sameSelection) {
       omissions.groupAndExtraNotes(request.input()).forEach(listener::note);
     }
   }

@@ -35,7 +35,7 @@ public final class ProjectFinder {
       if (start.toString().isEmpty()
           && folders.indexOf(folder) < folders.indexOf(nearest)
           && !FileOwnership.readConfigIn(nearest).syncTables().isEmpty()
-          && BuildLockFile.lockedIn(folder).isEmpty()
+          && BuildLockFile.findLockedInputs(folder).isEmpty()
           && DependencyFileFinder.find(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
       }
@@ -81,7 +81,7 @@ public final class ProjectFinder {
   public static List<ProjectLayout> in(Path folder) {
     List<ProjectLayout> layouts = withTables(folder);
     return layouts.isEmpty()
-        ? BuildLockFile.lockedIn(folder).stream().distinct().map(ProjectLayout::of).toList()
+        ? BuildLockFile.findLockedInputs(folder).stream().distinct().map(ProjectLayout::of).toList()
         : layouts;
   }
 

@@ -63,13 +63,13 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   }
 
   private static ChoiceSource sourceWithoutTable(Path input) {
-    return switch (BuildLockFile.choice(BuildLockFile.of(input)).author()) {
+    return switch (BuildLockFile.readSelection(BuildLockFile.pathFor(input)).author()) {
       case SYNC -> ChoiceSource.DELETED_TABLE;
       case EARLIER_SYNC -> ChoiceSource.LOCK;
       // Older syncs left no trace in asaman's lock, so look for their comments in the verified
       // file.
       case LOCK ->
-          FileSnapshot.exists(BuildLockFile.of(input))
+          FileSnapshot.exists(BuildLockFile.pathFor(input))
                   && !VerifiedNotes.inputs(
                           ProjectFiles.readPrefix(OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
                       .isEmpty()
@@ -154,15 +154,15 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
 
   /// Old locks of asaman record no groups or extras, so this infers them from the locked packages.
   private PackageSelection choiceInLock() {
-    PackageSelection recorded = BuildLockFile.choice(BuildLockFile.of(input));
+    PackageSelection recorded = BuildLockFile.readSelection(BuildLockFile.pathFor(input));
     InputFileCache files = new InputFileCache(Map.of(), recorded.selection());
-    return recorded.synced()
+    return recorded.isSynced()
         ? recorded
         : files
             .lockOf(input)
             .readable()
-            .filter(lock -> lock.all().stream().anyMatch(target -> !target.published().isEmpty()))
-            .map(lock -> recorded.withPublishedOf(lock.all(), files.parsed(input).allEntries()))
+            .filter(lock -> lock.locks().stream().anyMatch(target -> !target.publishedWheels().isEmpty()))
+            .map(lock -> recorded.withOnlyBinaryFrom(lock.locks(), files.parsed(input).allEntries()))
             .orElse(recorded);
   }
 
@@ -175,12 +175,12 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     List<Path> others =
         Stream.concat(
                 rootSettings.syncTables().stream().map(SyncTable::input),
-                BuildLockFile.lockedIn(input.resolveSibling("")).stream())
+                BuildLockFile.findLockedInputs(input.resolveSibling("")).stream())
             .toList();
     for (Path other : others) {
       if (FileSnapshot.exists(other)
           && !isSame(other, input)
-          && (isSame(BuildLockFile.of(other), BuildLockFile.of(input))
+          && (isSame(BuildLockFile.pathFor(other), BuildLockFile.pathFor(input))
               || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {
         throw AsamanException.badFile(
             input, "would share its generated files with " + other, "rename one of them");

@@ -97,7 +97,7 @@ public final class ProjectReader {
   public static SyncProject withLock(SyncProject project, PythonFinder pythons, MultiTargetLock lock) {
     SyncRequest request = pythons.request();
     Optional<MultiTargetLock> newLock =
-        Optional.of(BuildLockFile.asWritten(lock, request.build().packages(), request.lockFile()));
+        Optional.of(BuildLockFile.roundTrip(lock, request.build().packages(), request.lockFile()));
     List<SyncTarget> targets =
         new RequirementSelector(project.files(), lock.first()::interpreter, pythons::defaultPython)
             .select(request, newLock);
@@ -130,7 +130,7 @@ public final class ProjectReader {
     BuildRequest build = options.withRequirementsAndSettings(options.requirements(), settings);
     SyncRequest request =
         SyncRequest.of(layout, build, SyncRequest.Mode.DEFAULT)
-            .with(kind.withPythons(stated.forMinors(kind.minors()).pythons()));
+            .with(kind.withPythons(stated.withMinorVersions(kind.minorVersions()).pythons()));
     return SettingsUpdate.of(
         new PythonFinder(request, planner).selector().withFullVersions(request, lock),
         Optional.of(lock));
@@ -150,13 +150,13 @@ public final class ProjectReader {
           new LockStatus.Difference(LockStatus.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
     }
     Set<LockStatus.Difference> differences = new LinkedHashSet<>();
-    PackageSelection recorded = lock.summary().get().recorded();
+    PackageSelection recorded = lock.summary().get().selection();
     PackageSelection chosen = request.build().packages();
     // Compare the groups and extras only if the lock records them, which the oldest locks do not.
-    if ((recorded.synced() || !recorded.options().isEmpty())
+    if ((recorded.isSynced() || !recorded.options().isEmpty())
         && (!recorded.selection().equals(chosen.selection())
             || (!request.usesTable()
-                && recorded.synced()
+                && recorded.isSynced()
                 && !recorded.onlyBinary().equals(chosen.onlyBinary())))) {
       String options =
           recorded.options().isEmpty() ? "no options" : String.join(" ", recorded.options());
@@ -187,7 +187,7 @@ public final class ProjectReader {
                     .noneMatch(wheel ->
                         listed.has(wheel)
                             && wheel.record().isPresent()
-                            && target.python().installs(wheel.name()))) {
+                            && target.python().canInstall(wheel.name()))) {
               listed.hashesOf(release).stream()
                   .filter(
                       hash -> !line.hashes().contains(hash) && !line.wheelHashes().contains(hash))

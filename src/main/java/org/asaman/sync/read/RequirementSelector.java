@@ -76,7 +76,7 @@ record RequirementSelector(
   }
 
   SyncRequest withFullVersions(SyncRequest request, MultiTargetLock lock) {
-    return withFullVersions(request, lock.all().stream().map(BuildLock::interpreter).toList());
+    return withFullVersions(request, lock.locks().stream().map(BuildLock::interpreter).toList());
   }
 
   /// A version such as 3.12 stands for its newest patch release that the project allows.

@@ -77,7 +77,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   private void addTools(
       String key, Set<ProjectName> stated, MultiTargetLock lock, BuildToolWheel.Origin origin) {
     Set<ProjectName> names = new HashSet<>(stated);
-    lock.all().forEach(target -> names.addAll(target.binaries(origin)));
+    lock.locks().forEach(target -> names.addAll(target.binaryTools(origin)));
     if (!names.equals(stated)) {
       topLevel.values().put(key, sorted(names));
     }
@@ -100,8 +100,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     set(
         "python",
         kind.pythons(),
-        stated.map(LockOptions::pythons).orElse(LockOptions.usualPython(settings)));
-    set("platform", names(kind.platforms()), names(stated.orElse(LockOptions.PLAIN).platforms()));
+        stated.map(LockOptions::pythons).orElse(LockOptions.configuredPython(settings)));
+    set("platform", names(kind.platforms()), names(stated.orElse(LockOptions.DEFAULT).platforms()));
     set("groups", sorted(now.groups()), sorted(before.groups()));
     set("all-groups", now.allGroups(), before.allGroups());
     set("extras", sorted(now.extras()), sorted(before.extras()));

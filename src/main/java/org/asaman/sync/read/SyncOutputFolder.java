@@ -127,7 +127,7 @@ public record SyncOutputFolder(
     Path parent = folder.resolve("..").normalize();
     return Stream.of(ancestors(Path.of(""), folder), ancestors(parent, folder))
         .flatMap(roots -> roots.stream().takeWhile(root -> !hasSyncTable(root)))
-        .filter(root -> !verifiedFiles(root).isEmpty() || !BuildLockFile.lockedIn(root).isEmpty())
+        .filter(root -> !verifiedFiles(root).isEmpty() || !BuildLockFile.findLockedInputs(root).isEmpty())
         .flatMap(root -> withoutTables(folder, root).stream())
         .findFirst()
         .or(() -> isLikelyOutput ? findInSubprojects(folder, parent) : Optional.empty());

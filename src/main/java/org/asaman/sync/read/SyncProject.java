@@ -45,7 +45,7 @@ public record SyncProject(
 
   /// The groups, extras and `only-binary` packages that asaman's lock was made with.
   public PackageSelection recordedChoice() {
-    return files.lockOf(request.input()).summary().get().recorded();
+    return files.lockOf(request.input()).summary().get().selection();
   }
 
   public boolean needsNewLock() {

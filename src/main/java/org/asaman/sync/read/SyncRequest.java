@@ -55,7 +55,7 @@ public record SyncRequest(
         layout,
         build,
         LockUpdateOptions.DEFAULT,
-        LockOptions.PLAIN,
+        LockOptions.DEFAULT,
         mode,
         Optional.empty(),
         WheelSources.BUILD_ONLY);
@@ -153,7 +153,7 @@ public record SyncRequest(
   }
 
   public Path lockFile() {
-    return BuildLockFile.of(input());
+    return BuildLockFile.pathFor(input());
   }
 
   public Path verifiedFile() {

@@ -43,7 +43,7 @@ public record SyncTarget(
     List<?> parts =
         List.of(
             wheel,
-            lock().pinsText(release),
+            lock().canonicalPinsText(release),
             request.build().settings().epoch(),
             repair.platform().orElse(""),
             repair.strip());

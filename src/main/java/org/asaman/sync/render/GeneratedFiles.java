@@ -72,7 +72,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     List<VerifiedFile> parts = new ArrayList<>();
     for (SyncTarget target : targets) {
       WheelFolder wheels =
-          all.only((release, wheel) ->
+          all.filter((release, wheel) ->
               !withMarkers || isForTarget(plan, target.key(), release, wheel.hash()));
       parts.add(
           new VerifiedFileGenerator(wheels, Set.of(), target::markers, _ -> {})
@@ -112,7 +112,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
       folder.add(
           wheel.release(),
           () ->
-              WheelFolder.Checked.withoutContent(
+              WheelFolder.CheckedWheel.withoutContent(
                   output.resolve(wheel.fileName()),
                   wheel.digest().size(),
                   wheel.hash(),

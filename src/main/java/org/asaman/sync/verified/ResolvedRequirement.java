@@ -62,7 +62,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
         wheels.versions(git.project()).stream()
             .filter(git::allows)
             .filter(version ->
-                wheels.of(new Release(git.project(), version)).stream()
+                wheels.wheelsOf(new Release(git.project(), version)).stream()
                     .flatMap(wheel -> wheel.buildRecord().stream())
                     .allMatch(record ->
                         record.inputs().sdist().filename().endsWith(git.source().archiveSuffix())))
@@ -97,7 +97,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           name + "==" + version);
     }
     if (versions.size() > 1) {
-      String contents = wheels.place() + " holds " + versions;
+      String contents = wheels.location() + " holds " + versions;
       throw new IllegalArgumentException(
           "'" + fileName + "' does not say which version it is, and " + contents);
     }

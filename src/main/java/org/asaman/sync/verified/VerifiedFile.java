@@ -48,12 +48,12 @@ public record VerifiedFile(
       Release release,
       SortedSet<String> extras,
       Optional<Marker> marker,
-      List<WheelFolder.Checked> wheels,
+      List<WheelFolder.CheckedWheel> wheels,
       boolean published,
       boolean exact) {
     SortedSet<Hash> hashes() {
       return wheels.stream()
-          .map(WheelFolder.Checked::hash)
+          .map(WheelFolder.CheckedWheel::hash)
           .collect(Collectors.toCollection(TreeSet::new));
     }
 
@@ -204,7 +204,7 @@ public record VerifiedFile(
     return text.toString();
   }
 
-  private static String toTomlTable(WheelFolder.Checked wheel, Path folder) {
+  private static String toTomlTable(WheelFolder.CheckedWheel wheel, Path folder) {
     Path path = wheel.file().toAbsolutePath().normalize();
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("name", TomlLiterals.string(String.valueOf(path.getFileName())));

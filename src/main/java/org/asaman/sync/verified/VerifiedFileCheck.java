@@ -66,7 +66,7 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
           wheels.add(
               entry.release(),
               () ->
-                  WheelFolder.Checked.withoutContent(
+                  WheelFolder.CheckedWheel.withoutContent(
                       file, /* size= */ 0, hash, published, Optional.empty()));
         }
       }

@@ -49,7 +49,7 @@ public record VerifiedFileGenerator(
   ///
   /// @throws AsamanException listing every wheel that is missing or rejected
   public VerifiedFile generate(RequirementsFile file, Path target) {
-    wheels.passedOver().forEach(listener::warn);
+    wheels.warnings().forEach(listener::warn);
     List<Problem> problems = new ArrayList<>();
     NavigableSet<VerifiedFile.Line> lines = new TreeSet<>(VerifiedFile.ORDER);
     for (RequirementLine line : file.lines()) {
@@ -128,7 +128,7 @@ public record VerifiedFileGenerator(
       return handleMissing(line, resolved);
     }
     Release release = new Release(name, resolved.version().get());
-    List<WheelFolder.Checked> found = wheels.of(release);
+    List<WheelFolder.CheckedWheel> found = wheels.wheelsOf(release);
     boolean published =
         found.stream().map(wheel -> isPublished(wheel, line)).reduce(false, Boolean::logicalOr);
     return Optional.of(
@@ -137,7 +137,7 @@ public record VerifiedFileGenerator(
   }
 
   /// Whether a wheel was downloaded from an index, as opposed to built by asaman.
-  private static boolean isPublished(WheelFolder.Checked wheel, RequirementLine line) {
+  private static boolean isPublished(WheelFolder.CheckedWheel wheel, RequirementLine line) {
     if (!wheel.readable() || wheel.buildRecord().isPresent()) {
       return wheel.foreign();
     }
@@ -169,6 +169,6 @@ public record VerifiedFileGenerator(
       return Optional.empty();
     }
     throw AsamanException.notFound(
-        line.origin() + ": wheel of " + resolved.label(), "in " + wheels.place(), wheels.hint());
+        line.origin() + ": wheel of " + resolved.label(), "in " + wheels.location(), wheels.hint());
   }
 }

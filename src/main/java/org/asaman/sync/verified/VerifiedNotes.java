@@ -62,7 +62,7 @@ public final class VerifiedNotes {
   ///
   /// @param known the data for the `# wheel:` lines, by file name
   static String of(VerifiedFile.Line line, Map<String, WheelNote> known) {
-    Function<WheelFolder.Checked, Optional<WheelNote>> lookup =
+    Function<WheelFolder.CheckedWheel, Optional<WheelNote>> lookup =
         wheel ->
             Optional.ofNullable(known.get(String.valueOf(wheel.file().getFileName())))
                 .filter(note -> note.size() == wheel.size());

@@ -136,7 +136,7 @@ public final class ProjectVerifier {
       return Coverage.NONE;
     }
     List<String> pythons =
-        kinds.stream().flatMap(kind -> kind.minors().stream()).distinct().toList();
+        kinds.stream().flatMap(kind -> kind.minorVersions().stream()).distinct().toList();
     List<Platform> platforms =
         kinds.stream().flatMap(kind -> kind.platforms().stream()).distinct().sorted().toList();
     Optional<String> targets = Optional.of(String.join(", ", pythons) + Platform.messageSuffix(platforms));

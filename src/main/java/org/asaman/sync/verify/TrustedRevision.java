@@ -73,7 +73,7 @@ record TrustedRevision(
     SyncRequest request = project.request();
     Path input = copy.file();
     Path verified = OutputFormat.REQUIREMENTS.beside(input);
-    copy.revision().orElseThrow().extractFiles(List.of(BuildLockFile.of(input), verified), copy.root());
+    copy.revision().orElseThrow().extractFiles(List.of(BuildLockFile.pathFor(input), verified), copy.root());
     try {
       Config before =
           copy.settings(ProjectRoot.settingsFolder(input).resolve("pyproject.toml"))
@@ -92,7 +92,7 @@ record TrustedRevision(
       MultiTargetLock lock =
           BuildLockReader.read(
               "",
-              TomlTableReader.text(BuildLockFile.of(input), TomlTableReader.LOCK_LIMIT, ""),
+              TomlTableReader.text(BuildLockFile.pathFor(input), TomlTableReader.LOCK_LIMIT, ""),
               request.lockFile().toAbsolutePath().resolveSibling(""));
       return LockOptions.of(lock).targets().equals(request.kind().targets())
           ? Optional.of(
@@ -128,7 +128,7 @@ record TrustedRevision(
             .published()
             .map(_ -> !line.wheelHashes().isEmpty() && pinsSamePublished(planned))
             .orElseGet(() ->
-                old.get().pinsAlike(release, current)
+                old.get().hasSamePins(release, current)
                     && planned.hasInstallerSettings()
                     && Set.copyOf(listed.notesOf(release))
                         .equals(Set.copyOf(project.listed().notesOf(release)))
@@ -140,7 +140,7 @@ record TrustedRevision(
   /// Whether the revision took the same published wheel for this Python and platform.
   boolean pinsSamePublished(PlannedWheel planned) {
     return lock.flatMap(targets -> targets.find(planned.target().lock().target()))
-        .filter(old -> old.published().contains(planned.published().orElseThrow()))
+        .filter(old -> old.publishedWheels().contains(planned.published().orElseThrow()))
         .isPresent();
   }
 
@@ -150,7 +150,7 @@ record TrustedRevision(
   boolean allowsOlderForm() {
     return lock.isEmpty()
         || listed.text().isEmpty()
-        || (lock.get().all().stream().noneMatch(target -> target.interpreter().freeThreaded())
+        || (lock.get().locks().stream().noneMatch(target -> target.interpreter().freeThreaded())
             && OutputFormat.REQUIREMENTS
                 .listed(project.request().verifiedFile(), listed.text())
                 .stream()

@@ -226,7 +226,7 @@ final class WheelVerifier {
     }
 
     boolean canRebuild =
-        planned.target().lock().hermetic().isEmpty()
+        planned.target().lock().hermeticToolchain().isEmpty()
             || planned.target().key().platform() == Platform.BUILD_HOST
             || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform);
     boolean stated = project.request().layout().choosesPublished(release.name());

@@ -30,7 +30,7 @@ final class FilesToCommit {
     for (WheelFile wheel : request.sources().hasWheelhouse() ? List.<WheelFile>of() : wheels) {
       Path file = request.output().resolve(wheel.fileName());
       displayed.put(file, request.output());
-      displayed.put(WheelFolder.record(file), request.output());
+      displayed.put(WheelFolder.recordPath(file), request.output());
     }
     Map<Path, String> ignored =
         new ProjectGit(request.root(), environment).ignored(displayed.keySet());

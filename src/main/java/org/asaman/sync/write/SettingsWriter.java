@@ -31,7 +31,7 @@ public final class SettingsWriter {
     SettingsUpdate update = SettingsUpdate.of(project, request);
     save(update.file(), update.edits(), log);
     return ConfigReader.parse(update.file(), SettingsUpdate.edited(update.file(), List.of()))
-        .withBuildOrder(request.input(), request.kind().minors());
+        .withBuildOrder(request.input(), request.kind().minorVersions());
   }
 
   public static void save(Path file, List<TomlEdit> edits, SyncLog log) {

@@ -54,7 +54,7 @@ record WheelFolderUpdate(
             }
           });
       if (WheelFolder.hasRecord(destination(wheel)) && !hasEqualRecord(wheel)) {
-        changed.add(WheelFolder.record(destination(wheel)));
+        changed.add(WheelFolder.recordPath(destination(wheel)));
       }
     }
     List<Path> committed = project.request().locked() ? tracked.among(changed) : List.of();
@@ -76,13 +76,13 @@ record WheelFolderUpdate(
       }
       Path _ =
           hasEqualRecord(wheel)
-              ? folder.place(wheel.fileName(), wheel.digest())
+              ? folder.write(wheel.fileName(), wheel.digest())
               : wheel.record().isEmpty()
-                  ? folder.placeWithoutRecord(wheel.fileName(), wheel.digest())
-                  : folder.place(
+                  ? folder.writeWithoutRecord(wheel.fileName(), wheel.digest())
+                  : folder.write(
                       wheel.fileName(), wheel.digest(), store.put(wheel.record().get().toBytes()));
     }
-    log.memory().wrote(output());
+    log.memory().recordWrite(output());
   }
 
   /// Deletes these wheels. Each JSON record goes first, so an interrupted run leaves no orphan.
@@ -90,7 +90,7 @@ record WheelFolderUpdate(
     for (WheelFile wheel : outdated) {
       saveCopy(wheel.file());
       try {
-        Files.deleteIfExists(WheelFolder.record(wheel.file()));
+        Files.deleteIfExists(WheelFolder.recordPath(wheel.file()));
         Files.deleteIfExists(wheel.file());
       } catch (IOException e) {
         throw AsamanException.badFile(wheel.file(), "cannot be removed", e, "delete it");
@@ -196,7 +196,7 @@ record WheelFolderUpdate(
   }
 
   private Optional<BuildRecord> existingRecord(WheelFile wheel) {
-    return ExceptionTranslator.get(() -> BuildRecord.read(WheelFolder.record(destination(wheel))));
+    return ExceptionTranslator.get(() -> BuildRecord.read(WheelFolder.recordPath(destination(wheel))));
   }
 
   /// Whether the JSON file beside the existing wheel lists the same hash and build inputs. It is

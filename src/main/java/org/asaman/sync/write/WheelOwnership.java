@@ -53,7 +53,7 @@ public final class WheelOwnership {
     this.listed = project.listed();
     this.locks =
         Stream.concat(
-                project.committedLock().stream().flatMap(lock -> lock.all().stream()),
+                project.committedLock().stream().flatMap(lock -> lock.locks().stream()),
                 project.targets().stream()
                     .flatMap(target -> target.status().stream())
                     .map(LockStatus::lock))
@@ -181,8 +181,8 @@ public final class WheelOwnership {
         || (!listed.inputsOf(wheel.release()).contains(wheel.inputs().orElseThrow())
             && locks.stream()
                 .anyMatch(lock ->
-                    lock.interpreter().installs(wheel.name())
-                        && lock.requested().stream()
+                    lock.interpreter().canInstall(wheel.name())
+                        && lock.requestedPackages().stream()
                             .anyMatch(entry ->
                                 entry.sdist().sha256().equals(sdist)
                                     && wheel.release().isBuildOf(entry.release()))));
@@ -203,7 +203,7 @@ public final class WheelOwnership {
   /// Returns the URLs or paths that a published wheel was downloaded from, according to the locks.
   private Stream<URI> origins(WheelFile wheel) {
     return locks.stream()
-        .flatMap(lock -> lock.published().stream())
+        .flatMap(lock -> lock.publishedWheels().stream())
         .filter(
             file -> wheel.file().endsWith(file.filename()) && file.hashes().contains(wheel.hash()))
         .map(DistributionFile::url);

@@ -92,7 +92,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
       boolean _ = StaleTempFileCleaner.removeAll(file.toAbsolutePath().resolveSibling(""));
     }
     if (StaleTempFileCleaner.removeAll(request.output())) {
-      log.memory().wrote(request.output());
+      log.memory().recordWrite(request.output());
     }
   }
 
@@ -167,7 +167,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     List<String> names =
         plan.project().targets().stream()
             .flatMap(target ->
-                MissingDependencyCheck.of(
+                MissingDependencyCheck.findMissing(
                     plan.wheels(target).stream()
                         .map(planned -> planned.chosenWheel().file())
                         .toList(),

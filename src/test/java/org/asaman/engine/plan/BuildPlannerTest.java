@@ -73,7 +73,7 @@ final class BuildPlannerTest {
             .replaceFirst("(?s)name = \"asaman-speedy.*?\\[\\[packages]]\n", "")
             .replaceAll("(?s)installer-settings = \\[.*?]\n", "");
     Files.writeString(
-        BuildLockFile.of(file),
+        BuildLockFile.pathFor(file),
         kind.equals("hermetic") ? lock : lock.replace("\"3.11\"", '"' + PYTHON.version() + '"'));
     return file;
   }
@@ -155,7 +155,7 @@ final class BuildPlannerTest {
     Path file = locked("host", TINY);
     List<PackagePlan> first = planner.toBuild(request(file)).getFirst().packages();
     Files.writeString(file, "no requirement");
-    Files.writeString(BuildLockFile.of(file), "no lock");
+    Files.writeString(BuildLockFile.pathFor(file), "no lock");
     assertThat(planner.toBuild(request(file)).getFirst().packages())
         .extracting(PackagePlan::pins)
         .containsExactly(first.getFirst().pins());
@@ -197,7 +197,7 @@ final class BuildPlannerTest {
     Path plain = requirements("plain", TINY);
     BuildRequest both = request(HERMETIC, plain, locked("host", TINY));
     assertThat(planner.missingLocks(request(plain))).isEmpty();
-    assertThat(planner.missingLocks(both).keySet()).isEqualTo(Set.of(BuildLockFile.of(plain)));
+    assertThat(planner.missingLocks(both).keySet()).isEqualTo(Set.of(BuildLockFile.pathFor(plain)));
     assertThatThrownBy(() -> planner.toBuild(both)).hasMessageContaining("has no hermetic pins");
   }
 
@@ -215,7 +215,7 @@ final class BuildPlannerTest {
   void aLockThatAMergeDamagedStaysHermetic() throws IOException {
     Path file = locked("hermetic", TINY);
     ToolchainSpec spec = toolchain(file).spec();
-    Files.writeString(BuildLockFile.of(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);
+    Files.writeString(BuildLockFile.pathFor(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);
     assertThat(toolchains(request(file)).toLock(LockUpdateOptions.DEFAULT)).contains(Wanted.of(spec));
   }
 }

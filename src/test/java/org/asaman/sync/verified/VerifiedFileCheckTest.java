@@ -168,7 +168,7 @@ class VerifiedFileCheckTest {
   }
 
   private WheelFolder folderOfWheels() {
-    return WheelFolder.in(folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false);
+    return WheelFolder.scan(folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false);
   }
 
   private VerifiedFile generated(WheelFolder known) {

@@ -281,7 +281,7 @@ class VerifiedFileGeneratorTest {
     Files.writeString(verified, "what was there");
     VerifiedFile file =
         new VerifiedFileGenerator(
-                WheelFolder.in(other.resolve("wheels"), input, _ -> false),
+                WheelFolder.scan(other.resolve("wheels"), input, _ -> false),
                 Set.of(),
                 Map::of,
                 events::add)
@@ -313,7 +313,7 @@ class VerifiedFileGeneratorTest {
   private VerifiedFile generate(String... skipped) {
     Set<ProjectName> names = Set.copyOf(List.of(skipped).stream().map(ProjectName::of).toList());
     return new VerifiedFileGenerator(
-            WheelFolder.in(folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false),
+            WheelFolder.scan(folder.resolve("wheels"), folder.resolve("r.txt"), _ -> false),
             names,
             () -> Map.of("os_name", "posix"),
             events::add)

@@ -102,7 +102,7 @@ public final class LockCommand extends ProgramCommand {
     upgrade.moveFilesTo(named);
     Path requirement = named.project().orElseGet(named::file);
     boolean project = named.project().isPresent();
-    Path file = project ? BuildLockFile.ofProject(requirement) : BuildLockFile.of(requirement);
+    Path file = project ? BuildLockFile.pathForProject(requirement) : BuildLockFile.pathFor(requirement);
     if (graph.isPresent() || why.isPresent()) {
       return print(requirement, file);
     }
@@ -124,7 +124,7 @@ public final class LockCommand extends ProgramCommand {
                     : ProjectFiles.glob(
                         FileOwnership.readConfigBeside(requirement).forInput(requirement).output(), "*.whl"));
     List<String> dropped =
-        BuildLockFile.choice(file).options().stream()
+        BuildLockFile.readSelection(file).options().stream()
             .filter(option -> !request.packages().options().contains(option))
             .toList();
     List<SyncChange> changes = new ArrayList<>();
@@ -146,7 +146,7 @@ public final class LockCommand extends ProgramCommand {
     if (!common.quiet) {
       ChangeText.of(changes, true).forEach(console::note);
       ChangeText.of(locked.changes()).forEach(console::note);
-      if (!dropped.isEmpty() && !request.packages().synced()) {
+      if (!dropped.isEmpty() && !request.packages().isSynced()) {
         console.note(
             "warning: the lock no longer has "
                 + String.join(" ", dropped)
@@ -162,7 +162,7 @@ public final class LockCommand extends ProgramCommand {
         ? request
             .packages()
             .stated()
-            .map(stated -> request.withPythons(stated.kind().minors()))
+            .map(stated -> request.withPythons(stated.kind().minorVersions()))
             .orElse(request)
         : request;
   }
@@ -170,22 +170,22 @@ public final class LockCommand extends ProgramCommand {
   private void report(MultiTargetLock lock, String start) {
     console.line(
         start
-            + lock.all().stream()
+            + lock.locks().stream()
                 .map(one ->
-                    counts(one) + (lock.all().size() > 1 ? " for Python " + one.target() : ""))
+                    counts(one) + (lock.locks().size() > 1 ? " for Python " + one.target() : ""))
                 .collect(Collectors.joining("; ")));
   }
 
   private String counts(BuildLock lock) {
-    int requested = lock.requested().size();
+    int requested = lock.requestedPackages().size();
     int more = lock.packages().size() - requested;
     String chain = " (" + more + " built from source)";
     return (named.project().isPresent() ? "" : ProblemFormatter.count(requested, "package") + ", ")
         + ProblemFormatter.count(lock.requirements().size(), "build tool")
         + (lock.fromSource() || more > 0 ? chain : "")
-        + (lock.published().isEmpty()
+        + (lock.publishedWheels().isEmpty()
             ? ""
-            : ", " + ProblemFormatter.count(lock.published().size(), "published wheel"));
+            : ", " + ProblemFormatter.count(lock.publishedWheels().size(), "published wheel"));
   }
 
   private Integer print(Path requirement, Path file) {
@@ -194,15 +194,15 @@ public final class LockCommand extends ProgramCommand {
                 ? BuildLockFile.readProject(requirement)
                 : BuildLockFile.read(requirement))
             .map(all ->
-                all.nearest(
+                all.bestMatch(
                     new PythonTarget(
                         common.pythons.stream().findFirst().orElse(""),
                         toolchain.platforms.stream().findFirst().orElse(Platform.BUILD_HOST))))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));
-    graph.ifPresent(format -> console.lines(format.print(lock)));
-    why.ifPresent(name -> console.lines(DependencyGraphFormat.why(lock, CommonOptions.project(name), file)));
+    graph.ifPresent(format -> console.lines(format.render(lock)));
+    why.ifPresent(name -> console.lines(DependencyGraphFormat.renderDependents(lock, CommonOptions.project(name), file)));
     return ExitCode.OK;
   }
 }

@@ -32,7 +32,7 @@ final class PackageOptions {
   PackageSelection of(List<Path> files) {
     PackageSelection before =
         stored.orElseGet(
-            () -> files.size() == 1 ? PackageSelection.of(files.getFirst()) : PackageSelection.DEFAULT);
+            () -> files.size() == 1 ? PackageSelection.readFor(files.getFirst()) : PackageSelection.DEFAULT);
     Set<OnlyBinary> published = new TreeSet<>();
     for (String text : SelectionOptions.names(onlyBinary)) {
       published.add(ExceptionTranslator.parseArgument(() -> parse(text), "--only-binary: ", ""));

@@ -141,7 +141,7 @@ public final class SbomCommand extends ProgramCommand {
         layout,
         build.withRequirementsAndSettings(build.requirements(), build.settings().withConfig(layout.settings())),
         LockUpdateOptions.DEFAULT,
-        LockOptions.PLAIN,
+        LockOptions.DEFAULT,
         SyncRequest.Mode.DESCRIBE,
         Optional.empty(),
         new WheelSources(wheelhouses.stream().map(SyncCommand::wheelhouse).toList(), false));

@@ -225,7 +225,7 @@ public final class SyncCommand extends ProgramCommand {
                 repair.repair(),
                 remote.choice(console.environment())),
             upgrade.choice(buildDeps, List.of(), List.of()),
-            LockOptions.PLAIN,
+            LockOptions.DEFAULT,
             locked
                 ? SyncRequest.Mode.LOCKED
                 : fix ? SyncRequest.Mode.FIX : SyncRequest.Mode.DEFAULT,

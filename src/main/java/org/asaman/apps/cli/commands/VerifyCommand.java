@@ -438,7 +438,7 @@ public class VerifyCommand extends ProgramCommand {
             || recipes.isPresent(),
         "--wheels DIR compares with no source, so it has no rebuild, repository, page or evidence, and nothing to accept",
         "to check the wheels themselves, name their folder in another run");
-    return WheelFolder.in(
+    return WheelFolder.scan(
         Path.of(wheels),
         named.environments.getFirst().root(),
         VerifiedNotes.noted(

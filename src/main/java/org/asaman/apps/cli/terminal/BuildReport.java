@@ -30,7 +30,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
             .toList();
     problems.forEach(problem -> console.problem(problem));
     if (!quiet) {
-      table(result.pythons());
+      table(result.interpreterResults());
       summarize(result.outcomes());
     }
     json.ifPresent(file -> write(result, file));
@@ -66,10 +66,10 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
   }
 
   /// The interpreters are named where there are several.
-  private void table(List<BuildResult.Python> runs) {
+  private void table(List<BuildResult.InterpreterResult> runs) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("PYTHON", "PACKAGE", "VERSION", "WHEEL", "SHA256", "TIME", "RESULT"));
-    for (BuildResult.Python run : runs) {
+    for (BuildResult.InterpreterResult run : runs) {
       run.outcomes().forEach(outcome -> rows.add(row(run.interpreter().version(), outcome)));
     }
     if (runs.size() < 2) {
@@ -127,7 +127,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
 
   private void write(BuildResult result, Path file) {
     List<Map<String, Object>> wheels =
-        result.pythons().stream()
+        result.interpreterResults().stream()
             .flatMap(run -> run.outcomes().stream().map(outcome -> entry(run, outcome)))
             .toList();
     Map<String, Object> document = new LinkedHashMap<>();
@@ -136,7 +136,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     ResultFiles.writeJson(console, file, ReportJson.text(document));
   }
 
-  private static Map<String, Object> entry(BuildResult.Python run, PackageOutcome outcome) {
+  private static Map<String, Object> entry(BuildResult.InterpreterResult run, PackageOutcome outcome) {
     Map<String, Object> entry = new LinkedHashMap<>();
     switch (outcome) {
       case PackageOutcome.Wheel wheel -> {

@@ -152,7 +152,7 @@ public final class ChangeText {
     List<String> tools = new ArrayList<>();
     SortedSet<ProjectName> users = new TreeSet<>();
     boolean shared = false;
-    for (var change : changes.pins().entrySet()) {
+    for (var change : changes.changedPins().entrySet()) {
       BuildLockDiff.Pin pin = change.getKey();
       if (pin.kind() == BuildLockDiff.Kind.LIBRARY || pin.kind() == BuildLockDiff.Kind.SETTING) {
         lines.add(pin(pin) + users(change.getValue()));
@@ -165,7 +165,7 @@ public final class ChangeText {
     if (!tools.isEmpty()) {
       lines.add(
           "   build tools"
-              + users(new BuildLockDiff.Users(users, shared))
+              + users(new BuildLockDiff.AffectedPackages(users, shared))
               + ": "
               + ProblemFormatter.some(tools, MOST_TOOLS));
     }
@@ -189,7 +189,7 @@ public final class ChangeText {
             : "   " + pin.name() + " " + pin.before() + " -> " + pin.after();
   }
 
-  private static String users(BuildLockDiff.Users users) {
+  private static String users(BuildLockDiff.AffectedPackages users) {
     if (users.shared()) {
       return " in all builds";
     }

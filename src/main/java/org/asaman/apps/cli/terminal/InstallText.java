@@ -42,7 +42,7 @@ public record InstallText(
                   + quote(wheel))
           .toList();
     }
-    if (request.packages().synced()) {
+    if (request.packages().isSynced()) {
       return List.of(
           "To install these wheels: asaman sync "
               + quote(request.requirements().getFirst())
@@ -142,7 +142,7 @@ public record InstallText(
   }
 
   private Interpreter python() {
-    return result.pythons().getFirst().interpreter();
+    return result.interpreterResults().getFirst().interpreter();
   }
 
   /// In an active environment without pip, `pip` would install somewhere else.

@@ -5,20 +5,20 @@ import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 
-/// What a run gave, for each interpreter that had something to build.
-public record BuildResult(List<Python> pythons, List<RequirementsInput> inputs) {
+/// The results of a build run, for each interpreter that had something to build.
+public record BuildResult(List<InterpreterResult> interpreterResults, List<RequirementsInput> inputs) {
   public BuildResult {
-    pythons = List.copyOf(pythons);
+    interpreterResults = List.copyOf(interpreterResults);
   }
 
   /// The outcomes of all packages for one interpreter, in the order of the request.
-  public record Python(Interpreter interpreter, List<PackageOutcome> outcomes) {
-    public Python {
+  public record InterpreterResult(Interpreter interpreter, List<PackageOutcome> outcomes) {
+    public InterpreterResult {
       outcomes = List.copyOf(outcomes);
     }
   }
 
   public List<PackageOutcome> outcomes() {
-    return pythons.stream().flatMap(python -> python.outcomes().stream()).toList();
+    return interpreterResults.stream().flatMap(result -> result.outcomes().stream()).toList();
   }
 }

@@ -32,18 +32,19 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.PublishedWheelPaths;
 import org.asaman.formats.wheel.WheelContents;
 
-/// Compares the file names of each wheel with those of the published wheel for this platform. Many
-/// builds silently leave out what they cannot compile.
+/// Detects incomplete wheels by comparing their file names with those of the published wheel for
+/// the same platform. Many builds silently omit modules that they cannot compile.
 public final class IncompleteWheelCheck {
-  private static final int MOST_SHOWN = 8;
+  private static final int MAX_LISTED_FILES = 8;
 
-  private final BestWheelSelector choice;
-  private final OnceMap<Digest, List<String>> listings = new OnceMap<>();
+  private final BestWheelSelector wheelSelector;
+  private final OnceMap<Digest, List<String>> pathsBySdist = new OnceMap<>();
 
-  /// After one failure, no other package waits for the index.
-  private final AtomicBoolean unreached = new AtomicBoolean();
+  /// Set after the first failed index request, so that other packages do not wait for the index
+  /// again.
+  private final AtomicBoolean indexUnreachable = new AtomicBoolean();
 
-  private final AtomicBoolean told = new AtomicBoolean();
+  private final AtomicBoolean skipReported = new AtomicBoolean();
 
   private final CacheStore store;
   private final IndexClient sdistIndex;
@@ -56,98 +57,100 @@ public final class IncompleteWheelCheck {
     this.sdistIndex = sdistIndex;
     this.system = system;
     this.listener = listener;
-    this.choice = new BestWheelSelector(system.python()::tags);
+    this.wheelSelector = new BestWheelSelector(system.python()::tags);
   }
 
-  /// Names the files and libraries that only the published wheel has, and returns them.
+  /// Reports and returns the files and libraries that only the published wheel contains.
   ///
-  /// @throws AsamanException if the wheel has no content, and the published one has
+  /// @throws AsamanException if the built wheel is empty and the published wheel is not
   WheelCheckResults check(BuiltWheel wheel) {
-    PublishedWheelPaths published = published(wheel.source());
-    if (published.paths().isEmpty()) {
+    PublishedWheelPaths publishedPaths = publishedPaths(wheel.source());
+    if (publishedPaths.paths().isEmpty()) {
       return new WheelCheckResults(Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
     }
     List<String> paths = ZipArchive.listFileNames(store.verifiedPath(wheel.digest())).orElseThrow();
-    WheelContents ours = WheelContents.of(paths);
-    List<String> lacks = ours.lacks(WheelContents.of(published.paths()));
-    if (!lacks.isEmpty()) {
-      String what =
+    WheelContents builtContents = WheelContents.of(paths);
+    List<String> missingFiles = builtContents.lacks(WheelContents.of(publishedPaths.paths()));
+    if (!missingFiles.isEmpty()) {
+      String message =
           "lacks "
-              + ProblemFormatter.count(lacks.size(), "file")
+              + ProblemFormatter.count(missingFiles.size(), "file")
               + " of the published wheel: "
-              + ProblemFormatter.some(lacks, MOST_SHOWN);
-      if (ours.files().isEmpty()) {
+              + ProblemFormatter.some(missingFiles, MAX_LISTED_FILES);
+      if (builtContents.files().isEmpty()) {
         throw BuildLogs.errorWithoutLog(
-            wheel.source(), "its wheel is empty, and " + what, advice(wheel, lacks));
+            wheel.source(), "its wheel is empty, and " + message, missingFilesHint(wheel, missingFiles));
       }
-      listener.warn(wheel.subject() + ": " + what + "; " + advice(wheel, lacks));
+      listener.warn(wheel.subject() + ": " + message + "; " + missingFilesHint(wheel, missingFiles));
     }
-    List<String> libraries = published.librariesNotIn(paths);
-    Supplier<PublishedWheelPaths> pinned =
+    List<String> missingLibraries = publishedPaths.librariesNotIn(paths);
+    Supplier<PublishedWheelPaths> pinnedLibraries =
         new Lazy<>(() ->
             new PublishedWheelPaths(
                 List.copyOf(system.libraries(wheel.source().pins()).pinned().keySet())));
-    libraries.stream()
+    missingLibraries.stream()
         .collect(
             Collectors.groupingBy(
-                library -> libraryAdvice(wheel, paths, pinned, library),
+                library -> missingLibraryHint(wheel, paths, pinnedLibraries, library),
                 TreeMap::new,
                 Collectors.toList()))
-        .forEach((advice, names) ->
+        .forEach((hint, names) ->
             listener.note(
                 "%s: only the published wheel bundles %s; %s"
-                    .formatted(wheel.subject(), ProblemFormatter.some(names, 3 * MOST_SHOWN), advice)));
-    return new WheelCheckResults(Optional.of(lacks), libraries, wheel.prebuiltBinaries(), Optional.empty());
+                    .formatted(wheel.subject(), ProblemFormatter.some(names, 3 * MAX_LISTED_FILES), hint)));
+    return new WheelCheckResults(Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
   }
 
-  /// The setting `libraries` helps only where the package itself would link a library that its
-  /// build did not have.
-  private String libraryAdvice(
-      BuiltWheel wheel, List<String> paths, Supplier<PublishedWheelPaths> pinned, String library) {
+  /// Returns the hint for a library that only the published wheel bundles. Suggests the `libraries`
+  /// setting only where it can help: if the package would link the library itself, and the build
+  /// did not have it.
+  private String missingLibraryHint(
+      BuiltWheel wheel, List<String> paths, Supplier<PublishedWheelPaths> pinnedLibraries, String library) {
     if (!system.bundlesLibraries()) {
       return "this one does without them, or takes them from your system";
     }
     if (library.startsWith("libbrotli") && new PublishedWheelPaths(paths).hasLibrary("libfreetype.so")) {
       return "conda-forge's FreeType is built without them, so if you need WOFF2 fonts, "
-          + takeWheel(wheel);
+          + publishedWheelHint(wheel);
     }
-    return pinned.get().hasLibrary(library + ".so")
-        ? "this build had them and did not use them, so if you miss a feature, " + takeWheel(wheel)
+    return pinnedLibraries.get().hasLibrary(library + ".so")
+        ? "this build had them and did not use them, so if you miss a feature, " + publishedWheelHint(wheel)
         : "if you miss a feature, set 'libraries' in " + wheel.source().settingsTable();
   }
 
-  private String takeWheel(BuiltWheel wheel) {
+  private String publishedWheelHint(BuiltWheel wheel) {
     return system.buildStrategy().onlyBinaryHint(wheel.release().name());
   }
 
-  private String advice(BuiltWheel wheel, List<String> lacks) {
-    String published = takeWheel(wheel);
-    if (lacks.stream().anyMatch(WheelContents::isExtension)) {
+  private String missingFilesHint(BuiltWheel wheel, List<String> missingFiles) {
+    String fallbackHint = publishedWheelHint(wheel);
+    if (missingFiles.stream().anyMatch(WheelContents::isExtension)) {
       return "its build probably missed a library, a compiler or a switch; "
           + system.packageNames().missingExtensionHint(wheel.source().settingsTable())
           + ", or "
-          + published;
+          + fallbackHint;
     }
     SourcePackage.SdistFile sdist = wheel.source().sdist();
-    Set<String> sources =
+    Set<String> sdistPaths =
         SdistListing.read(sdist.fileName(), sdist.digest(), store).files().keySet();
-    return sources.stream().anyMatch(path -> ("/" + path).endsWith("/" + lacks.getFirst()))
+    return sdistPaths.stream().anyMatch(path -> ("/" + path).endsWith("/" + missingFiles.getFirst()))
         ? "its build backend probably needs a git checkout or other build tools to find them; set extra-build-requires or patches for it, or "
-            + published
+            + fallbackHint
         : "its sdist does not have them; if you need them, add them with the setting sources, or "
-            + published;
+            + fallbackHint;
   }
 
-  PublishedWheelPaths published(SourcePackage source) {
+  PublishedWheelPaths publishedPaths(SourcePackage source) {
     return new PublishedWheelPaths(
         source.kind() == SourcePackage.Kind.ARCHIVE
-            ? listings.get(source.sdist().digest(), () -> remembered(source))
+            ? pathsBySdist.get(source.sdist().digest(), () -> loadPublishedPaths(source))
             : List.of());
   }
 
-  /// A release may still get its wheel, so the answer that it has none holds for a day.
-  private List<String> remembered(SourcePackage source) {
-    String question =
+  /// Returns the paths in the published wheel, from the cache or the index. The absence of a wheel
+  /// is cached only for the day, because one may still be uploaded.
+  private List<String> loadPublishedPaths(SourcePackage source) {
+    String cacheKey =
         String.join(
             "\n",
             "published names 1",
@@ -155,17 +158,17 @@ public final class IncompleteWheelCheck {
             system.python().cacheTag(),
             system.python().platform(),
             system.python().libc());
-    Optional<String> known = store.findText(Digest.ofUtf8(question));
-    if (known.isPresent()) {
-      return List.of(known.get().split("\0"));
+    Optional<String> cachedPaths = store.findText(Digest.ofUtf8(cacheKey));
+    if (cachedPaths.isPresent()) {
+      return List.of(cachedPaths.get().split("\0"));
     }
-    Digest none =
-        Digest.ofLines(question, sdistIndex.describeLocations(), LocalDate.now(ZoneOffset.UTC).toString());
-    if (unreached.get() || store.findValue(none).isPresent()) {
+    Digest noWheelKey =
+        Digest.ofLines(cacheKey, sdistIndex.describeLocations(), LocalDate.now(ZoneOffset.UTC).toString());
+    if (indexUnreachable.get() || store.findValue(noWheelKey).isPresent()) {
       return List.of();
     }
     try {
-      Optional<DistributionFile> wheel = wheel(source);
+      Optional<DistributionFile> wheel = findPublishedWheel(source);
       List<String> names = wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(List.of());
       if (wheel.isPresent() && names.isEmpty()) {
         listener.onEvent(
@@ -173,34 +176,35 @@ public final class IncompleteWheelCheck {
                 source.subject()
                     + " is not compared: its published wheel is too large or cannot be read"));
       } else if (wheel.isEmpty() && sdistIndex.isOffline()) {
-        notCompared("no index is used");
+        reportSkippedOnce("no index is used");
       } else if (!sdistIndex.isOffline()) {
-        store.putValue(wheel.isEmpty() ? none : Digest.ofUtf8(question), String.join("\0", names));
+        store.putValue(wheel.isEmpty() ? noWheelKey : Digest.ofUtf8(cacheKey), String.join("\0", names));
       }
       return names;
     } catch (AsamanException | SetupException _) {
-      unreached.set(true);
+      indexUnreachable.set(true);
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      notCompared("the index does not answer");
+      reportSkippedOnce("the index does not answer");
       return List.of();
     }
   }
 
-  /// A folder of `--find-links` may hold your own wheels, so it counts only without an index.
-  private Optional<DistributionFile> wheel(SourcePackage source) {
+  /// Returns the best wheel published alongside this sdist. `--find-links` folders may hold the
+  /// user's own wheels, so they are searched only if no index is used.
+  private Optional<DistributionFile> findPublishedWheel(SourcePackage source) {
     IndexClient index = sdistIndex.isOffline() ? sdistIndex : sdistIndex.withoutFindLinks();
-    List<Hash> hash = List.of(Hash.sha256(source.sdist().digest().hash()));
+    List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
     List<DistributionFile> files =
         index.listFiles(source.name()).stream().filter(file -> file.belongsTo(source.release())).toList();
-    return files.stream().anyMatch(file -> !file.isWheel() && file.mayHaveAnyHash(hash))
-        ? choice.select(source.release(), files)
+    return files.stream().anyMatch(file -> !file.isWheel() && file.mayHaveAnyHash(sdistHashes))
+        ? wheelSelector.select(source.release(), files)
         : Optional.empty();
   }
 
-  private void notCompared(String why) {
-    if (!told.getAndSet(true)) {
+  private void reportSkippedOnce(String reason) {
+    if (!skipReported.getAndSet(true)) {
       listener.note(
-          "wheels are not compared with the published ones, as " + why + "; they may lack modules");
+          "wheels are not compared with the published ones, as " + reason + "; they may lack modules");
     }
   }
 }

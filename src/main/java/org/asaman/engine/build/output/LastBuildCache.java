@@ -30,18 +30,19 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The wheels of a build, as the answer in a [LastRunCache].
-public record LastBuildCache(LastRunCache memory, CacheStore store, Path output) {
-  /// The memory for a plan. It is empty if an input could change unnoticed.
+/// Stores the list of a build's wheels in a [LastRunCache], so that an unchanged `asaman build` can
+/// be skipped.
+public record LastBuildCache(LastRunCache runCache, CacheStore store, Path output) {
+  /// Returns the cache for a plan, or empty if one of the plan's inputs could change undetected.
   ///
-  /// @param conditions describes the machine: its Python, compilers and indexes
+  /// @param machineState describes the machine's Python, compilers and indexes, for the cache key
   public static Optional<LastBuildCache> of(
-      BuildPlan plan, Supplier<String> conditions, BuildContext host, ProgressListener listener) {
+      BuildPlan plan, Supplier<String> machineState, BuildContext context, ProgressListener listener) {
     BuildRequest request = plan.request();
     BuildSettings settings = request.settings();
-    List<RequirementLine> lines =
+    List<RequirementLine> requirements =
         plan.inputs().stream().flatMap(input -> input.lines().stream()).toList();
-    List<Path> folders =
+    List<Path> findLinksFolders =
         plan.index().findLinks().stream()
             .flatMap(link -> IndexOptions.localFolder(link).stream())
             .toList();
@@ -52,31 +53,35 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
         || settings.layout() != OutputLayout.WHEELS
         || !settings.toolchain().toCommandLine().isEmpty()
         || !settings.repair().isNone()
-        || !lines.stream().allMatch(RequirementLine::isFixed)
-        || folders.size() < plan.index().findLinks().size()) {
+        || !requirements.stream().allMatch(RequirementLine::isFixed)
+        || findLinksFolders.size() < plan.index().findLinks().size()) {
       return Optional.empty();
     }
-    // Variables can change lines and installer settings. Some answers of an index hold for a day.
+    // The key includes the requirements and installer settings because environment variables can
+    // change them, and the date because some index responses are valid for only a day.
     List<?> key =
         List.of(
             request,
-            conditions.get(),
+            machineState.get(),
             LocalDate.now(ZoneOffset.UTC),
-            lines.stream()
-                .map(line -> line.target() + " " + line.hashes() + line.configSettings())
+            requirements.stream()
+                .map(requirement -> requirement.target() + " " + requirement.hashes() + requirement.configSettings())
                 .toList(),
             Stream.concat(
                     plan.inputs().stream().map(RequirementsInput::installer),
                     plan.packages().stream().map(PackagePlan::installer))
                 .map(InstallerConfig::fingerprint)
                 .toList());
-    LastRunCache memory = new LastRunCache(host, key, listener);
-    request.sources().forEach(memory::watch);
-    folders.forEach(memory::watch);
-    return Optional.of(new LastBuildCache(memory, host.store(), settings.output()));
+    LastRunCache runCache = new LastRunCache(context, key, listener);
+    request.sources().forEach(runCache::watch);
+    findLinksFolders.forEach(runCache::watch);
+    return Optional.of(new LastBuildCache(runCache, context.store(), settings.output()));
   }
 
-  private record Wheel(
+  /// One wheel of a cached run. The component names are stored as JSON keys.
+  ///
+  /// @param record the digest of the wheel's build record
+  private record CachedWheel(
       String name,
       String version,
       String fileName,
@@ -84,23 +89,24 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
       Digest record,
       WheelCheckResults checks) {}
 
-  /// What such a run gave before. Its wheels and records are in the output folder again.
-  public Optional<List<PackageOutcome>> find() {
-    long began = System.nanoTime();
-    return memory
-        .find(text ->
-            read(text)
-                .filter(all ->
-                    all.stream()
-                        .allMatch(one -> store.has(one.wheel()) && store.has(one.record()))))
+  /// Restores the wheels and build records of an identical earlier run to the output folder, and
+  /// returns their outcomes. Returns empty on a cache miss.
+  public Optional<List<PackageOutcome>> restore() {
+    long startNanos = System.nanoTime();
+    return runCache
+        .find(json ->
+            parseWheels(json)
+                .filter(wheels ->
+                    wheels.stream()
+                        .allMatch(wheel -> store.has(wheel.wheel()) && store.has(wheel.record()))))
         .map(wheels -> {
-          memory.onEvent(new ProgressEvent.WorkPlanned(wheels.size()));
+          runCache.onEvent(new ProgressEvent.WorkPlanned(wheels.size()));
           OutputFolder folder = new OutputFolder(output, store);
           List<PackageOutcome> outcomes = new ArrayList<>();
-          for (Wheel wheel : wheels) {
-            folder.replacing(wheel.fileName(), wheel.wheel()).ifPresent(memory::onEvent);
-            Path file = folder.place(wheel.fileName(), wheel.wheel(), wheel.record());
-            memory.onEvent(
+          for (CachedWheel wheel : wheels) {
+            folder.replacementEvent(wheel.fileName(), wheel.wheel()).ifPresent(runCache::onEvent);
+            Path file = folder.write(wheel.fileName(), wheel.wheel(), wheel.record());
+            runCache.onEvent(
                 new ProgressEvent.Finished(
                     wheel.name() + " " + wheel.version(), ProgressEvent.Outcome.CACHED, file.toString()));
             outcomes.add(
@@ -111,23 +117,23 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
                     wheel.wheel(),
                     wheel.record(),
                     /* cached= */ true,
-                    Duration.ofNanos(System.nanoTime() - began),
+                    Duration.ofNanos(System.nanoTime() - startNanos),
                     wheel.checks()));
           }
           return outcomes;
         });
   }
 
-  /// Keeps what the run gave, if it gave every wheel and no input changed meanwhile.
-  public void keep(List<PackageOutcome> outcomes) {
-    List<Wheel> wheels = new ArrayList<>();
+  /// Caches the outcomes, if all of them are built wheels and no input changed during the run.
+  public void save(List<PackageOutcome> outcomes) {
+    List<CachedWheel> wheels = new ArrayList<>();
     for (PackageOutcome outcome : outcomes) {
       if (!(outcome instanceof PackageOutcome.Wheel wheel)) {
         return;
       }
       String fileName = String.valueOf(wheel.file().getFileName());
       wheels.add(
-          new Wheel(
+          new CachedWheel(
               wheel.name(),
               wheel.version(),
               fileName,
@@ -135,49 +141,50 @@ public record LastBuildCache(LastRunCache memory, CacheStore store, Path output)
               wheel.record(),
               wheel.checks()));
     }
-    memory.watchReads();
-    memory.keep(JsonMapper.shared().writeValueAsString(wheels));
+    runCache.watchReads();
+    runCache.save(JsonMapper.shared().writeValueAsString(wheels));
   }
 
-  private static WheelCheckResults checks(JsonNode node) {
+  private static WheelCheckResults parseChecks(JsonNode node) {
     return new WheelCheckResults(
-        Optional.of(node.required("lacks")).filter(JsonNode::isArray).map(LastBuildCache::texts),
-        texts(node.required("lacksLibraries")),
-        texts(node.required("copied")),
+        Optional.of(node.required("lacks")).filter(JsonNode::isArray).map(LastBuildCache::parseStrings),
+        parseStrings(node.required("lacksLibraries")),
+        parseStrings(node.required("copied")),
         Optional.of(node.required("load"))
             .filter(JsonNode::isObject)
             .map(load ->
                 new LoadTestResult(
                     LoadTestResult.Status.valueOf(load.required("status").stringValue()),
                     load.required("reason").stringValue(),
-                    texts(load.required("imported")))));
+                    parseStrings(load.required("imported")))));
   }
 
-  private static List<String> texts(JsonNode array) {
+  private static List<String> parseStrings(JsonNode array) {
     return array.valueStream().map(JsonNode::stringValue).toList();
   }
 
-  private static Digest digest(JsonNode node) {
+  private static Digest parseDigest(JsonNode node) {
     return new Digest(node.required("hash").stringValue(), node.required("size").longValue());
   }
 
-  /// Reads a tree, because binding records loads many more classes, and this run is short.
-  private static Optional<List<Wheel>> read(String text) {
+  /// Parses the cached JSON with Jackson's tree model. Data binding loads many more classes, which
+  /// would slow down a no-op run.
+  private static Optional<List<CachedWheel>> parseWheels(String json) {
     try {
-      List<Wheel> wheels = new ArrayList<>();
-      for (JsonNode wheel : JsonMapper.shared().readTree(text)) {
+      List<CachedWheel> wheels = new ArrayList<>();
+      for (JsonNode wheel : JsonMapper.shared().readTree(json)) {
         wheels.add(
-            new Wheel(
+            new CachedWheel(
                 wheel.required("name").stringValue(),
                 wheel.required("version").stringValue(),
                 wheel.required("fileName").stringValue(),
-                digest(wheel.required("wheel")),
-                digest(wheel.required("record")),
-                checks(wheel.required("checks"))));
+                parseDigest(wheel.required("wheel")),
+                parseDigest(wheel.required("record")),
+                parseChecks(wheel.required("checks"))));
       }
       return Optional.of(wheels);
     } catch (JacksonException | IllegalArgumentException _) {
-      return Optional.empty(); // of another version of this program
+      return Optional.empty(); // Another version of asaman wrote this entry.
     }
   }
 }

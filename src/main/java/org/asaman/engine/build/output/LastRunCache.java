@@ -27,35 +27,38 @@ import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.snapshot.FileSystemQuery;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 
-/// The "nothing changed" shortcut. It caches the answer of a whole run, for as long as its request
-/// and all that it has read stay the same: files, [FileSystemQuery]s and environment variables. It records
-/// the notes and warnings of the run, to repeat them.
+/// Caches the result of a whole run, so that the next run can finish at once if nothing changed.
+/// The result is valid while the request and everything the run read stay the same: files,
+/// [FileSystemQuery] results and environment variables. The run's notes and warnings are replayed
+/// on a cache hit.
 public final class LastRunCache implements ProgressListener {
-  private static final String END = "\0";
+  private static final String FIELD_SEPARATOR = "\0";
 
   private final CacheStore store;
   private final Digest key;
   private final TrackedEnvironment environment;
   private final ProgressListener listener;
-  private final Map<Path, Optional<Digest>> states = new LinkedHashMap<>();
-  private final Map<String, SortedMap<Path, String>> lookups = new LinkedHashMap<>();
+  private final Map<Path, Optional<Digest>> fileStates = new LinkedHashMap<>();
+  private final Map<String, SortedMap<Path, String>> queryResults = new LinkedHashMap<>();
   private final List<String> messages = new CopyOnWriteArrayList<>();
-  private String variableNames = "";
+  private String variablePattern = "";
   private volatile boolean provisional;
 
   /// A cached run.
   ///
-  /// @param state one hash of all that the run has read; no value of a variable is stored
-  /// @param variableNames a regular expression
+  /// @param inputsHash one hash of everything the run read, so that no environment variable's value
+  ///   is stored
+  /// @param variablePattern a regular expression that matches the names of the environment
+  ///   variables read
   private record Entry(
-      String state,
-      String answer,
-      String variableNames,
+      String inputsHash,
+      String result,
+      String variablePattern,
       List<String> messages,
       List<String> files,
-      List<String> lookups) {
+      List<String> queries) {
     static Optional<Entry> parse(String text) {
-      String[] parts = text.split(END, -1);
+      String[] parts = text.split(FIELD_SEPARATOR, -1);
       return parts.length == 6
           ? Optional.of(
               new Entry(
@@ -68,13 +71,13 @@ public final class LastRunCache implements ProgressListener {
           : Optional.empty();
     }
 
-    String text() {
+    String serialize() {
       return String.join(
-          END, state, answer, variableNames, encode(messages), encode(files), encode(lookups));
+          FIELD_SEPARATOR, inputsHash, result, variablePattern, encode(messages), encode(files), encode(queries));
     }
 
-    private static String encode(List<String> texts) {
-      return texts.stream()
+    private static String encode(List<String> values) {
+      return values.stream()
           .map(text -> URLEncoder.encode(text, UTF_8))
           .collect(Collectors.joining("\n"));
     }
@@ -84,58 +87,61 @@ public final class LastRunCache implements ProgressListener {
     }
   }
 
-  /// @param request all that decides the answer, apart from what is watched
-  public LastRunCache(BuildContext host, List<?> request, ProgressListener listener) {
-    this.store = host.store();
-    this.environment = TrackedEnvironment.of(host.environment());
+  /// @param request the values that determine the result, apart from the watched files and
+  ///   environment variables
+  public LastRunCache(BuildContext context, List<?> request, ProgressListener listener) {
+    this.store = context.store();
+    this.environment = TrackedEnvironment.of(context.environment());
     this.key = Digest.ofUtf8("run 9\n" + Path.of("").toAbsolutePath() + "\n" + request);
     this.listener = listener;
   }
 
-  /// Call it before a file or folder is read.
+  /// Adds a file or folder to the run's inputs. Call this before reading it.
   public void watch(Path path) {
-    states.computeIfAbsent(path.toAbsolutePath().normalize(), HostFileCache::fingerprintTree);
+    fileStates.computeIfAbsent(path.toAbsolutePath().normalize(), HostFileCache::fingerprintTree);
   }
 
-  /// Adds all that the command has read. Call it just before [#keep].
+  /// Adds every file, file system query and environment variable that the command has read to the
+  /// run's inputs. Call this just before [#save].
   public void watchReads() {
-    List<Path> watched =
-        Stream.concat(states.keySet().stream(), Stream.of(store.root().toAbsolutePath())).toList();
-    Predicate<Path> isWatched = path -> watched.stream().anyMatch(path.normalize()::startsWith);
+    List<Path> watchedPaths =
+        Stream.concat(fileStates.keySet().stream(), Stream.of(store.root().toAbsolutePath())).toList();
+    Predicate<Path> isWatched = path -> watchedPaths.stream().anyMatch(path.normalize()::startsWith);
     for (Path file : FileSnapshot.trackedFiles()) {
       if (!isWatched.test(file)) {
-        states.put(file, HostFileCache.fingerprintTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
+        fileStates.put(file, HostFileCache.fingerprintTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
       }
     }
-    FileSnapshot.forEachQuery((lookup, firstAnswer) -> {
-      if (!isWatched.test(lookup.path())) {
-        // The run's own files count as they are now, and all others as the run saw them.
-        SortedMap<Path, String> ownFiles = lookup.execute();
-        ownFiles.keySet().removeIf(isWatched.negate());
-        SortedMap<Path, String> answer = new TreeMap<>(firstAnswer);
-        answer.keySet().removeIf(isWatched);
-        answer.putAll(ownFiles);
-        lookups.put(lookup.serialize(), answer);
+    FileSnapshot.forEachQuery((query, firstResult) -> {
+      if (!isWatched.test(query.path())) {
+        // Use the current state of watched files, which this run may have written, and the state
+        // first seen for all other files.
+        SortedMap<Path, String> watchedFiles = query.execute();
+        watchedFiles.keySet().removeIf(isWatched.negate());
+        SortedMap<Path, String> result = new TreeMap<>(firstResult);
+        result.keySet().removeIf(isWatched);
+        result.putAll(watchedFiles);
+        queryResults.put(query.serialize(), result);
       }
     });
-    variableNames = environment.accessedNamesPattern();
+    variablePattern = environment.accessedNamesPattern();
   }
 
-  /// Call it after this run has changed one.
-  public void wrote(Path path) {
-    states.put(path.toAbsolutePath().normalize(), HostFileCache.fingerprintTree(path));
+  /// Updates the recorded state of a file or folder after this run has changed it.
+  public void recordWrite(Path path) {
+    fileStates.put(path.toAbsolutePath().normalize(), HostFileCache.fingerprintTree(path));
   }
 
   @Override
   public void onEvent(ProgressEvent event) {
-    remember(event);
+    recordEvent(event);
     listener.onEvent(event);
   }
 
-  private void remember(ProgressEvent event) {
+  private void recordEvent(ProgressEvent event) {
     switch (event) {
       case ProgressEvent.Note(String text) -> messages.add("N" + text);
-      case ProgressEvent.VerboseMessage(ProgressEvent message) -> remember(message);
+      case ProgressEvent.VerboseMessage(ProgressEvent message) -> recordEvent(message);
       case ProgressEvent.Warning(String text) -> messages.add("W" + text);
       case ProgressEvent.WarningDetail(String text) -> messages.add("D" + text);
       case ProgressEvent.UncacheableRun _ -> provisional = true;
@@ -143,49 +149,50 @@ public final class LastRunCache implements ProgressListener {
     }
   }
 
-  /// The last answer, if it still holds and `reader` takes it. Then its messages are shown again.
-  public <T> Optional<T> find(Function<String, Optional<T>> reader) {
-    Optional<Entry> entry = store.findText(key).flatMap(Entry::parse).filter(this::isCurrent);
-    Optional<T> answer = entry.map(Entry::answer).flatMap(reader);
-    if (answer.isPresent()) {
-      entry.orElseThrow().messages().stream().map(LastRunCache::event).forEach(listener::onEvent);
+  /// Returns the cached result if its inputs are unchanged and `parser` accepts it. On a hit,
+  /// replays the cached run's messages.
+  public <T> Optional<T> find(Function<String, Optional<T>> parser) {
+    Optional<Entry> entry = store.findText(key).flatMap(Entry::parse).filter(this::isUpToDate);
+    Optional<T> result = entry.map(Entry::result).flatMap(parser);
+    if (result.isPresent()) {
+      entry.orElseThrow().messages().stream().map(LastRunCache::parseMessage).forEach(listener::onEvent);
     }
-    return answer;
+    return result;
   }
 
-  private boolean isCurrent(Entry entry) {
+  private boolean isUpToDate(Entry entry) {
     return entry
-        .state()
+        .inputsHash()
         .equals(
-            state(
+            hashInputs(
                 entry.files().stream().map(Path::of).map(HostFileCache::fingerprintTree).toList(),
-                entry.lookups().stream().map(FileSystemQuery::parse).map(FileSystemQuery::execute).toList(),
-                entry.variableNames()));
+                entry.queries().stream().map(FileSystemQuery::parse).map(FileSystemQuery::execute).toList(),
+                entry.variablePattern()));
   }
 
-  /// Keeps nothing if a change could go unnoticed.
-  public void keep(String answer) {
-    if (!provisional && !states.containsValue(Optional.<Digest>empty())) {
+  /// Caches the result, unless it is provisional or an input could change undetected.
+  public void save(String result) {
+    if (!provisional && !fileStates.containsValue(Optional.<Digest>empty())) {
       Entry entry =
           new Entry(
-              state(states.values(), lookups.values(), variableNames),
-              answer,
-              variableNames,
+              hashInputs(fileStates.values(), queryResults.values(), variablePattern),
+              result,
+              variablePattern,
               messages,
-              states.keySet().stream().map(Path::toString).toList(),
-              List.copyOf(lookups.keySet()));
-      store.putValue(key, entry.text());
+              fileStates.keySet().stream().map(Path::toString).toList(),
+              List.copyOf(queryResults.keySet()));
+      store.putValue(key, entry.serialize());
     }
   }
 
-  private String state(
+  private String hashInputs(
       Collection<Optional<Digest>> files,
-      Collection<SortedMap<Path, String>> answers,
-      String names) {
-    return Digest.ofUtf8(List.of(files, answers, environment.digest(names)).toString()).hash();
+      Collection<SortedMap<Path, String>> results,
+      String namePattern) {
+    return Digest.ofUtf8(List.of(files, results, environment.digest(namePattern)).toString()).hash();
   }
 
-  private static ProgressEvent event(String line) {
+  private static ProgressEvent parseMessage(String line) {
     String text = line.replaceFirst("^.", "");
     return line.startsWith("W")
         ? new ProgressEvent.Warning(text)

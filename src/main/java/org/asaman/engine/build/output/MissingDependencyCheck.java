@@ -12,42 +12,43 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.formats.wheel.WheelName;
 
-/// What wheels need that was not built with them: pip cannot install them alone.
+/// Finds runtime dependencies that are missing from a set of wheels, so that pip could not install
+/// from that set alone.
 public final class MissingDependencyCheck {
   private MissingDependencyCheck() {}
 
-  /// A sentence for each wheel that needs more.
-  public static Stream<String> of(BuildResult.Python python) {
-    return of(
-            python.outcomes().stream().flatMap(outcome -> outcome.placed().stream()).toList(),
-            python.interpreter().markers())
+  /// Returns a warning for each wheel with missing dependencies.
+  public static Stream<String> warnings(BuildResult.InterpreterResult result) {
+    return findMissing(
+            result.outcomes().stream().flatMap(outcome -> outcome.placed().stream()).toList(),
+            result.interpreter().markers())
         .entrySet()
         .stream()
-        .map(wheel ->
-            wheel.getKey()
+        .map(entry ->
+            entry.getKey()
                 + " needs "
-                + wheel.getValue().stream()
+                + entry.getValue().stream()
                     .map(ProjectName::value)
                     .collect(Collectors.joining(", "))
                 + ", which you did not list: pip cannot install it");
   }
 
-  /// The same as names, by the project that needs them.
-  public static SortedMap<ProjectName, List<ProjectName>> of(
+  /// Returns the names of the missing dependencies, by the project that requires them.
+  public static SortedMap<ProjectName, List<ProjectName>> findMissing(
       List<Path> wheels, Map<String, String> markers) {
-    Map<ProjectName, Path> built = new TreeMap<>();
-    wheels.forEach(file -> built.put(WheelName.of(file).name(), file));
-    SortedMap<ProjectName, List<ProjectName>> missing = new TreeMap<>();
-    built.forEach((project, file) ->
-        missing.put(
+    Map<ProjectName, Path> wheelsByProject = new TreeMap<>();
+    wheels.forEach(file -> wheelsByProject.put(WheelName.of(file).name(), file));
+    SortedMap<ProjectName, List<ProjectName>> missingByProject = new TreeMap<>();
+    wheelsByProject.forEach((project, file) ->
+        missingByProject.put(
             project,
             WheelMetadataReader.requirements(file).stream()
-                .filter(one -> one.appliesTo(markers, Set.of()))
-                .map(one -> one.name())
-                .filter(name -> !built.containsKey(name))
+                .filter(requirement -> requirement.appliesTo(markers, Set.of()))
+                .map(requirement -> requirement.name())
+                .filter(name -> !wheelsByProject.containsKey(name))
                 .distinct()
                 .toList()));
-    missing.values().removeIf(List::isEmpty);
-    return missing;
+    missingByProject.values().removeIf(List::isEmpty);
+    return missingByProject;
   }
 }

@@ -27,17 +27,18 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// The folder that wheels go to: every file in it is whole, at any moment.
+/// Writes wheels and build records to the output folder. Writes are atomic, so a partial file is
+/// never visible.
 public final class OutputFolder {
-  private static final Set<PosixFilePermission> WRITABLE =
+  private static final Set<PosixFilePermission> WRITABLE_BY_OTHERS =
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
 
-  private static final Duration LONG_AGO = Duration.ofDays(1);
+  private static final Duration MAX_TEMP_FILE_AGE = Duration.ofDays(1);
   private static final String HINT = "correct that, or choose another output folder";
 
   private final Path folder;
-  private final Path records;
-  private final Map<String, Digest> placed = new ConcurrentHashMap<>();
+  private final Path recordFolder;
+  private final Map<String, Digest> writtenWheels = new ConcurrentHashMap<>();
   private final CacheStore store;
   private final UserPrincipal user;
 
@@ -46,65 +47,69 @@ public final class OutputFolder {
   }
 
   public OutputFolder(Path folder, OutputLayout layout, CacheStore store) {
-    this.records = layout.recordsFolder(folder);
+    this.recordFolder = layout.recordsFolder(folder);
     this.folder = folder;
     this.store = store;
     try {
-      Files.createDirectories(records);
+      Files.createDirectories(recordFolder);
       user = FilePermissions.currentUser();
-      StaleTempFileCleaner.removeOlderThan(folder, Instant.now().minus(LONG_AGO));
+      StaleTempFileCleaner.removeOlderThan(folder, Instant.now().minus(MAX_TEMP_FILE_AGE));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, HINT);
     }
   }
 
-  /// Places a wheel with its record; the record first, so that no wheel is ever without one.
+  /// Writes a wheel and its build record. The record goes first, so that the wheel never exists
+  /// without one.
   ///
-  /// Two different wheels of one name in one run are refused: the one that comes last would be the
-  /// one that stays.
-  public Path place(String fileName, Digest wheel, Digest record) {
-    Digest other = placed.putIfAbsent(fileName, wheel);
-    if (other != null && !other.equals(wheel)) {
+  /// Throws if this run already wrote a different wheel with the same name, which would otherwise
+  /// be silently overwritten.
+  public Path write(String fileName, Digest wheel, Digest record) {
+    Digest previousDigest = writtenWheels.putIfAbsent(fileName, wheel);
+    if (previousDigest != null && !previousDigest.equals(wheel)) {
       throw AsamanException.badWheel(
           fileName,
           "was built twice with different content; keep only one of the two requirements");
     }
-    Path beside = place(records.resolve(fileName + BuildRecord.SUFFIX), record);
-    if (!records.equals(folder)) {
-      delete(
+    Path recordFile = write(recordFolder.resolve(fileName + BuildRecord.SUFFIX), record);
+    if (!recordFolder.equals(folder)) {
+      deleteQuietly(
           folder.resolve(
-              fileName + BuildRecord.SUFFIX)); // of an earlier build, and no file to upload
+              // An earlier build's record must not stay among the files to upload.
+              fileName + BuildRecord.SUFFIX));
     }
     try {
-      return place(fileName, wheel);
+      return write(fileName, wheel);
     } catch (AsamanException e) {
-      delete(beside); // it would describe no wheel, or an older one
+      deleteQuietly(recordFile); // Without the new wheel, its build record would be wrong.
       throw e;
     }
   }
 
-  /// Places a wheel that others built. The record of an earlier build would not describe it.
-  public Path placeWithoutRecord(String fileName, Digest wheel) {
-    Path file = place(fileName, wheel);
-    delete(folder.resolve(fileName + BuildRecord.SUFFIX));
+  /// Writes a wheel that was built elsewhere, and deletes any stale build record for that file
+  /// name.
+  public Path writeWithoutRecord(String fileName, Digest wheel) {
+    Path file = write(fileName, wheel);
+    deleteQuietly(folder.resolve(fileName + BuildRecord.SUFFIX));
     return file;
   }
 
-  private static void delete(Path file) {
+  private static void deleteQuietly(Path file) {
     try {
       Files.deleteIfExists(file);
     } catch (IOException _) {
-      // The user learns why the wheel cannot be written.
+      // Best effort: do not mask the error from writing the wheel.
     }
   }
 
-  /// Places a file of the store, unless the very same is there and nobody else can change it.
-  public Path place(String fileName, Digest content) {
-    return place(folder.resolve(fileName), content);
+  /// Copies a file from the cache, unless an identical file that no other user can modify is
+  /// already there.
+  public Path write(String fileName, Digest content) {
+    return write(folder.resolve(fileName), content);
   }
 
-  private Path place(Path target, Digest content) {
-    if (isOwn(target) && isThere(target, content)) {
+  private Path write(Path target, Digest content) {
+    if (isWritableOnlyByUser(target) && hasContent(target, content)) {
       return target;
     }
     ExceptionTranslator.write(
@@ -112,34 +117,34 @@ public final class OutputFolder {
     return target;
   }
 
-  /// Whether another file of that name is there, which [#place] replaces.
-  boolean hasOther(String fileName, Digest content) {
+  /// Returns true if [#write] would replace a different file that was there before this run.
+  boolean wouldReplace(String fileName, Digest content) {
     Path target = folder.resolve(fileName);
-    return !placed.containsKey(fileName)
+    return !writtenWheels.containsKey(fileName)
         && Files.isRegularFile(target, NOFOLLOW_LINKS)
-        && !isThere(target, content);
+        && !hasContent(target, content);
   }
 
-  /// The note for the user, if [#place] will replace another file.
-  Optional<ProgressEvent> replacing(String fileName, Digest content) {
-    return hasOther(fileName, content)
+  /// Returns the event to report if [#write] is about to replace a different file.
+  Optional<ProgressEvent> replacementEvent(String fileName, Digest content) {
+    return wouldReplace(fileName, content)
         ? Optional.of(new ProgressEvent.WheelReplaced(fileName))
         : Optional.empty();
   }
 
-  private boolean isOwn(Path target) {
+  private boolean isWritableOnlyByUser(Path target) {
     try {
-      PosixFileAttributes file =
+      PosixFileAttributes attributes =
           Files.readAttributes(target, PosixFileAttributes.class, NOFOLLOW_LINKS);
-      return file.isRegularFile()
-          && file.owner().equals(user)
-          && Collections.disjoint(file.permissions(), WRITABLE);
+      return attributes.isRegularFile()
+          && attributes.owner().equals(user)
+          && Collections.disjoint(attributes.permissions(), WRITABLE_BY_OTHERS);
     } catch (IOException | UnsupportedOperationException _) {
-      return false; // it is not there, or nobody knows whose it is
+      return false; // The file is missing, or its owner is unknown.
     }
   }
 
-  private boolean isThere(Path target, Digest content) {
+  private boolean hasContent(Path target, Digest content) {
     return ExceptionTranslator.orEmpty(() ->
             Files.size(target) == content.size()
                 && HostFileCache.backedBy(store).digest(target).equals(content))

@@ -14,32 +14,32 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 
-/// The wheels that the interpreters before this one gave in one run of several: what fits this one
-/// too is not built again.
+/// Tracks the wheels built so far in a run with several interpreters, so that later interpreters
+/// can reuse compatible wheels instead of rebuilding them.
 public final class ReusableWheels {
-  /// What a wheel was built of, whatever the interpreter.
-  private record Source(Digest sdist, Digest tree, PackageConfig config) {
-    static Source of(SourcePackage source) {
-      return new Source(source.sdist().digest(), source.tree(), source.config());
+  /// The inputs of a wheel that do not depend on the interpreter.
+  private record SourceKey(Digest sdist, Digest tree, PackageConfig config) {
+    static SourceKey of(SourcePackage source) {
+      return new SourceKey(source.sdist().digest(), source.tree(), source.config());
     }
   }
 
-  private final Map<Source, List<PackageOutcome.Wheel>> wheels = new ConcurrentHashMap<>();
+  private final Map<SourceKey, List<PackageOutcome.Wheel>> wheels = new ConcurrentHashMap<>();
 
-  /// Remembers a wheel for the interpreters after this one.
+  /// Makes a wheel available to later interpreters.
   void add(SourcePackage source, PackageOutcome.Wheel wheel) {
     wheels.merge(
-        Source.of(source),
+        SourceKey.of(source),
         List.of(wheel),
-        (had, one) -> Stream.concat(had.stream(), one.stream()).toList());
+        (oldWheels, newWheels) -> Stream.concat(oldWheels.stream(), newWheels.stream()).toList());
   }
 
-  /// A wheel of the same source that can be installed for an interpreter of these tags.
+  /// Returns a wheel that was built from the same source and has a supported tag.
   ///
-  /// @param tags asked for when needed
-  Optional<PackageOutcome.Wheel> find(SourcePackage source, Supplier<Set<WheelTag>> tags) {
-    return wheels.getOrDefault(Source.of(source), List.of()).stream()
-        .filter(wheel -> WheelName.of(wheel.file()).tags().stream().anyMatch(tags.get()::contains))
+  /// @param supportedTags called only if there is a candidate wheel
+  Optional<PackageOutcome.Wheel> find(SourcePackage source, Supplier<Set<WheelTag>> supportedTags) {
+    return wheels.getOrDefault(SourceKey.of(source), List.of()).stream()
+        .filter(wheel -> WheelName.of(wheel.file()).tags().stream().anyMatch(supportedTags.get()::contains))
         .findFirst();
   }
 }

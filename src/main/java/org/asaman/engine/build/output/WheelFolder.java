@@ -28,24 +28,25 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
-/// The wheels whose hashes can be listed: those in a folder, or those that a generated file lists.
+/// A set of wheels with their hashes, taken from a folder or from the entries of a generated file.
 ///
-/// @param place what they are found in
-/// @param hint what to do about one that is missing
-/// @param byRelease looked into when they are asked for
-/// @param passedOver sentences on files that end in .whl and are not named like wheels
-/// @param fetched knows the own wheels that have no record
+/// @param location the folder or the generated file
+/// @param hint tells the user what to do about a missing wheel
+/// @param byRelease suppliers that open and validate each wheel on demand
+/// @param warnings a message for each ignored `.whl` file, such as one with an invalid name
+/// @param isOwnWheel recognizes the project's own wheels that have no build record
 public record WheelFolder(
-    Path place,
+    Path location,
     String hint,
-    NavigableMap<Release, List<Supplier<Checked>>> byRelease,
-    List<String> passedOver,
-    Predicate<Path> fetched) {
-  /// A wheel whose content agrees with its name.
+    NavigableMap<Release, List<Supplier<CheckedWheel>>> byRelease,
+    List<String> warnings,
+    Predicate<Path> isOwnWheel) {
+  /// A wheel whose content matches its file name.
   ///
-  /// @param foreign whether it has no build record, though other wheels of its folder have one
-  /// @param readable false if only its facts are known, as from a verified file or a plan
-  public record Checked(
+  /// @param foreign true if the wheel seems to be built elsewhere: unlike others in its folder, it
+  ///   has no build record
+  /// @param readable false if only the wheel's metadata is known, as from a verified file or a plan
+  public record CheckedWheel(
       Path file,
       long size,
       Hash hash,
@@ -53,88 +54,89 @@ public record WheelFolder(
       Optional<BuildRecord> buildRecord,
       boolean readable) {
     /// Describes a wheel whose file is not available for reading.
-    public static Checked withoutContent(
+    public static CheckedWheel withoutContent(
         Path file, long size, Hash hash, boolean foreign, Optional<BuildRecord> buildRecord) {
-      return new Checked(file, size, hash, foreign, buildRecord, /* readable= */ false);
+      return new CheckedWheel(file, size, hash, foreign, buildRecord, /* readable= */ false);
     }
   }
 
-  public WheelFolder(Path place, String hint) {
-    this(place, hint, new TreeMap<>(), new ArrayList<>(), _ -> false);
+  public WheelFolder(Path location, String hint) {
+    this(location, hint, new TreeMap<>(), new ArrayList<>(), _ -> false);
   }
 
-  /// The wheels in a folder, by what their names say; one is opened when it is asked for. A folder
-  /// that is not there holds none.
+  /// Indexes the wheels in a folder by file name, without opening them yet. A missing folder counts
+  /// as empty.
   ///
-  /// @param requirements what the wheels are for: they may belong to its owner too
-  public static WheelFolder in(Path folder, Path requirements, Predicate<Path> fetched) {
+  /// @param requirements the input that the wheels are for; its owner is also trusted to own them
+  public static WheelFolder scan(Path folder, Path requirements, Predicate<Path> isOwnWheel) {
     WheelFolder wheels =
         new WheelFolder(
             folder,
             "build it with asaman, or name the folder with -w",
             new TreeMap<>(),
             new ArrayList<>(),
-            fetched);
-    List<Path> all = files(folder);
-    List<String> built =
-        all.stream().filter(WheelFolder::hasRecord).map(WheelFolder::release).toList();
-    for (Path file : all) {
+            isOwnWheel);
+    List<Path> wheelFiles = listWheels(folder);
+    List<String> builtReleases =
+        wheelFiles.stream().filter(WheelFolder::hasRecord).map(WheelFolder::releasePrefix).toList();
+    for (Path file : wheelFiles) {
       try {
         if (!Files.isRegularFile(file)) {
-          throw new IllegalArgumentException("it is not a file"); // a pipe would never end
+          // Reading a named pipe would block forever.
+          throw new IllegalArgumentException("it is not a file");
         }
-        boolean foreign = !built.isEmpty() && !hasRecord(file) && !fetched.test(file);
-        if (foreign && built.contains(release(file))) {
+        boolean foreign = !builtReleases.isEmpty() && !hasRecord(file) && !isOwnWheel.test(file);
+        if (foreign && builtReleases.contains(releasePrefix(file))) {
           throw new IllegalArgumentException("asaman built another wheel of this release");
         }
         WheelName name = WheelName.of(file);
         Release release = name.release();
-        wheels.add(release, () -> check(file, requirements, release, foreign));
+        wheels.add(release, () -> validate(file, requirements, release, foreign));
       } catch (IllegalArgumentException e) {
-        wheels.passedOver.add(file + " is ignored: " + e.getMessage());
+        wheels.warnings.add(file + " is ignored: " + e.getMessage());
       }
     }
     return wheels;
   }
 
-  public static Path record(Path wheel) {
+  public static Path recordPath(Path wheel) {
     return wheel.resolveSibling(wheel.getFileName() + BuildRecord.SUFFIX);
   }
 
   public static boolean hasRecord(Path wheel) {
-    return Files.isRegularFile(record(wheel));
+    return Files.isRegularFile(recordPath(wheel));
   }
 
-  /// The start of a wheel's name: project and version.
-  private static String release(Path wheel) {
+  /// Returns the `name-version` prefix of a wheel's file name, in lower case.
+  private static String releasePrefix(Path wheel) {
     String name = String.valueOf(wheel.getFileName()).toLowerCase(Locale.ROOT);
     return name.replaceFirst("^([^-]*-[^-]*)-.*", "$1");
   }
 
-  /// The same folder with only some wheels of each release.
-  public WheelFolder only(BiPredicate<Release, Checked> wanted) {
-    WheelFolder part = new WheelFolder(place, hint, new TreeMap<>(), passedOver, fetched);
+  /// Returns a copy with only the wheels that match the predicate. Opens every wheel.
+  public WheelFolder filter(BiPredicate<Release, CheckedWheel> predicate) {
+    WheelFolder subset = new WheelFolder(location, hint, new TreeMap<>(), warnings, isOwnWheel);
     byRelease
         .keySet()
         .forEach(release ->
-            of(release).stream()
-                .filter(wheel -> wanted.test(release, wheel))
-                .forEach(wheel -> part.add(release, () -> wheel)));
-    return part;
+            wheelsOf(release).stream()
+                .filter(wheel -> predicate.test(release, wheel))
+                .forEach(wheel -> subset.add(release, () -> wheel)));
+    return subset;
   }
 
-  /// The same folder without the wheels of some releases, which are not opened.
-  public WheelFolder without(Predicate<Release> unwanted) {
-    NavigableMap<Release, List<Supplier<Checked>>> rest = new TreeMap<>(byRelease);
-    rest.keySet().removeIf(unwanted);
-    return new WheelFolder(place, hint, rest, passedOver, fetched);
+  /// Returns a copy without the wheels of the excluded releases. Opens no wheel.
+  public WheelFolder without(Predicate<Release> isExcluded) {
+    NavigableMap<Release, List<Supplier<CheckedWheel>>> remainingWheels = new TreeMap<>(byRelease);
+    remainingWheels.keySet().removeIf(isExcluded);
+    return new WheelFolder(location, hint, remainingWheels, warnings, isOwnWheel);
   }
 
-  public void add(Release release, Supplier<Checked> wheel) {
+  public void add(Release release, Supplier<CheckedWheel> wheel) {
     byRelease.computeIfAbsent(release, _ -> new ArrayList<>()).add(wheel);
   }
 
-  private static List<Path> files(Path folder) {
+  private static List<Path> listWheels(Path folder) {
     try (Stream<Path> files = Files.list(folder)) {
       return files.filter(file -> file.toString().endsWith(".whl")).sorted().toList();
     } catch (NoSuchFileException _) {
@@ -146,8 +148,9 @@ public record WheelFolder(
     }
   }
 
-  /// A wheel that is what its name says and agrees with itself, and that nobody slipped in.
-  private static Checked check(Path file, Path requirements, Release release, boolean foreign) {
+  /// Checks that a wheel has a trusted owner, is internally consistent, and matches its file name
+  /// and its build record.
+  private static CheckedWheel validate(Path file, Path requirements, Release release, boolean foreign) {
     FileOwnership.requireTrusted(file, requirements);
     LfsPointer.rejectPointer(file);
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
@@ -156,22 +159,22 @@ public record WheelFolder(
       Optional<BuildRecord> record =
           Optional.of(file)
               .filter(WheelFolder::hasRecord)
-              .map(WheelFolder::record)
+              .map(WheelFolder::recordPath)
               .map(BuildRecord::read);
-      if (record.filter(claim -> !claim.wheel().sha256().equals(digest.hash())).isPresent()) {
+      if (record.filter(buildRecord -> !buildRecord.wheel().sha256().equals(digest.hash())).isPresent()) {
         throw AsamanException.badFile(
             file,
             "is not the wheel that asaman built (its build record differs)",
             "build it again");
       }
-      return new Checked(
+      return new CheckedWheel(
           file, digest.size(), Hash.sha256(digest.hash()), foreign, record, /* readable= */ true);
     } catch (IOException _) {
       throw AsamanException.badFile(file, "cannot be read", "check who may read it");
     }
   }
 
-  /// The versions of a project that there are wheels of, in their order.
+  /// Returns the versions of a project that have wheels, in ascending order.
   public List<Version> versions(ProjectName name) {
     return byRelease.keySet().stream()
         .filter(release -> release.name().equals(name))
@@ -179,10 +182,10 @@ public record WheelFolder(
         .toList();
   }
 
-  /// The wheels of exactly this version.
+  /// Returns the wheels of exactly this release.
   ///
-  /// @throws AsamanException if one of them is refused
-  public List<Checked> of(Release release) {
+  /// @throws AsamanException if one of them fails validation
+  public List<CheckedWheel> wheelsOf(Release release) {
     return byRelease.getOrDefault(release, List.of()).stream().map(Supplier::get).toList();
   }
 }

@@ -35,60 +35,64 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 
-/// Tries the wheels of a run, and brings them into the output folder, each with its record.
+/// Checks each built wheel, tests that it loads, and writes it to the output folder with its build
+/// record.
 ///
-/// @param tags those that the run's Python supports
+/// @param supportedTags the wheel tags that the run's Python supports
 public record WheelOutputHandler(
     CacheStore store,
     OutputFolder output,
     OutputLayout layout,
     WheelBuilder builder,
-    IncompleteWheelCheck reduced,
-    PublishedWheelDownloader published,
+    IncompleteWheelCheck incompleteCheck,
+    PublishedWheelDownloader wheelDownloader,
     WheelWarnings warnings,
-    YankedReleaseCheck yanked,
-    WheelLoadTester loadTest,
-    CompletedWheels wheels,
-    ReusableWheels earlier,
-    Supplier<Set<WheelTag>> tags,
+    YankedReleaseCheck yankedCheck,
+    WheelLoadTester loadTester,
+    CompletedWheels completedWheels,
+    ReusableWheels reusableWheels,
+    Supplier<Set<WheelTag>> supportedTags,
     ProgressListener listener)
-    implements WheelHandler<WheelOutputHandler.Pending> {
-  /// The outcome of a package. Its load test may have to wait for the wheels of its dependencies.
-  public interface Pending {
+    implements WheelHandler<WheelOutputHandler.PendingOutcome> {
+  /// A package's outcome, deferred because testing that its wheel loads may have to wait for the
+  /// wheels of its dependencies.
+  public interface PendingOutcome {
     PackageOutcome finish() throws InterruptedException;
   }
 
-  /// Brings each wheel into the output folder, and then hands it to `next`.
-  public <T> WheelHandler<T> before(WheelHandler<T> next, Collection<Pending> pending) {
+  /// Returns a handler that passes each wheel to this handler and then to `next`. This handler's
+  /// results are added to `pendingOutcomes`.
+  public <T> WheelHandler<T> andThen(WheelHandler<T> next, Collection<PendingOutcome> pendingOutcomes) {
     return new WheelHandler<>() {
       @Override
       public T wheel(BuiltWheel wheel) throws InterruptedException {
-        pending.add(WheelOutputHandler.this.wheel(wheel));
+        pendingOutcomes.add(WheelOutputHandler.this.wheel(wheel));
         return next.wheel(wheel);
       }
 
       @Override
-      public T failed(PackageOutcome.Failed why) {
-        return next.failed(why);
+      public T failed(PackageOutcome.Failed failure) {
+        return next.failed(failure);
       }
     };
   }
 
-  /// Adds the published wheels, and then runs the load tests that had to wait.
-  public List<PackageOutcome> finish(List<Pending> built, List<PublishedWheelPlan> wanted, int jobs)
+  /// Downloads the published wheels, runs the deferred load tests, and returns all outcomes.
+  public List<PackageOutcome> finish(List<PendingOutcome> buildOutcomes, List<PublishedWheelPlan> publishedPlans, int jobs)
       throws InterruptedException {
-    List<Pending> all = new ArrayList<>(built);
-    place(wanted).forEach(taken -> all.add(() -> tried(taken)));
-    return ParallelTasks.map(jobs, all, Pending::finish);
+    List<PendingOutcome> outcomes = new ArrayList<>(buildOutcomes);
+    downloadPublished(publishedPlans).forEach(outcome -> outcomes.add(() -> loadTestPublished(outcome)));
+    return ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
   }
 
-  /// Tries wheels that another Python built, and returns a failure for each that does not load.
-  public List<PackageOutcome> tryShared(List<Path> files) throws InterruptedException {
+  /// Tests that wheels built by another Python load in this one, and returns a failure for each
+  /// that does not.
+  public List<PackageOutcome> loadTestShared(List<Path> files) throws InterruptedException {
     List<PackageOutcome> failures = new ArrayList<>();
     for (Path file : files) {
       Release release = WheelName.of(file).release();
-      loadTest
-          .runShared(release, HostFileCache.put(RealPath.of(file), store), wheels)
+      loadTester
+          .runShared(release, HostFileCache.put(RealPath.of(file), store), completedWheels)
           .ifPresent(problem ->
               failures.add(
                   new PackageOutcome.Failed(
@@ -97,135 +101,135 @@ public record WheelOutputHandler(
     return failures;
   }
 
-  private PackageOutcome tried(PackageOutcome taken) throws InterruptedException {
-    if (taken instanceof PackageOutcome.Published wheel) {
+  private PackageOutcome loadTestPublished(PackageOutcome outcome) throws InterruptedException {
+    if (outcome instanceof PackageOutcome.Published wheel) {
       try {
-        loadTest.runPublished(WheelName.of(wheel.file()), wheel.digest(), wheels);
+        loadTester.runPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
       } catch (AsamanException e) {
         listener.warn(wheel.subject() + ": not tried: " + ProblemFormatter.oneLine(e.problem()));
       }
     }
-    return taken;
+    return outcome;
   }
 
-  private List<PackageOutcome> place(List<PublishedWheelPlan> wanted) throws InterruptedException {
+  private List<PackageOutcome> downloadPublished(List<PublishedWheelPlan> publishedPlans) throws InterruptedException {
     return ParallelTasks.mapIo(
-        wanted,
-        one -> {
-          long began = System.nanoTime();
+        publishedPlans,
+        plan -> {
+          long startNanos = System.nanoTime();
           try {
-            DistributionFile wheel = published.fetch(one);
+            DistributionFile wheel = wheelDownloader.fetch(plan);
             Digest content = wheel.digest().orElseThrow();
-            wheels.add(WheelName.parse(wheel.filename()).release(), content);
-            output.replacing(wheel.filename(), content).ifPresent(listener::onEvent);
+            completedWheels.add(WheelName.parse(wheel.filename()).release(), content);
+            output.replacementEvent(wheel.filename(), content).ifPresent(listener::onEvent);
             return new PackageOutcome.Published(
                 WheelName.parse(wheel.filename()).release(),
-                output.placeWithoutRecord(wheel.filename(), content),
+                output.writeWithoutRecord(wheel.filename(), content),
                 content,
-                Duration.ofNanos(System.nanoTime() - began));
+                Duration.ofNanos(System.nanoTime() - startNanos));
           } catch (AsamanException e) {
-            return failure(one, e.problem());
+            return downloadFailure(plan, e.problem());
           }
         });
   }
 
-  /// The outcome of a published wheel that cannot be fetched.
-  public static PackageOutcome failure(PublishedWheelPlan wanted, Problem problem) {
-    return new PackageOutcome.Failed(wanted.subject(), wanted.line().project(), problem, Duration.ZERO);
+  /// Returns the outcome for a published wheel that could not be downloaded.
+  public static PackageOutcome downloadFailure(PublishedWheelPlan plan, Problem problem) {
+    return new PackageOutcome.Failed(plan.subject(), plan.line().project(), problem, Duration.ZERO);
   }
 
   @Override
-  public Pending failed(PackageOutcome.Failed why) {
-    return () -> why;
+  public PendingOutcome failed(PackageOutcome.Failed failure) {
+    return () -> failure;
   }
 
   @Override
-  public Optional<Pending> known(SourcePackage source) {
-    return earlier
-        .find(source, tags)
+  public Optional<PendingOutcome> known(SourcePackage source) {
+    return reusableWheels
+        .find(source, supportedTags)
         .map(wheel -> {
           listener.onEvent(
               new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.CACHED, wheel.file().toString()));
-          wheels.add(source.release(), wheel.digest());
+          completedWheels.add(source.release(), wheel.digest());
           return wheel::asReused;
         });
   }
 
   @Override
   public void expect(SourcePackage source) {
-    var _ = reduced.published(source);
+    var _ = incompleteCheck.publishedPaths(source);
   }
 
   @Override
-  public Pending wheel(BuiltWheel made) throws InterruptedException {
-    warnings.show(made);
-    yanked.check(made);
-    WheelCheckResults checks = reduced.check(made);
-    wheels.add(made.release(), made.digest());
-    boolean tried = WheelLoadTester.covers(made, reduced.published(made.source()));
-    if (tried && !wheels.of(made).absent().isEmpty()) {
-      long spent = System.nanoTime() - made.startNanos();
-      listener.onEvent(new ProgressEvent.Waiting(made.subject()));
-      return () -> tryAndHandOut(made, checks, System.nanoTime() - spent);
+  public PendingOutcome wheel(BuiltWheel builtWheel) throws InterruptedException {
+    warnings.report(builtWheel);
+    yankedCheck.check(builtWheel);
+    WheelCheckResults checks = incompleteCheck.check(builtWheel);
+    completedWheels.add(builtWheel.release(), builtWheel.digest());
+    boolean needsLoadTest = WheelLoadTester.covers(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
+    if (needsLoadTest && !completedWheels.of(builtWheel).absent().isEmpty()) {
+      long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
+      listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
+      return () -> loadTestAndWrite(builtWheel, checks, System.nanoTime() - elapsedNanos);
     }
     PackageOutcome outcome =
-        tried ? tryAndHandOut(made, checks, made.startNanos()) : handOut(made, checks, made.startNanos());
+        needsLoadTest ? loadTestAndWrite(builtWheel, checks, builtWheel.startNanos()) : writeWheel(builtWheel, checks, builtWheel.startNanos());
     return () -> outcome;
   }
 
-  private PackageOutcome tryAndHandOut(BuiltWheel made, WheelCheckResults checks, long began)
+  private PackageOutcome loadTestAndWrite(BuiltWheel builtWheel, WheelCheckResults checks, long startNanos)
       throws InterruptedException {
     try {
-      WheelLoadTester.Tried tried = loadTest.run(made, wheels.of(made), reduced.published(made.source()));
-      return tried
+      WheelLoadTester.Tried loadTest = loadTester.run(builtWheel, completedWheels.of(builtWheel), incompleteCheck.publishedPaths(builtWheel.source()));
+      return loadTest
           .refusal()
-          .map(problem -> refused(made, problem, began, Optional.of(tried.result())))
-          .orElseGet(() -> handOut(made, checks.with(tried.result()), began));
+          .map(problem -> reportFailure(builtWheel, problem, startNanos, Optional.of(loadTest.result())))
+          .orElseGet(() -> writeWheel(builtWheel, checks.with(loadTest.result()), startNanos));
     } catch (AsamanException e) {
-      return refused(made, e.problem(), began, Optional.empty());
+      return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());
     }
   }
 
-  private PackageOutcome refused(BuiltWheel made, Problem problem, long began, Optional<LoadTestResult> load) {
-    listener.onEvent(new ProgressEvent.Finished(made.subject(), ProgressEvent.Outcome.FAILED, ""));
+  private PackageOutcome reportFailure(BuiltWheel builtWheel, Problem problem, long startNanos, Optional<LoadTestResult> loadResult) {
+    listener.onEvent(new ProgressEvent.Finished(builtWheel.subject(), ProgressEvent.Outcome.FAILED, ""));
     return new PackageOutcome.Failed(
-        made.subject(),
-        Optional.of(made.release().name()),
+        builtWheel.subject(),
+        Optional.of(builtWheel.release().name()),
         problem,
-        Duration.ofNanos(System.nanoTime() - began),
-        load);
+        Duration.ofNanos(System.nanoTime() - startNanos),
+        loadResult);
   }
 
-  private PackageOutcome handOut(BuiltWheel made, WheelCheckResults checks, long began) {
-    SourcePackage source = made.source();
-    Digest record = store.put(builder.createRecord(made).toBytes());
-    output.replacing(made.fileName(), made.digest()).ifPresent(listener::onEvent);
-    Path file = output.place(made.fileName(), made.digest(), record);
+  private PackageOutcome writeWheel(BuiltWheel builtWheel, WheelCheckResults checks, long startNanos) {
+    SourcePackage source = builtWheel.source();
+    Digest record = store.put(builder.createRecord(builtWheel).toBytes());
+    output.replacementEvent(builtWheel.fileName(), builtWheel.digest()).ifPresent(listener::onEvent);
+    Path file = output.write(builtWheel.fileName(), builtWheel.digest(), record);
     if (layout != OutputLayout.WHEELS) {
-      placeSdist(source.sdist());
+      writeSdist(source.sdist());
     }
-    ProgressEvent.Outcome how = made.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
-    listener.onEvent(new ProgressEvent.Finished(source.subject(), how, file.toString()));
+    ProgressEvent.Outcome outcome = builtWheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
+    listener.onEvent(new ProgressEvent.Finished(source.subject(), outcome, file.toString()));
     PackageOutcome.Wheel wheel =
         new PackageOutcome.Wheel(
-            made.name(),
-            made.version(),
+            builtWheel.name(),
+            builtWheel.version(),
             file,
-            made.digest(),
+            builtWheel.digest(),
             record,
-            made.cached(),
-            Duration.ofNanos(System.nanoTime() - began),
+            builtWheel.cached(),
+            Duration.ofNanos(System.nanoTime() - startNanos),
             checks);
-    earlier.add(source, wheel);
+    reusableWheels.add(source, wheel);
     return wheel;
   }
 
-  private void placeSdist(SourcePackage.SdistFile sdist) {
-    if (layout == OutputLayout.RELEASE && output.hasOther(sdist.fileName(), sdist.digest())) {
+  private void writeSdist(SourcePackage.SdistFile sdist) {
+    if (layout == OutputLayout.RELEASE && output.wouldReplace(sdist.fileName(), sdist.digest())) {
       listener.note(
           sdist.fileName()
               + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python");
     }
-    Path _ = output.place(sdist.fileName(), sdist.digest());
+    Path _ = output.write(sdist.fileName(), sdist.digest());
   }
 }

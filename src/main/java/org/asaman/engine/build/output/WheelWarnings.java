@@ -18,78 +18,79 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 
-/// Says what makes a wheel weaker than it could be.
+/// Reports warnings about a built wheel, such as unpinned build tools, network access during the
+/// build, or bundled GPL code.
 ///
-/// @param locked whether a lock pins the tools of all packages
+/// @param locked true if a build lock pins the build tools of all packages
 public record WheelWarnings(
     IndexClient index, HermeticBuildRules rules, boolean locked, ProgressListener listener) {
-  private static final int MOST_SHOWN = 8;
+  private static final int MAX_LISTED_FILES = 8;
 
-  void show(BuiltWheel made) {
+  void report(BuiltWheel wheel) {
     List<String> warnings = new ArrayList<>();
-    made.attempt()
+    wheel.attempt()
         .requirements()
         .cutoff()
-        .filter(asOf -> !locked && asOf.reason() == ResolutionCutoff.Reason.TODAY)
-        .filter(_ -> made.source().kind() == SourcePackage.Kind.ARCHIVE)
-        .ifPresent(asOf ->
+        .filter(cutoff -> !locked && cutoff.reason() == ResolutionCutoff.Reason.TODAY)
+        .filter(_ -> wheel.source().kind() == SourcePackage.Kind.ARCHIVE)
+        .ifPresent(cutoff ->
             warnings.add(
-                (made.source().sdist().uploadTime().isEmpty()
+                (wheel.source().sdist().uploadTime().isEmpty()
                         ? "its upload date is not known"
                         : "your settings fit no earlier date")
                     + ", so it uses the build tools of "
-                    + asOf.instant().toString().substring(0, 10)
-                    + (made.source().sdist().url().isPresent()
+                    + cutoff.instant().toString().substring(0, 10)
+                    + (wheel.source().sdist().url().isPresent()
                         ? "; asaman lock pins them"
                         : "; choose a date with --exclude-newer")));
     if (!locked) {
-      warnings.addAll(made.attempt().requirements().cutoffWarnings(index));
+      warnings.addAll(wheel.attempt().requirements().cutoffWarnings(index));
     }
-    if (made.source().config().allowsNetwork()) {
+    if (wheel.source().config().allowsNetwork()) {
       warnings.add(
           "was built with network access (allow-network): nobody checked what it downloaded");
     }
 
-    warnings.addAll(made.warnings());
-    if (!made.prebuiltBinaries().isEmpty()) {
+    warnings.addAll(wheel.warnings());
+    if (!wheel.prebuiltBinaries().isEmpty()) {
       warnings.add(
           "its build only copied machine code from the sdist, so nobody here compiled it: "
-              + ProblemFormatter.some(made.prebuiltBinaries(), MOST_SHOWN));
+              + ProblemFormatter.some(wheel.prebuiltBinaries(), MAX_LISTED_FILES));
     }
-    PackageConfig settings = made.source().config();
+    PackageConfig settings = wheel.source().config();
     if (!rules.bundlesExtraFiles()
         && (settings.get(PackageSettings.INCLUDE).isPresent()
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {
       warnings.add(
           "'include' and 'system-libraries' change nothing here; run asaman lock --hermetic --upgrade");
     }
-    WheelName name = WheelName.parse(made.fileName());
+    WheelName name = WheelName.parse(wheel.fileName());
     if (settings.autoBuildTag()
         ? !name.hasAutoBuildTag()
         : settings.get(PackageSettings.BUILD_TAG).isPresent()
             && !settings.get(PackageSettings.BUILD_TAG).equals(name.build())) {
       warnings.add("'build-tag' changes nothing in a raw wheel");
     }
-    bundled(made, RepairedWheel.BundledPackage::isGpl)
+    bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isGpl)
         .ifPresent(names ->
             warnings.add(
                 "bundles code under the GPL, whose terms apply if you pass the wheel on: "
                     + names));
-    warnings.forEach(warning -> listener.warn(made.subject() + ": " + warning));
-    bundled(made, RepairedWheel.BundledPackage::isMissingLicenseText)
+    warnings.forEach(warning -> listener.warn(wheel.subject() + ": " + warning));
+    bundledLibraryNames(wheel, RepairedWheel.BundledPackage::isMissingLicenseText)
         .map(names ->
             new ProgressEvent.Warning(
-                made.subject()
+                wheel.subject()
                     + ": lacks a licence text, as conda-forge's package has none: "
                     + names))
         .ifPresent(warning -> listener.onEvent(new ProgressEvent.VerboseMessage(warning)));
   }
 
-  private static Optional<String> bundled(BuiltWheel made, Predicate<RepairedWheel.BundledPackage> which) {
-    return made.repaired()
-        .map(done ->
-            done.bundledPackages().stream()
-                .filter(which)
+  private static Optional<String> bundledLibraryNames(BuiltWheel wheel, Predicate<RepairedWheel.BundledPackage> filter) {
+    return wheel.repaired()
+        .map(repairedWheel ->
+            repairedWheel.bundledPackages().stream()
+                .filter(filter)
                 .map(RepairedWheel.BundledPackage::displayName)
                 .collect(Collectors.joining(", ")))
         .filter(names -> !names.isEmpty());

@@ -12,13 +12,14 @@ import org.asaman.formats.requirements.Hash;
 
 /// Warns if the index has yanked a release that was just built.
 public final class YankedReleaseCheck {
-  private static final int LONGEST_REASON = 200;
+  private static final int MAX_REASON_LENGTH = 200;
 
   private final IndexClient index;
   private final ProgressListener listener;
 
-  /// After one failure, no other package waits for the index.
-  private volatile boolean unreached;
+  /// Set after the first failed index request, so that other packages do not wait for the index
+  /// again.
+  private volatile boolean indexUnreachable;
 
   public YankedReleaseCheck(IndexClient index, ProgressListener listener) {
     this.index = index;
@@ -27,23 +28,23 @@ public final class YankedReleaseCheck {
 
   void check(BuiltWheel wheel) {
     SourcePackage source = wheel.source();
-    if (wheel.cached() || unreached || source.kind() != SourcePackage.Kind.ARCHIVE) {
+    if (wheel.cached() || indexUnreachable || source.kind() != SourcePackage.Kind.ARCHIVE) {
       return;
     }
-    List<Hash> hash = List.of(Hash.sha256(source.sdist().digest().hash()));
+    List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
     try {
       index.listFiles(source.name()).stream()
-          .filter(file -> file.filename().equals(source.sdist().fileName()) && file.mayHaveAnyHash(hash))
+          .filter(file -> file.filename().equals(source.sdist().fileName()) && file.mayHaveAnyHash(sdistHashes))
           .flatMap(file -> file.yanked().stream())
           .findFirst()
           .ifPresent(reason ->
               listener.warn(
                   wheel.subject()
                       + ": the index has yanked this release"
-                      + (reason.isBlank() ? "" : " (" + PrintableText.cut(reason, LONGEST_REASON) + ")")
+                      + (reason.isBlank() ? "" : " (" + PrintableText.cut(reason, MAX_REASON_LENGTH) + ")")
                       + "; lock another version"));
     } catch (AsamanException | SetupException _) {
-      unreached = true;
+      indexUnreachable = true;
     }
   }
 }

@@ -104,9 +104,9 @@ public record BackendSdistBuilder(
   /// Verifiers need that lock, and few backends would include it.
   private Map<String, Path> extraFiles(SourcePackage source) {
     return new MerkleTreeStore(store)
-        .file(source.tree(), source.inProject(BuildLockFile.OF_PROJECT))
+        .file(source.tree(), source.inProject(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(_ -> system.locksLibraries())
-        .map(lock -> Map.of(BuildLockFile.OF_PROJECT, store.verifiedPath(lock)))
+        .map(lock -> Map.of(BuildLockFile.PROJECT_LOCK_NAME, store.verifiedPath(lock)))
         .orElse(Map.of());
   }
 

@@ -240,10 +240,10 @@ public record RecipeRebuilder(
     SourcePackage pinnedSource =
         new MesonWrapFetcher(sourceFetcher, applyToolSelection(source, tools), MesonWrapFetcher.AllowedHosts.PUBLIC)
             .fetchPinned(
-                new PinFile(Path.of(BuildLockFile.OF_PROJECT), PinFile.Kind.RECORD_OR_RECIPE),
+                new PinFile(Path.of(BuildLockFile.PROJECT_LOCK_NAME), PinFile.Kind.RECORD_OR_RECIPE),
                 new NativeDependencyScanner(source, store())
                     .readProjectLock()
-                    .map(lock -> lock.nearest(plan.python().target()).project().pins().wraps())
+                    .map(lock -> lock.bestMatch(plan.python().target()).projectEntry().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =
         context.withSourceLock(source.tree(), () -> wheelBuilder.build(pinnedSource, requirementProvider(pinnedSource, tools), repairSettings));

@@ -47,7 +47,7 @@ record BuildChain(
       PinSource.Locked user = plans.get(task).locked().orElseThrow();
       BuildDependencyGraph graph = graphs.computeIfAbsent(user.file(), _ -> new BuildDependencyGraph(user.lock()));
       Set<Integer> earlier = new TreeSet<>();
-      for (Release release : graph.builtBefore(user.entry().release())) {
+      for (Release release : graph.sourceDependencies(user.entry().release())) {
         Integer known = tasks.putIfAbsent(new Node(user.file(), release), plans.size());
         earlier.add(known == null ? plans.size() : known);
         if (known == null) {

@@ -97,11 +97,11 @@ public final class BuildToolSelector {
         yield new BuildRequirementProvider.Locked(
             sourceToolBuilder.buildLockedTools(
                 source, LockedBuildTools.forProject(source, lock, pinFile, system), pinFile, lock, installer),
-            lock.project().dynamicRequires(),
+            lock.projectEntry().dynamicRequires(),
             LockedBuildTools.allowedProjectRequirements(source, installer),
             pinFile,
             Optional.empty(),
-            withExcludeNewerCheck(wheelProvider, source, new PinSource.Locked(pinFile, lock, lock.project()), installer));
+            withExcludeNewerCheck(wheelProvider, source, new PinSource.Locked(pinFile, lock, lock.projectEntry()), installer));
       }
       case PinSource.Project pins ->
           resolvingProvider(
@@ -138,7 +138,7 @@ public final class BuildToolSelector {
   BuildRequirementProvider selectIgnoringPins(PackagePlan plan, SourcePackage source) {
     CutoffCandidates cutoffs =
         plan.locked()
-            .flatMap(pins -> pins.entry().namedDate())
+            .flatMap(pins -> pins.entry().explicitCutoff())
             .<CutoffCandidates>map(date -> () -> List.of(date))
             .orElseGet(() -> cutoffCandidates(source, Optional::empty));
     return resolvingProvider(
@@ -197,7 +197,7 @@ public final class BuildToolSelector {
   }
 
   private BuildToolWheelProvider wheelProviderFor(PinFile pinFile, BuildLock lock) {
-    return downloadersByLock.get(pinFile.path(), () -> downloader.withLockedFiles(lock::files)).withIndexCheck(pinnedFileCheck, pinFile);
+    return downloadersByLock.get(pinFile.path(), () -> downloader.withLockedFiles(lock::filesFor)).withIndexCheck(pinnedFileCheck, pinFile);
   }
 
   private CutoffCandidates cutoffCandidates(SourcePackage source, Supplier<Optional<Instant>> newestUploadTime) {

@@ -80,7 +80,7 @@ public record ExcludeNewerCheck(
           .refuse(
               message,
               "if you changed that date, run asaman "
-                  + (request.packages().synced() ? "sync" : "lock")
+                  + (request.packages().isSynced() ? "sync" : "lock")
                   + "; "
                   + LATER_DATE_HINT);
     }
@@ -129,7 +129,7 @@ public record ExcludeNewerCheck(
   /// exempt from `exclude-newer`.
   private static boolean isPinnedByApplication(Release tool, BuildLock lock) {
     LockedRequirement pin = lock.requirement(tool);
-    return pin.isFromProject() || (pin.isSource() && lock.releases().contains(tool));
+    return pin.isFromProject() || (pin.isSourceOnly() && lock.releases().contains(tool));
   }
 
   /// Returns the name of the file whose upload time is checked, or empty to check the release's
@@ -149,11 +149,11 @@ public record ExcludeNewerCheck(
   }
 
   private Instant lockedCutoff(LockedPackage entry, ProjectName tool, Instant now) {
-    return entry.namedDate().isPresent()
+    return entry.explicitCutoff().isPresent()
         ? request
             .settings()
             .asOf()
-            .filter(entry.asOf().orElseThrow()::equals)
+            .filter(entry.cutoff().orElseThrow()::equals)
             .map(ResolutionCutoff::instant)
             .orElse(Instant.MAX)
         : entry.installer().cooldown(tool).cutoff(now);
@@ -166,7 +166,7 @@ public record ExcludeNewerCheck(
   /// only in a project without `[tool.asaman.sync]`.
   private Cooldown configuredLimit(PinSource.Locked pins, Config config, Cooldown installerLimit) {
     if (!pins.pinFile().strict()
-        || (request.packages().stated().isEmpty() && pins.entry().namedDate().isPresent())) {
+        || (request.packages().stated().isEmpty() && pins.entry().explicitCutoff().isPresent())) {
       return Cooldown.NONE;
     }
     return ExceptionTranslator.parse(

@@ -54,7 +54,7 @@ public final class LockedBuildTools {
       throw staleLockError(pins, BackendResponse.abbreviate(String.valueOf(e.getMessage())));
     }
     ResolvedBuildRequirements requirements =
-        new ResolvedBuildRequirements(directRequirements, pins.lock().pins(entry), entry.asOf(), entry.undated());
+        new ResolvedBuildRequirements(directRequirements, pins.lock().toolPins(entry), entry.cutoff(), entry.undatedTools());
     for (Requirement requirement : directRequirements) {
       if (!requirements.satisfiesAll(List.of(requirement), interpreter.markers())) {
         throw staleLockError(
@@ -76,7 +76,7 @@ public final class LockedBuildTools {
   /// with the same tools.
   static ResolvedBuildRequirements forProject(
       SourcePackage source, BuildLock lock, PinFile pinFile, TargetSystem system) {
-    LockedPackage entry = lock.project();
+    LockedPackage entry = lock.projectEntry();
     // Settings can add tools for the wheel, so the sdist build may require only a subset of the
     // locked requirements.
     if (!source.buildSystem().backend().equals(entry.backend())
@@ -90,7 +90,7 @@ public final class LockedBuildTools {
         && !source.config().libraryLockLines().equals(entry.settings())) {
       throw AsamanException.staleLock(pinFile, "the project has other libraries in its settings");
     }
-    return new ResolvedBuildRequirements(List.of(), lock.pins(entry), entry.asOf(), new TreeSet<>());
+    return new ResolvedBuildRequirements(List.of(), lock.toolPins(entry), entry.cutoff(), new TreeSet<>());
   }
 
   /// Returns the union of the build requirements for a project's sdist and for its wheel.

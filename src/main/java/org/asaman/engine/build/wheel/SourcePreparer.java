@@ -116,13 +116,13 @@ public record SourcePreparer(
   public SourcePackage withPins(ProjectPlan plan, SourcePackage folder) {
     SourcePackage source = folder.with(plan.settings());
     return plan.lock()
-        .map(lock -> applyLockEntry(plan.pinFile(), lock.project(), plan.currentSettings(), source))
+        .map(lock -> applyLockEntry(plan.pinFile(), lock.projectEntry(), plan.currentSettings(), source))
         .orElseGet(() -> withNewPins(source));
   }
 
   private SourcePackage applyLockEntry(
       PinFile pinFile, LockedPackage entry, InstallerSettings currentSettings, SourcePackage source) {
-    new LockedSettingsCheck(sourceFetcher.store(), pinFile).require(entry, currentSettings);
+    new LockedSettingsCheck(sourceFetcher.store(), pinFile).requireTrusted(entry, currentSettings);
     SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
     return pinnedSource.with(new LockOrderSorter(entry.settings()).applyTo(pinnedSource.config()));
   }

@@ -251,12 +251,12 @@ public final class SourceToolBuilder {
       }
       return actualPin;
     }
-    if (!lockedRequirement.isSource()
+    if (!lockedRequirement.isSourceOnly()
         && installer.needsSourceBuild(pin.release(), requester.installer(), lockedTool.lock().fromSource())) {
       throw lockedTool.staleLockError();
     }
     // With --build-deps=source, a separate step builds all tools in dependency order.
-    if (!lockedRequirement.isSource() || buildAllFromSource) {
+    if (!lockedRequirement.isSourceOnly() || buildAllFromSource) {
       return pin;
     }
     DistributionFile sdist = lockedRequirement.files().stream().findFirst().orElseThrow(lockedTool::staleLockError);
@@ -280,8 +280,8 @@ public final class SourceToolBuilder {
   /// file.
   private boolean isConfirmedByIndex(RequirementLine line, LockedTool lockedTool) {
     Optional<DistributionFile> datedSdist =
-        lockedTool.lock().requested().stream()
-            .filter(lockedPackage -> lockedPackage.meets(line))
+        lockedTool.lock().requestedPackages().stream()
+            .filter(lockedPackage -> lockedPackage.satisfies(line))
             .map(LockedPackage::sdist)
             .filter(file -> file.uploadTime().isPresent())
             .findFirst();
@@ -361,7 +361,7 @@ public final class SourceToolBuilder {
       return downloadWheel(
           new PublishedWheelPlan(
               line,
-              lockedTool.flatMap(tool -> tool.lock().published(line)),
+              lockedTool.flatMap(tool -> tool.lock().findPublishedWheel(line)),
               lockedTool.map(LockedTool::pinFile)));
     }
     Optional<PinSource.Locked> entry = lockedTool.flatMap(tool -> tool.entry());

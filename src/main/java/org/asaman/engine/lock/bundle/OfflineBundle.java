@@ -23,69 +23,70 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// A tar archive that holds a lock and the files that it names: all that its builds need.
+/// Reads and writes offline bundles: tar archives with a build lock and every file that its builds
+/// need.
 ///
-/// `lock.build.toml` stands beside the folders `sdists`, `wheels` and `sources`. Names in them are
-/// for people: files are found by their hashes.
+/// A bundle contains `lock.build.toml` and folders such as `sdists`, `wheels` and `sources`. The
+/// file names in these folders are only informative, because files are looked up by hash.
 public final class OfflineBundle {
-  static final String LOCK = "lock.build.toml";
+  static final String LOCK_FILE_NAME = "lock.build.toml";
 
-  /// A bundle holds packed files: it may be as large as they are.
+  /// The size limit is generous, because one bundle holds the archives of all packages.
   private static final ArchiveLimits LIMITS = new ArchiveLimits(64L << 30, 100_000, 1000);
 
   private OfflineBundle() {}
 
-  /// Writes a bundle as a whole or not at all.
+  /// Writes a bundle atomically.
   ///
-  /// @param files contents of the store by the names that they have in the bundle
+  /// @param files the digests of cached files, by their path in the bundle
   public static void write(
-      Path target, BuildLock lock, SortedMap<String, Digest> files, long seconds, CacheStore store) {
+      Path target, BuildLock lock, SortedMap<String, Digest> files, long mtimeSeconds, CacheStore store) {
     SortedMap<String, Item> members = new TreeMap<>();
     files.forEach((name, digest) -> members.put(name, new Item.File(store.verifiedPath(digest))));
-    Digest text = store.putText(BuildLockWriter.portable(lock));
-    members.put(LOCK, new Item.File(store.verifiedPath(text)));
+    Digest lockDigest = store.putText(BuildLockWriter.renderPortable(lock));
+    members.put(LOCK_FILE_NAME, new Item.File(store.verifiedPath(lockDigest)));
     ExceptionTranslator.write(
         target,
         "name another file with -o",
-        () -> AtomicFile.write(target, out -> CanonicalTarGzWriter.writeTar(out, members, seconds)));
+        () -> AtomicFile.write(target, out -> CanonicalTarGzWriter.writeTar(out, members, mtimeSeconds)));
   }
 
-  /// Takes the files of a bundle into the store and gives its lock, of which every sdist must be
-  /// there.
-  public static BuildLock take(Path bundle, CacheStore store) {
-    Taking taking = new Taking(bundle, store);
-    SourceArchiveReader.readTar(bundle, LIMITS, taking);
-    String shown = bundle + ": " + LOCK;
+  /// Copies a bundle's files into the cache, and returns its build lock. Throws if the lock or a
+  /// required sdist is missing.
+  public static BuildLock importIntoCache(Path bundle, CacheStore store) {
+    CacheImporter importer = new CacheImporter(bundle, store);
+    SourceArchiveReader.readTar(bundle, LIMITS, importer);
+    String displayName = bundle + ": " + LOCK_FILE_NAME;
     String text =
-        taking
-            .lock
+        importer
+            .lockDigest
             .filter(digest -> digest.size() <= TomlTableReader.LOCK_LIMIT)
             .map(store::readText)
             .orElseThrow(() ->
                 AsamanException.badArchive(
                     bundle, "", "holds no lock: it was not made by asaman bundle"));
     BuildLock lock =
-        BuildLockReader.read(shown, text, bundle.toAbsolutePath().resolveSibling("").normalize())
+        BuildLockReader.read(displayName, text, bundle.toAbsolutePath().resolveSibling("").normalize())
             .first();
     lock.packages()
         .values()
-        .forEach(locked -> {
-          String hash = locked.sdist().digest().orElseThrow().hash();
-          if ((locked.requested() || lock.fromSource()) && !taking.hashes.contains(hash)) {
+        .forEach(entry -> {
+          String hash = entry.sdist().digest().orElseThrow().hash();
+          if ((entry.requested() || lock.fromSource()) && !importer.hashes.contains(hash)) {
             throw AsamanException.badArchive(
-                bundle, "", "lacks the sdist of " + locked.release() + "; create the bundle again");
+                bundle, "", "lacks the sdist of " + entry.release() + "; create the bundle again");
           }
         });
     return lock;
   }
 
-  private static final class Taking implements ArchiveMemberSink {
+  private static final class CacheImporter implements ArchiveMemberSink {
     private final Path bundle;
     private final CacheStore store;
     private final Set<String> hashes = new HashSet<>();
-    private Optional<Digest> lock = Optional.empty();
+    private Optional<Digest> lockDigest = Optional.empty();
 
-    Taking(Path bundle, CacheStore store) {
+    CacheImporter(Path bundle, CacheStore store) {
       this.bundle = bundle;
       this.store = store;
     }
@@ -93,8 +94,8 @@ public final class OfflineBundle {
     @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
       Digest digest = store.put(content);
-      if (path.equals(LOCK)) {
-        lock = Optional.of(digest);
+      if (path.equals(LOCK_FILE_NAME)) {
+        lockDigest = Optional.of(digest);
       } else {
         store.indexBySha256(digest);
         hashes.add(digest.hash());
@@ -107,7 +108,7 @@ public final class OfflineBundle {
     }
 
     @Override
-    public void hardLink(String path, String existing) {
+    public void hardLink(String path, String target) {
       throw AsamanException.badArchive(bundle, path, "is a link, and a bundle holds files only");
     }
   }

@@ -16,100 +16,106 @@ import java.util.stream.Collectors;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.formats.requirements.Release;
 
-/// Who needs whom to be built, and in which order all of it can be.
+/// The build dependencies between the packages of a lock, which determine the build order.
 ///
-/// A package needs all that its environment holds. What is allowed as a wheel needs nothing. A seed
-/// is taken as a wheel by those that it needs itself, directly or not; all others take the one that
-/// is built here.
+/// A package depends on everything in its build environment. A tool that `--allow-binary` names has
+/// no dependencies. A seed is a tool whose published wheel breaks a bootstrap cycle: its own
+/// transitive dependencies are built with that wheel, and all other packages get the wheel built
+/// from source.
 public final class BuildDependencyGraph {
   private final BuildLock lock;
-  private final Map<Release, Set<Release>> reachable = new ConcurrentHashMap<>();
+  private final Map<Release, Set<Release>> transitiveCache = new ConcurrentHashMap<>();
 
   public BuildDependencyGraph(BuildLock lock) {
     this.lock = lock;
   }
 
-  /// All that is in the environment of a package; nothing of what is only taken as a wheel.
-  public List<Release> needs(Release release) {
+  /// Returns the releases in a package's build environment, or an empty list if the lock does not
+  /// build the package.
+  public List<Release> dependencies(Release release) {
     return Optional.ofNullable(lock.packages().get(release))
         .map(LockedPackage::buildRequirements)
         .orElse(List.of());
   }
 
-  SortedSet<Release> neededBy(Release release) {
+  SortedSet<Release> dependents(Release release) {
     return lock.packages().values().stream()
-        .filter(locked -> locked.buildRequirements().contains(release))
+        .filter(entry -> entry.buildRequirements().contains(release))
         .map(LockedPackage::release)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Where the wheel of a build requirement comes from when `user` is built in a chain from source.
-  public BuildToolWheel.Origin origin(Release user, Release needed) {
-    return lock.requirement(needed)
-        .binary()
-        .filter(why -> why == BuildToolWheel.Origin.ALLOWED || reachable(needed).contains(user))
+  /// Returns where the wheel of `dependency` comes from when `dependent` is built with
+  /// `--build-deps=source`.
+  public BuildToolWheel.Origin origin(Release dependent, Release dependency) {
+    return lock.requirement(dependency)
+        .binaryOrigin()
+        .filter(origin -> origin == BuildToolWheel.Origin.ALLOWED || transitiveDependencies(dependency).contains(dependent))
         .orElse(BuildToolWheel.Origin.SOURCE);
   }
 
-  public Set<Release> builtBefore(Release user) {
-    return needs(user).stream()
-        .filter(needed -> origin(user, needed) == BuildToolWheel.Origin.SOURCE)
+  /// Returns the dependencies that must be built from source before `dependent`.
+  public Set<Release> sourceDependencies(Release dependent) {
+    return dependencies(dependent).stream()
+        .filter(dependency -> origin(dependent, dependency) == BuildToolWheel.Origin.SOURCE)
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Some packages of which each needs the next and the last the first, or one that needs itself;
-  /// empty if there is an order.
-  List<Release> cycle() {
-    Map<Release, Set<Release>> left = new TreeMap<>();
-    Map<Release, List<Release>> users = new TreeMap<>();
-    for (Release user : lock.packages().keySet()) {
-      Set<Release> before = builtBefore(user);
-      before.retainAll(lock.packages().keySet());
-      before.forEach(needed -> users.computeIfAbsent(needed, _ -> new ArrayList<>()).add(user));
-      left.put(user, before);
+  /// Returns a dependency cycle, in which each package depends on the next and the last on the
+  /// first, or an empty list if there is none. A package that depends on itself is a cycle of one.
+  List<Release> findCycle() {
+    Map<Release, Set<Release>> remaining = new TreeMap<>();
+    Map<Release, List<Release>> dependents = new TreeMap<>();
+    for (Release dependent : lock.packages().keySet()) {
+      Set<Release> dependencies = sourceDependencies(dependent);
+      dependencies.retainAll(lock.packages().keySet());
+      dependencies.forEach(dependency -> dependents.computeIfAbsent(dependency, _ -> new ArrayList<>()).add(dependent));
+      remaining.put(dependent, dependencies);
     }
-    Deque<Release> open = new ArrayDeque<>(left.keySet());
-    while (!open.isEmpty()) {
-      Release release = open.remove();
-      if (left.remove(release, Set.of())) { // it needs nothing of what is left
-        for (Release user : users.getOrDefault(release, List.of())) {
-          left.getOrDefault(user, new TreeSet<>()).remove(release);
-          open.add(user);
+    Deque<Release> queue = new ArrayDeque<>(remaining.keySet());
+    while (!queue.isEmpty()) {
+      Release release = queue.remove();
+      // Remove the package only if it has no remaining dependencies.
+      if (remaining.remove(release, Set.of())) {
+        for (Release dependent : dependents.getOrDefault(release, List.of())) {
+          remaining.getOrDefault(dependent, new TreeSet<>()).remove(release);
+          queue.add(dependent);
         }
       }
     }
-    return left.isEmpty() ? List.of() : walk(left);
+    return remaining.isEmpty() ? List.of() : traceCycle(remaining);
   }
 
-  /// Every package that is left needs one that is left: going on long enough comes round.
-  private static List<Release> walk(Map<Release, Set<Release>> left) {
-    LinkedHashSet<Release> way = new LinkedHashSet<>();
-    Release at = left.keySet().iterator().next();
-    while (way.add(at)) {
-      at = left.getOrDefault(at, Set.of()).stream().findFirst().orElseThrow();
+  /// Follows dependencies until a package repeats. That always happens, because every remaining
+  /// package depends on a remaining package.
+  private static List<Release> traceCycle(Map<Release, Set<Release>> remaining) {
+    LinkedHashSet<Release> path = new LinkedHashSet<>();
+    Release current = remaining.keySet().iterator().next();
+    while (path.add(current)) {
+      current = remaining.getOrDefault(current, Set.of()).stream().findFirst().orElseThrow();
     }
-    List<Release> cycle = new ArrayList<>(way);
-    return List.copyOf(cycle.subList(cycle.indexOf(at), cycle.size()));
+    List<Release> cycle = new ArrayList<>(path);
+    return List.copyOf(cycle.subList(cycle.indexOf(current), cycle.size()));
   }
 
   boolean isInCycle(Release release) {
-    return reachable(release).contains(release);
+    return transitiveDependencies(release).contains(release);
   }
 
-  private Set<Release> reachable(Release from) {
-    return reachable.computeIfAbsent(from, this::reach);
+  private Set<Release> transitiveDependencies(Release start) {
+    return transitiveCache.computeIfAbsent(start, this::collectDependencies);
   }
 
-  private Set<Release> reach(Release from) {
-    Set<Release> seen = new LinkedHashSet<>();
-    Deque<Release> open = new ArrayDeque<>(List.of(from));
-    while (!open.isEmpty()) {
-      for (Release needed : needs(open.pop())) {
-        if (!lock.requirement(needed).isAllowed() && seen.add(needed)) {
-          open.push(needed);
+  private Set<Release> collectDependencies(Release start) {
+    Set<Release> visited = new LinkedHashSet<>();
+    Deque<Release> stack = new ArrayDeque<>(List.of(start));
+    while (!stack.isEmpty()) {
+      for (Release dependency : dependencies(stack.pop())) {
+        if (!lock.requirement(dependency).isBinaryAllowed() && visited.add(dependency)) {
+          stack.push(dependency);
         }
       }
     }
-    return seen;
+    return visited;
   }
 }

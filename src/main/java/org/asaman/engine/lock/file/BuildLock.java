@@ -32,19 +32,20 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.wheel.WheelName;
 
-/// All inputs of the builds of one requirements file, for one Python on one platform.
+/// The pinned inputs of all builds of one requirements file, for one Python on one platform.
 ///
-/// @param fromSource whether every build requirement has a package of its own, to be built from its
-///   sdist
-/// @param published the wheels that are taken as they are, because of `only-binary`
+/// @param fromSource true if build tools are built from their sdists too, so that they have entries
+///   in `packages`
+/// @param requirements the build requirements of all packages, with their files
+/// @param publishedWheels the wheels that are downloaded instead of built, because of `only-binary`
 public record BuildLock(
     LockedInterpreter interpreter,
     boolean fromSource,
     SortedMap<Release, LockedPackage> packages,
     SortedMap<Release, LockedRequirement> requirements,
     Optional<PinnedToolchain> toolchain,
-    List<DistributionFile> published) {
-  /// A lock for the compilers of the system.
+    List<DistributionFile> publishedWheels) {
+  /// Creates a lock without a pinned toolchain, whose builds use the system's compilers.
   public BuildLock(
       LockedInterpreter interpreter,
       boolean fromSource,
@@ -53,11 +54,11 @@ public record BuildLock(
     this(interpreter, fromSource, packages, requirements, Optional.empty(), List.of());
   }
 
-  public BuildLock with(Optional<PinnedToolchain> other) {
-    return new BuildLock(interpreter, fromSource, packages, requirements, other, published);
+  public BuildLock withToolchain(Optional<PinnedToolchain> newToolchain) {
+    return new BuildLock(interpreter, fromSource, packages, requirements, newToolchain, publishedWheels);
   }
 
-  public BuildLock withPublished(List<DistributionFile> wheels) {
+  public BuildLock withPublishedWheels(List<DistributionFile> wheels) {
     return new BuildLock(
         interpreter,
         fromSource,
@@ -70,34 +71,35 @@ public record BuildLock(
             .toList());
   }
 
-  /// The same without the packages that are neither wanted nor needed to build others.
-  public BuildLock only(Collection<Release> wanted) {
-    SortedMap<Release, LockedPackage> kept = new TreeMap<>(packages);
-    kept.keySet()
+  /// Returns a copy with only the given packages and the build tools that are built from source.
+  public BuildLock restrictTo(Collection<Release> releases) {
+    SortedMap<Release, LockedPackage> retainedPackages = new TreeMap<>(packages);
+    retainedPackages.keySet()
         .removeIf(release ->
-            !wanted.contains(release)
+            !releases.contains(release)
                 && !(requirements.containsKey(release)
-                    && (fromSource || requirement(release).isSource())));
-    return new BuildLock(interpreter, fromSource, kept, requirements, toolchain, published);
+                    && (fromSource || requirement(release).isSourceOnly())));
+    return new BuildLock(interpreter, fromSource, retainedPackages, requirements, toolchain, publishedWheels);
   }
 
-  /// The published wheel that it pins for a line.
-  public Optional<DistributionFile> published(RequirementLine line) {
-    return published.stream()
+  /// Returns the pinned published wheel that satisfies a requirement, if there is one.
+  public Optional<DistributionFile> findPublishedWheel(RequirementLine requirement) {
+    return publishedWheels.stream()
         .filter(wheel ->
-            !(line.target() instanceof RequirementTarget.Git)
-                && line.target().fileName().map(wheel.filename()::equals).orElse(true)
-                && line.project().flatMap(wheel::version).filter(line.target()::allows).isPresent())
-        // A pin such as ==2 also allows 2+cpu, which another line may ask for.
+            !(requirement.target() instanceof RequirementTarget.Git)
+                && requirement.target().fileName().map(wheel.filename()::equals).orElse(true)
+                && requirement.project().flatMap(wheel::version).filter(requirement.target()::allows).isPresent())
+        // Prefer a wheel without a local version: ==2 also matches 2+cpu, which may be locked for
+        // another requirement.
         .min(
             Comparator.comparing(wheel ->
-                line.project()
+                requirement.project()
                     .flatMap(wheel::version)
                     .filter(version -> !version.equals(version.withoutLocal()))
                     .isPresent()));
   }
 
-  public List<LockedPackage> requested() {
+  public List<LockedPackage> requestedPackages() {
     return packages.values().stream().filter(LockedPackage::requested).toList();
   }
 
@@ -105,28 +107,30 @@ public record BuildLock(
     return Optional.ofNullable(requirements.get(release)).orElseThrow();
   }
 
-  /// The projects that are taken as wheels in the chain, for this reason.
-  public Set<ProjectName> binaries(BuildToolWheel.Origin why) {
+  /// Returns the build tools that use a published wheel despite `--build-deps=source`, either as
+  /// `SEED` or as `ALLOWED`.
+  public Set<ProjectName> binaryTools(BuildToolWheel.Origin origin) {
     return requirements.values().stream()
-        .filter(requirement -> requirement.binary().filter(why::equals).isPresent())
+        .filter(requirement -> requirement.binaryOrigin().filter(origin::equals).isPresent())
         .map(requirement -> requirement.release().name())
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// What is installed to build a package.
-  public List<PinnedBuildRequirement> pins(LockedPackage locked) {
-    return locked.buildRequirements().stream()
+  /// Returns the pinned build tools to install in a package's build environment.
+  public List<PinnedBuildRequirement> toolPins(LockedPackage entry) {
+    return entry.buildRequirements().stream()
         .map(release -> {
-          boolean dated =
-              !locked.undated().contains(release.name())
-                  && !locked.installer().cooldownsByTool().containsKey(release.name());
-          return requirement(release).pin(locked.asOf().filter(_ -> dated).map(ResolutionCutoff::instant));
+          boolean cutoffApplies =
+              !entry.undatedTools().contains(release.name())
+                  && !entry.installer().cooldownsByTool().containsKey(release.name());
+          return requirement(release).toPin(entry.cutoff().filter(_ -> cutoffApplies).map(ResolutionCutoff::instant));
         })
         .toList();
   }
 
-  /// The files that may stand for a pin of this lock.
-  public Optional<List<DistributionFile>> files(PinnedBuildRequirement pin) {
+  /// Returns the locked files whose hashes the pin allows, or empty if its release is not in this
+  /// lock.
+  public Optional<List<DistributionFile>> filesFor(PinnedBuildRequirement pin) {
     return Optional.ofNullable(requirements.get(pin.release()))
         .map(requirement ->
             requirement.files().stream()
@@ -134,39 +138,40 @@ public record BuildLock(
                 .toList());
   }
 
-  /// The one entry of a project's lock.
-  public LockedPackage project() {
-    return requested().getFirst();
+  /// Returns the only entry of a local project's lock (`pyproject.build.toml`).
+  public LockedPackage projectEntry() {
+    return requestedPackages().getFirst();
   }
 
-  /// What all its builds get, if it is hermetic.
-  public Optional<PinnedToolchain> hermetic() {
-    return toolchain.filter(pinned -> pinned.spec().isHermetic());
+  /// Returns the toolchain that all builds share, or empty if this lock is not hermetic.
+  public Optional<PinnedToolchain> hermeticToolchain() {
+    return toolchain.filter(pinnedToolchain -> pinnedToolchain.spec().isHermetic());
   }
 
   public HermeticBuildRules rules() {
-    return toolchain.map(pinned -> pinned.spec().rules()).orElse(HermeticBuildRules.FIRST);
+    return toolchain.map(pinnedToolchain -> pinnedToolchain.spec().rules()).orElse(HermeticBuildRules.FIRST);
   }
 
   public PackageDefaults defaults() {
     return toolchain.map(PinnedToolchain::spec).orElse(ToolchainSpec.DEFAULT).defaults();
   }
 
-  /// Says so if a lock that is not hermetic was made with another release of this Python.
-  public Optional<String> otherPython(Interpreter used) {
+  /// Returns a warning if this lock is not hermetic and was created with a different Python
+  /// release.
+  public Optional<String> pythonMismatchWarning(Interpreter currentPython) {
     return Optional.of(
             "was made with Python %s, and this is %s: wheels with machine code may get other hashes; asaman lock --hermetic pins Python too"
-                .formatted(interpreter.version(), used.version()))
-        .filter(_ -> hermetic().isEmpty() && !interpreter.version().equals(used.version()));
+                .formatted(interpreter.version(), currentPython.version()))
+        .filter(_ -> hermeticToolchain().isEmpty() && !interpreter.version().equals(currentPython.version()));
   }
 
-  /// Whether its entries hold with another toolchain. Hermetic pins fit only the shared packages
-  /// that they were chosen for.
-  public boolean holdsWith(Optional<PinnedToolchain> other) {
-    return hermetic().equals(with(other).hermetic());
+  /// Returns true if the package entries stay valid with another toolchain. In a hermetic lock, a
+  /// package's conda pins are valid only with the shared toolchain that they were resolved against.
+  public boolean isValidWith(Optional<PinnedToolchain> newToolchain) {
+    return hermeticToolchain().equals(withToolchain(newToolchain).hermeticToolchain());
   }
 
-  /// The minor version of its Python.
+  /// Returns the minor version of the locked Python, such as `3.14` or `3.14t`.
   public String python() {
     return interpreter.minor();
   }
@@ -175,18 +180,19 @@ public record BuildLock(
     return interpreter.target();
   }
 
-  /// The Python that runs its build tools.
+  /// Returns the Python that runs the build tools. In a cross-build, its platform differs from the
+  /// target's.
   LockedInterpreter toolPython() {
-    return hermetic().isEmpty()
+    return hermeticToolchain().isEmpty()
         ? interpreter
         : LockedInterpreter.hermetic(new PythonTarget(python(), Platform.BUILD_HOST));
   }
 
-  /// The releases that it builds or takes as published, without build tools.
+  /// Returns the requested releases, both built and downloaded, without the build tools.
   public SortedSet<Release> releases() {
     return Stream.concat(
-            requested().stream().map(LockedPackage::release),
-            published.stream()
+            requestedPackages().stream().map(LockedPackage::release),
+            publishedWheels.stream()
                 .flatMap(wheel -> WheelName.tryParse(wheel.filename()).stream())
                 .map(WheelName::release))
         .collect(Collectors.toCollection(TreeSet::new));
@@ -197,17 +203,18 @@ public record BuildLock(
   }
 
   public boolean isFor(LockedInterpreter other) {
-    return interpreters().anyMatch(other::fits);
+    return supportedInterpreters().anyMatch(other::isCompatibleWith);
   }
 
-  /// Whether a wheel of this name can come from this lock.
-  public boolean mayBuild(WheelName wheel) {
-    return interpreters().anyMatch(python -> python.mayInstall(wheel));
+  /// Returns true if a build from this lock could produce a wheel with these tags.
+  public boolean canProduce(WheelName wheel) {
+    return supportedInterpreters().anyMatch(python -> python.matchesAbiAndPlatform(wheel));
   }
 
-  /// Older locks that are not hermetic do not say that their Python was free-threaded. They list
-  /// the build tools for both kinds.
-  private Stream<LockedInterpreter> interpreters() {
+  /// Returns the locked interpreter and, unless the lock is hermetic, its free-threaded variant.
+  /// Older non-hermetic locks do not record free-threading, and list build tool wheels for both
+  /// variants.
+  private Stream<LockedInterpreter> supportedInterpreters() {
     return Stream.of(
             interpreter,
             new LockedInterpreter(
@@ -215,16 +222,17 @@ public record BuildLock(
                 interpreter.version(),
                 interpreter.platform(),
                 /* freeThreaded= */ true))
-        .limit(hermetic().isPresent() ? 1 : 2);
+        .limit(hermeticToolchain().isPresent() ? 1 : 2);
   }
 
-  /// Whether it pins a Python package or a build tool of this name.
+  /// Returns true if this lock pins a Python package or a build tool with this name.
   public boolean hasProject(ProjectName name) {
-    return packages.values().stream().anyMatch(entry -> entry.needsAnyOf(Set.of(name)))
-        || published.stream().anyMatch(wheel -> wheel.version(name).isPresent());
+    return packages.values().stream().anyMatch(entry -> entry.isOrNeedsAnyOf(Set.of(name)))
+        || publishedWheels.stream().anyMatch(wheel -> wheel.version(name).isPresent());
   }
 
-  /// Whether this name means one of its packages of conda-forge.
+  /// Returns true if the name refers to a pinned conda package, directly or by an alias such as
+  /// `postgresql` for `libpq`.
   public boolean hasCondaPackage(ProjectName name) {
     return Stream.concat(
             toolchain.stream().map(PinnedToolchain::packages),
@@ -233,26 +241,27 @@ public record BuildLock(
         .anyMatch(pin -> UpstreamProject.isMeant(name, pin.name()));
   }
 
-  /// Whether another lock builds a package from the same inputs, down to those of its build tools.
-  public boolean pinsAlike(Release release, BuildLock other) {
-    for (Release next : withSourceTools(release)) {
-      LockedPackage entry = packages.get(next);
-      if (!Objects.equals(entry, other.packages.get(next))
-          || (entry != null && !pins(entry).equals(other.pins(entry)))) {
+  /// Returns true if `other` pins the same inputs for a package, and for the build tools that are
+  /// built from source for it.
+  public boolean hasSamePins(Release release, BuildLock other) {
+    for (Release dependency : sourceBuildClosure(release)) {
+      LockedPackage entry = packages.get(dependency);
+      if (!Objects.equals(entry, other.packages.get(dependency))
+          || (entry != null && !toolPins(entry).equals(other.toolPins(entry)))) {
         return false;
       }
     }
     return toolchain.equals(other.toolchain) && fromSource == other.fromSource;
   }
 
-  /// What it pins for the bytes of a package's wheel. Verified files store a digest of this text,
-  /// so it must never change.
-  public String pinsText(Release release) {
+  /// Returns the pins that determine the bytes of a package's wheel, as text. Verified files store
+  /// a digest of this text, so its format must never change.
+  public String canonicalPinsText(Release release) {
     return List.of(
-            toolchain.map(shared -> shared.spec().toString() + shared.packageLines()).orElse(python()),
+            toolchain.map(sharedToolchain -> sharedToolchain.spec().toString() + sharedToolchain.packageLines()).orElse(python()),
             fromSource,
-            withSourceTools(release).stream()
-                .flatMap(one -> Stream.ofNullable(packages.get(one)))
+            sourceBuildClosure(release).stream()
+                .flatMap(dependency -> Stream.ofNullable(packages.get(dependency)))
                 .map(entry ->
                     List.of(
                         entry.sdist().sha256().orElse(""),
@@ -267,15 +276,16 @@ public record BuildLock(
         .toString();
   }
 
-  /// A package, and the tools that are built for it.
-  public SortedSet<Release> withSourceTools(Release release) {
-    SortedSet<Release> seen = new TreeSet<>(Set.of(release));
-    for (Deque<Release> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
-      Stream.ofNullable(packages.get(open.remove()))
-          .flatMap(one -> one.buildRequirements().stream())
-          .filter(tool -> (fromSource || requirement(tool).isSource()) && seen.add(tool))
-          .forEach(open::add);
+  /// Returns the release itself and, transitively, the build tools that are built from source for
+  /// it.
+  public SortedSet<Release> sourceBuildClosure(Release release) {
+    SortedSet<Release> closure = new TreeSet<>(Set.of(release));
+    for (Deque<Release> queue = new ArrayDeque<>(closure); !queue.isEmpty(); ) {
+      Stream.ofNullable(packages.get(queue.remove()))
+          .flatMap(entry -> entry.buildRequirements().stream())
+          .filter(tool -> (fromSource || requirement(tool).isSourceOnly()) && closure.add(tool))
+          .forEach(queue::add);
     }
-    return seen;
+    return closure;
   }
 }

@@ -17,74 +17,79 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Puts a lock together out of packages and the files of their build requirements.
+/// Assembles a [BuildLock] from package entries and their locked build requirements.
 public final class BuildLockAssembler {
   private BuildLockAssembler() {}
 
-  /// A lock that holds just what its packages need.
+  /// Returns a lock for the packages, dropping the build requirements that none of them uses.
   ///
-  /// @param binaries projects that are taken as wheels in a chain from source
-  /// @throws AsamanException with every cycle that no seed breaks
-  public static BuildLock make(
+  /// @param seeds the build tools whose published wheels may be used to break a dependency cycle
+  /// @param allowedBinaries the build tools that always use published wheels, even with
+  ///   `fromSource`
+  /// @throws AsamanException listing every dependency cycle that no seed breaks
+  public static BuildLock assemble(
       Interpreter interpreter,
       boolean fromSource,
       SortedMap<Release, LockedPackage> packages,
       SortedMap<Release, LockedRequirement> requirements,
       Set<ProjectName> seeds,
-      Set<ProjectName> binaries) {
-    Set<Release> needed = new TreeSet<>();
-    packages.values().forEach(locked -> needed.addAll(locked.buildRequirements()));
-    SortedMap<Release, LockedRequirement> used = new TreeMap<>(requirements);
-    used.keySet().retainAll(needed);
-    used.replaceAll((release, requirement) ->
-        requirement.with(
-            fromSource && binaries.contains(release.name())
+      Set<ProjectName> allowedBinaries) {
+    Set<Release> requiredReleases = new TreeSet<>();
+    packages.values().forEach(entry -> requiredReleases.addAll(entry.buildRequirements()));
+    SortedMap<Release, LockedRequirement> usedRequirements = new TreeMap<>(requirements);
+    usedRequirements.keySet().retainAll(requiredReleases);
+    usedRequirements.replaceAll((release, requirement) ->
+        requirement.withBinaryOrigin(
+            fromSource && allowedBinaries.contains(release.name())
                 ? Optional.of(BuildToolWheel.Origin.ALLOWED)
                 : Optional.empty()));
-    BuildLock lock = new BuildLock(LockedInterpreter.of(interpreter), fromSource, packages, used);
+    BuildLock lock = new BuildLock(LockedInterpreter.of(interpreter), fromSource, packages, usedRequirements);
     if (!fromSource) {
       return lock;
     }
-    AsamanException.throwIfAny(unbrokenCycles(lock, seeds));
+    AsamanException.throwIfAny(findUnbrokenCycles(lock, seeds));
     return markSeeds(lock, seeds);
   }
 
-  /// The lock of a project's own build tools, which has no chain of tools built from source.
+  /// Returns the lock for a local project's build tools. Such a lock never uses
+  /// `--build-deps=source`.
   public static BuildLock forProject(
       Interpreter interpreter,
       LockedPackage project,
       SortedMap<Release, LockedRequirement> requirements) {
-    return make(
+    return assemble(
         interpreter,
         /* fromSource= */ false,
         new TreeMap<>(Map.of(project.release(), project)),
         requirements,
         /* seeds= */ Set.of(),
-        /* binaries= */ Set.of());
+        /* allowedBinaries= */ Set.of());
   }
 
-  /// Marks the seeds of a chain: of the projects that may be one, the releases that are in a cycle.
+  /// Returns a copy of the lock in which each build tool that is in `seeds` and in a dependency
+  /// cycle is marked as a bootstrap seed.
   static BuildLock markSeeds(BuildLock lock, Set<ProjectName> seeds) {
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
     SortedMap<Release, LockedRequirement> requirements = new TreeMap<>(lock.requirements());
     requirements.replaceAll((release, requirement) -> {
-      boolean seed =
-          requirement.binary().isEmpty()
+      boolean isSeed =
+          requirement.binaryOrigin().isEmpty()
               && seeds.contains(release.name())
               && graph.isInCycle(release);
-      return seed ? requirement.with(Optional.of(BuildToolWheel.Origin.SEED)) : requirement;
+      return isSeed ? requirement.withBinaryOrigin(Optional.of(BuildToolWheel.Origin.SEED)) : requirement;
     });
     return new BuildLock(lock.interpreter(), lock.fromSource(), lock.packages(), requirements);
   }
 
-  /// The cycles that no seed breaks, each as a problem that names what would: a package that needs
-  /// itself, as nothing else helps there, or the one that needs the least.
-  static List<Problem> unbrokenCycles(BuildLock lock, Set<ProjectName> seeds) {
+  /// Returns an error for each dependency cycle that no bootstrap seed breaks. Each error suggests
+  /// a seed: a package that depends on itself, as no other seed could break that cycle, or else the
+  /// package with the fewest dependencies.
+  static List<Problem> findUnbrokenCycles(BuildLock lock, Set<ProjectName> seeds) {
     List<Problem> problems = new ArrayList<>();
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
-    Set<ProjectName> assumed = new TreeSet<>(seeds);
+    Set<ProjectName> assumedSeeds = new TreeSet<>(seeds);
     while (true) {
-      List<Release> cycle = new BuildDependencyGraph(markSeeds(lock, assumed)).cycle();
+      List<Release> cycle = new BuildDependencyGraph(markSeeds(lock, assumedSeeds)).findCycle();
       if (cycle.isEmpty()) {
         return problems;
       }
@@ -92,10 +97,10 @@ public final class BuildLockAssembler {
           Collections.min(
                   cycle,
                   Comparator.comparingInt(
-                      r -> graph.needs(r).contains(r) ? 0 : graph.needs(r).size()))
+                      release -> graph.dependencies(release).contains(release) ? 0 : graph.dependencies(release).size()))
               .name();
       problems.add(new Problem.Cycle(cycle.stream().map(Release::subject).toList(), seed.value()));
-      assumed.add(seed);
+      assumedSeeds.add(seed);
     }
   }
 }

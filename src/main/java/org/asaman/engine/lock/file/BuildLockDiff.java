@@ -20,15 +20,19 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.sbom.UpstreamProject;
 
-/// What a new lock changes, for all its Pythons together.
+/// The differences between two versions of a build lock, across all targets.
 ///
-/// @param pins the changes to the tools and libraries of packages that stay, each with these
-///   packages
-public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, Users> pins) {
-  /// A build tool, a package of conda-forge or a setting. A side that lacks it is empty.
+/// @param changedPins each changed tool, library or setting, with the packages that it affects.
+///   Only packages that are in both locks count
+public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, AffectedPackages> changedPins) {
+  /// A change to a build tool, a conda package or a setting. Changes are sorted by `toString()`,
+  /// which includes these names.
+  ///
+  /// @param before the old value; empty if the pin was added
+  /// @param after the new value; empty if the pin was removed
   public record Pin(Kind kind, String name, String before, String after) {}
 
-  /// What a pin is for, in the order in which changes are listed.
+  /// The category of a changed pin. Changes are listed in this order.
   public enum Kind {
     /// A library that the package's wheel bundles.
     LIBRARY,
@@ -36,100 +40,101 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, U
     SETTING,
     /// A Python package in the build environment.
     TOOL,
-    /// Any other package of conda-forge in the build environment.
+    /// A conda package that the build uses and the wheel does not bundle.
     CONDA_TOOL
   }
 
-  /// The packages that a change is in.
+  /// The packages that a changed pin affects.
   ///
-  /// @param shared whether it is in all builds
-  public record Users(SortedSet<ProjectName> names, boolean shared) {}
+  /// @param shared true if the pin belongs to the toolchain that all builds share
+  public record AffectedPackages(SortedSet<ProjectName> names, boolean shared) {}
 
   public static BuildLockDiff between(
-      Optional<MultiTargetLock> old, MultiTargetLock now, BundledLibraries bundled) {
-    Set<Release> before = old.map(BuildLockDiff::releases).orElseGet(TreeSet::new);
-    Set<Release> added = releases(now);
-    added.removeAll(before);
-    before.removeAll(releases(now));
-    BuildLockDiff changes =
+      Optional<MultiTargetLock> oldLock, MultiTargetLock newLock, BundledLibraries bundledLibraries) {
+    Set<Release> removed = oldLock.map(BuildLockDiff::releases).orElseGet(TreeSet::new);
+    Set<Release> added = releases(newLock);
+    added.removeAll(removed);
+    removed.removeAll(releases(newLock));
+    BuildLockDiff diff =
         new BuildLockDiff(
-            before,
+            removed,
             added,
             new TreeMap<>(Comparator.comparing(Pin::kind).thenComparing(Pin::toString)));
-    for (BuildLock target : now.all()) {
-      old.flatMap(lock -> lock.find(target.target()))
-          .ifPresent(earlier -> changes.compare(earlier, target, bundled));
+    for (BuildLock target : newLock.locks()) {
+      oldLock.flatMap(lock -> lock.find(target.target()))
+          .ifPresent(oldTarget -> diff.diffTarget(oldTarget, target, bundledLibraries));
     }
-    old.map(LockOptions::of)
-        .ifPresent(kind -> {
-          changes.compare("Python", kind.pythons(), LockOptions.of(now).pythons());
-          changes.compare("platform", kind.platforms(), LockOptions.of(now).platforms());
+    oldLock.map(LockOptions::of)
+        .ifPresent(oldOptions -> {
+          diff.diffOption("Python", oldOptions.pythons(), LockOptions.of(newLock).pythons());
+          diff.diffOption("platform", oldOptions.platforms(), LockOptions.of(newLock).platforms());
         });
-    return changes;
+    return diff;
   }
 
-  private void compare(String name, List<?> old, List<?> now) {
-    Function<List<?>, String> text =
-        all -> all.stream().map(Object::toString).collect(Collectors.joining(", "));
-    if (!old.equals(now)) {
-      pins.put(
-          new Pin(Kind.SETTING, name, text.apply(old), text.apply(now)),
-          new Users(new TreeSet<>(), /* shared= */ false));
+  private void diffOption(String name, List<?> oldValues, List<?> newValues) {
+    Function<List<?>, String> join =
+        values -> values.stream().map(Object::toString).collect(Collectors.joining(", "));
+    if (!oldValues.equals(newValues)) {
+      changedPins.put(
+          new Pin(Kind.SETTING, name, join.apply(oldValues), join.apply(newValues)),
+          new AffectedPackages(new TreeSet<>(), /* shared= */ false));
     }
   }
 
   private static Set<Release> releases(MultiTargetLock lock) {
-    return lock.all().stream()
-        .flatMap(one -> one.releases().stream())
-        .filter(one -> !one.equals(SourcePackage.FOLDER))
+    return lock.locks().stream()
+        .flatMap(target -> target.releases().stream())
+        .filter(release -> !release.equals(SourcePackage.FOLDER))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private void compare(BuildLock old, BuildLock now, BundledLibraries bundled) {
-    List<Pin> shared = libraries(old.toolchain(), now.toolchain());
-    for (LockedPackage entry : now.packages().values()) {
-      LockedPackage before = old.packages().get(entry.release());
-      if (before == null || (shared.isEmpty() && before.equals(entry))) {
+  private void diffTarget(BuildLock oldLock, BuildLock newLock, BundledLibraries bundledLibraries) {
+    List<Pin> sharedChanges = diffCondaPackages(oldLock.toolchain(), newLock.toolchain());
+    for (LockedPackage entry : newLock.packages().values()) {
+      LockedPackage oldEntry = oldLock.packages().get(entry.release());
+      if (oldEntry == null || (sharedChanges.isEmpty() && oldEntry.equals(entry))) {
         continue;
       }
-      Optional<Set<String>> inWheel = bundled.of(entry.release().name(), now.interpreter());
-      List<Pin> changed = new ArrayList<>();
+      Optional<Set<String>> bundledNames = bundledLibraries.find(entry.release().name(), newLock.interpreter());
+      List<Pin> changes = new ArrayList<>();
       for (Pin pin :
-          libraries(
-              old.toolchain().map(all -> all.with(before.pins())),
-              now.toolchain().map(all -> all.with(entry.pins())))) {
-        String name = nameOnWheelPlatform(pin.name(), now.target().platform());
-        // Without the wheel, any known library that this build pins for itself may be bundled.
+          diffCondaPackages(
+              oldLock.toolchain().map(toolchain -> toolchain.with(oldEntry.pins())),
+              newLock.toolchain().map(toolchain -> toolchain.with(entry.pins())))) {
+        String name = nameOnWheelPlatform(pin.name(), newLock.target().platform());
+        // With no wheel to inspect, assume that it bundles every known library pinned specifically
+        // for this package.
         boolean isBundled =
-            inWheel
+            bundledNames
                 .map(names -> names.contains(name))
                 .orElseGet(() ->
                     entry.requested()
-                        && !shared.contains(pin)
+                        && !sharedChanges.contains(pin)
                         && UpstreamProject.named(name).isPresent());
-        changed.add(isBundled ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after()) : pin);
+        changes.add(isBundled ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after()) : pin);
       }
-      changed.addAll(differences(Kind.TOOL, tools(before), tools(entry)));
-      changed.addAll(differences(Kind.SETTING, settings(before), settings(entry)));
-      for (Pin pin : changed) {
-        Users users =
-            pins.computeIfAbsent(pin, _ -> new Users(new TreeSet<>(), shared.contains(pin)));
+      changes.addAll(diffValues(Kind.TOOL, toolVersions(oldEntry), toolVersions(entry)));
+      changes.addAll(diffValues(Kind.SETTING, settings(oldEntry), settings(entry)));
+      for (Pin pin : changes) {
+        AffectedPackages affectedPackages =
+            changedPins.computeIfAbsent(pin, _ -> new AffectedPackages(new TreeSet<>(), sharedChanges.contains(pin)));
         if (entry.source().isPresent()) {
-          users.names().add(entry.release().name());
+          affectedPackages.names().add(entry.release().name());
         }
       }
     }
   }
 
-  /// Returns `openssl` for `openssl:linux-aarch64` in a cross-build, and an empty name for a
-  /// package that only the builder runs.
+  /// Strips the platform from a conda package name in a cross-build: `openssl:linux-aarch64`
+  /// becomes `openssl`. Returns an empty string for a package that runs only on the build machine.
   private static String nameOnWheelPlatform(String fullName, Platform platform) {
     return platform == Platform.BUILD_HOST
         ? fullName
         : fullName.substring(0, Math.max(0, fullName.indexOf(':')));
   }
 
-  private static Map<String, String> tools(LockedPackage entry) {
+  private static Map<String, String> toolVersions(LockedPackage entry) {
     return entry.buildRequirements().stream()
         .collect(Collectors.toMap(tool -> tool.name().value(), tool -> tool.version().toString()));
   }
@@ -137,36 +142,37 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, U
   private static Map<String, String> settings(LockedPackage entry) {
     return Stream.concat(entry.settings().stream(), entry.installer().lockLines().stream())
         .distinct()
-        .collect(Collectors.toMap(fact -> fact, _ -> "(a setting)"));
+        .collect(Collectors.toMap(setting -> setting, _ -> "(a setting)"));
   }
 
-  /// A new build of the same version is shown with its build string.
-  private static List<Pin> libraries(Optional<PinnedToolchain> old, Optional<PinnedToolchain> now) {
-    return differences(Kind.CONDA_TOOL, builds(old), builds(now)).stream()
+  /// Returns the changed conda packages. The build string is included only if the version is
+  /// unchanged.
+  private static List<Pin> diffCondaPackages(Optional<PinnedToolchain> oldToolchain, Optional<PinnedToolchain> newToolchain) {
+    return diffValues(Kind.CONDA_TOOL, condaBuilds(oldToolchain), condaBuilds(newToolchain)).stream()
         .map(pin -> {
-          Pin plain =
+          Pin versionChange =
               new Pin(
                   pin.kind(),
                   pin.name(),
                   pin.before().replaceFirst("-.*", ""),
                   pin.after().replaceFirst("-.*", ""));
-          return plain.before().equals(plain.after()) ? pin : plain;
+          return versionChange.before().equals(versionChange.after()) ? pin : versionChange;
         })
         .toList();
   }
 
-  private static Map<String, String> builds(Optional<PinnedToolchain> toolchain) {
+  private static Map<String, String> condaBuilds(Optional<PinnedToolchain> toolchain) {
     return toolchain.stream()
-        .flatMap(all -> all.packages().stream())
+        .flatMap(pinnedToolchain -> pinnedToolchain.packages().stream())
         .collect(
             Collectors.toMap(CondaPackage::qualifiedName, CondaPackage::versionAndBuild, (first, _) -> first));
   }
 
-  private static List<Pin> differences(
-      Kind kind, Map<String, String> old, Map<String, String> now) {
-    return Stream.concat(old.keySet().stream(), now.keySet().stream())
+  private static List<Pin> diffValues(
+      Kind kind, Map<String, String> oldValues, Map<String, String> newValues) {
+    return Stream.concat(oldValues.keySet().stream(), newValues.keySet().stream())
         .distinct()
-        .map(name -> new Pin(kind, name, old.getOrDefault(name, ""), now.getOrDefault(name, "")))
+        .map(name -> new Pin(kind, name, oldValues.getOrDefault(name, ""), newValues.getOrDefault(name, "")))
         .filter(pin -> !pin.before().equals(pin.after()))
         .toList();
   }

@@ -17,33 +17,34 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Where the lock of a requirements file lies: `requirements.build.toml` beside `requirements.txt`,
-/// `uv.lock.build.toml` beside `uv.lock`.
+/// Locates, reads and writes build lock files. A build lock is stored next to its input:
+/// `requirements.build.toml` for `requirements.txt`, and `uv.lock.build.toml` for `uv.lock`.
 public final class BuildLockFile {
   private static final String SUFFIX = ".build.toml";
 
-  /// The lock of a project's own build tools.
-  public static final String OF_PROJECT = "pyproject" + SUFFIX;
+  /// The name of the file that pins a local project's build tools.
+  public static final String PROJECT_LOCK_NAME = "pyproject" + SUFFIX;
 
   private BuildLockFile() {}
 
-  public static Path ofProject(Path folder) {
-    return folder.resolve(OF_PROJECT).normalize();
+  public static Path pathForProject(Path folder) {
+    return folder.resolve(PROJECT_LOCK_NAME).normalize();
   }
 
   public static Optional<MultiTargetLock> readProject(Path folder) {
-    return read(ofProject(folder), folder);
+    return read(pathForProject(folder), folder);
   }
 
-  public static Path of(Path requirements) {
+  public static Path pathFor(Path requirements) {
     String name = String.valueOf(requirements.getFileName());
     return requirements.resolveSibling(name.replaceFirst("(?<=.)\\.txt$", "") + SUFFIX);
   }
 
-  /// The files of a project that have a lock beside them.
-  public static List<Path> lockedIn(Path folder) {
+  /// Returns the input files in `folder` and its `requirements` subfolder that have a build lock
+  /// next to them.
+  public static List<Path> findLockedInputs(Path folder) {
     return Stream.of(folder, folder.resolve("requirements"))
-        .flatMap(one -> ProjectFiles.glob(one, "*" + SUFFIX).stream())
+        .flatMap(directory -> ProjectFiles.glob(directory, "*" + SUFFIX).stream())
         .map(lock -> lock.toString().replaceFirst(Pattern.quote(SUFFIX) + "$", ""))
         .flatMap(stem ->
             Stream.of(
@@ -56,71 +57,77 @@ public final class BuildLockFile {
         .toList();
   }
 
-  /// The lock of a requirements file, if there is one; that of a stranger is refused.
+  /// Reads the build lock of a requirements file, if it exists. Throws if an untrusted user owns
+  /// the lock.
   public static Optional<MultiTargetLock> read(Path requirements) {
-    return read(of(requirements), requirements);
+    return read(pathFor(requirements), requirements);
   }
 
-  /// Reads the lock of a requirements file or a project's folder.
+  /// Reads the build lock at `file`, if it exists.
+  ///
+  /// @param input the requirements file or project folder that the lock belongs to
   public static Optional<MultiTargetLock> read(Path file, Path input) {
-    return read(file, input, /* toRenew= */ false);
+    return read(file, input, /* forUpdate= */ false);
   }
 
-  private static Optional<MultiTargetLock> read(Path file, Path input, boolean toRenew) {
+  private static Optional<MultiTargetLock> read(Path file, Path input, boolean forUpdate) {
     if (!Files.exists(FileSnapshot.track(file))) {
       return Optional.empty();
     }
     FileOwnership.requireTrusted(file, input);
     return FileSnapshot.parseCached(
-        file, List.of(MultiTargetLock.class, toRenew), () -> parse(file, input, toRenew));
+        file, List.of(MultiTargetLock.class, forUpdate), () -> parse(file, input, forUpdate));
   }
 
   /// Reads a lock that may have merge conflicts, keeping only what is still valid after the merge.
   public static Optional<MultiTargetLock> readForUpdate(Path file, Path input) {
-    return read(file, input, /* toRenew= */ true);
+    return read(file, input, /* forUpdate= */ true);
   }
 
-  private static Optional<MultiTargetLock> parse(Path file, Path input, boolean toRenew) {
-    String text = TomlTableReader.text(file, TomlTableReader.LOCK_LIMIT, BuildLockReader.HINT);
+  private static Optional<MultiTargetLock> parse(Path file, Path input, boolean forUpdate) {
+    String text = TomlTableReader.text(file, TomlTableReader.LOCK_LIMIT, BuildLockReader.RECREATE_HINT);
     BuildLockReader reader =
-        new BuildLockReader(file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), toRenew);
+        new BuildLockReader(file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), forUpdate);
     List<MultiTargetLock> sides =
-        (toRenew ? MergeConflict.splitSides(text) : List.of(text))
+        (forUpdate ? MergeConflict.splitSides(text) : List.of(text))
             .stream().map(side -> reader.read(file.toString(), side)).toList();
     return Optional.of(
-        toRenew ? LockConflictResolver.of(sides.getFirst(), sides.getLast()) : sides.getFirst());
+        forUpdate ? LockConflictResolver.merge(sides.getFirst(), sides.getLast()) : sides.getFirst());
   }
 
-  /// The options that a lock was made with.
-  public static PackageSelection choice(Path file) {
+  /// Returns the package selection recorded in a lock, or the default if the file does not exist.
+  public static PackageSelection readSelection(Path file) {
     return Files.exists(file)
         ? FileSnapshot.parseCached(
             file,
             PackageSelection.class,
-            () -> LockHeader.recorded(file.toString(), ProjectFiles.readText(file)))
+            () -> LockHeader.parseSelection(file.toString(), ProjectFiles.readText(file)))
         : PackageSelection.DEFAULT;
   }
 
-  /// What a lock says of itself.
+  /// Returns the options that a lock was created with. For a damaged lock, recovers as many as
+  /// possible.
   ///
-  /// @param content reads the whole lock, and throws if it is damaged
-  public static LockHeader summary(Path file, Supplier<Optional<MultiTargetLock>> content) {
+  /// @param lockReader reads the whole lock, and throws if it is damaged
+  public static LockHeader readHeader(Path file, Supplier<Optional<MultiTargetLock>> lockReader) {
     try {
-      return content.get().map(lock -> LockHeader.of(choice(file), lock)).orElse(LockHeader.NONE);
+      return lockReader.get().map(lock -> LockHeader.of(readSelection(file), lock)).orElse(LockHeader.NONE);
     } catch (AsamanException _) {
-      return LockHeader.ofDamaged(choice(file), ProjectFiles.readText(file));
+      return LockHeader.recover(readSelection(file), ProjectFiles.readText(file));
     }
   }
 
-  /// The lock of a requirements file as it would be read from its file.
-  public static MultiTargetLock asWritten(MultiTargetLock lock, PackageSelection choice, Path file) {
+  /// Returns the lock as it would be after writing it to `file` and reading it back. Writes
+  /// nothing.
+  public static MultiTargetLock roundTrip(MultiTargetLock lock, PackageSelection selection, Path file) {
     return BuildLockReader.read(
-        file.toString(), render(lock, choice, file), file.toAbsolutePath().resolveSibling(""));
+        file.toString(), render(lock, selection, file), file.toAbsolutePath().resolveSibling(""));
   }
 
-  /// The text of a lock that will lie at `file`.
-  public static String render(MultiTargetLock lock, PackageSelection choice, Path file) {
-    String text = BuildLockWriter.text(lock, choice, file.toAbsolutePath().resolveSibling(""));
+  /// Returns the TOML text of a lock to be saved at `file`. Throws if it would be too large to read
+  /// back.
+  public static String render(MultiTargetLock lock, PackageSelection selection, Path file) {
+    String text = BuildLockWriter.render(lock, selection, file.toAbsolutePath().resolveSibling(""));
     if (text.getBytes(StandardCharsets.UTF_8).length > TomlTableReader.LOCK_LIMIT) {
       throw AsamanException.badFile(
           file,
@@ -130,26 +137,26 @@ public final class BuildLockFile {
     return text;
   }
 
-  /// Writes a lock as a whole or not at all; a file with the same text below its first comment is
-  /// left alone.
+  /// Writes a lock atomically, unless the file already has the same content apart from its header
+  /// comment.
   ///
-  /// @return whether anything changed
-  public static boolean write(MultiTargetLock lock, PackageSelection choice, Path file) {
-    byte[] text = render(lock, choice, file).getBytes(StandardCharsets.UTF_8);
+  /// @return true if the file was written
+  public static boolean write(MultiTargetLock lock, PackageSelection selection, Path file) {
+    byte[] bytes = render(lock, selection, file).getBytes(StandardCharsets.UTF_8);
     try {
       if (Files.isRegularFile(file)
           && Files.size(file) <= TomlTableReader.LOCK_LIMIT
-          && withoutHeader(Files.readAllBytes(file)).equals(withoutHeader(text))) {
+          && stripHeaderComment(Files.readAllBytes(file)).equals(stripHeaderComment(bytes))) {
         return false;
       }
-      AtomicFile.write(file, out -> out.write(text));
+      AtomicFile.write(file, out -> out.write(bytes));
       return true;
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "name another folder");
     }
   }
 
-  private static String withoutHeader(byte[] lock) {
+  private static String stripHeaderComment(byte[] lock) {
     return new String(lock, StandardCharsets.ISO_8859_1).replaceFirst("\\A(#.*\n){1,2}", "");
   }
 }

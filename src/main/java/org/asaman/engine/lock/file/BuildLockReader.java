@@ -39,43 +39,47 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads a build lock, which anybody may have edited: nothing is taken that does not fit together.
+/// Parses and validates a build lock. Anyone may have edited the file, so every inconsistency is
+/// rejected.
 ///
-/// @param partial whether it is one side of a merge, which may lack a build tool or have one twice
-public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
-  static final String HINT =
+/// @param folder the base for relative paths in the lock
+/// @param isProjectLock true for a local project's `pyproject.build.toml`
+/// @param isMergeSide true for one side of a git merge, where build tools may be missing or
+///   duplicated
+public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMergeSide) {
+  static final String RECREATE_HINT =
       "create the lock file again with asaman lock --upgrade, or restore it from your history";
 
-  /// Reads the text of a project's lock.
+  /// Parses the text of a `pyproject.build.toml`.
   public static MultiTargetLock readProject(String text) {
-    return new BuildLockReader(Path.of("").toAbsolutePath(), /* ofProject= */ true, /* partial= */ false)
-        .read(BuildLockFile.OF_PROJECT, text);
+    return new BuildLockReader(Path.of("").toAbsolutePath(), /* isProjectLock= */ true, /* isMergeSide= */ false)
+        .read(BuildLockFile.PROJECT_LOCK_NAME, text);
   }
 
-  /// Reads the text of a lock that is shown as `file`.
-  public static MultiTargetLock read(String file, String text, Path folder) {
-    return new BuildLockReader(folder, /* ofProject= */ false, /* partial= */ false).read(file, text);
+  /// Parses the build lock of a requirements file. Errors refer to it as `displayName`.
+  public static MultiTargetLock read(String displayName, String text, Path folder) {
+    return new BuildLockReader(folder, /* isProjectLock= */ false, /* isMergeSide= */ false).read(displayName, text);
   }
 
-  MultiTargetLock read(String file, String text) {
+  MultiTargetLock read(String displayName, String text) {
     if (MergeConflict.hasMarkers(text)) {
       throw AsamanException.badFile(
-          file,
+          displayName,
           "has a merge conflict",
-          "to resolve it, run " + (ofProject ? "asaman lock ." : "asaman sync or asaman lock"));
+          "to resolve it, run " + (isProjectLock ? "asaman lock ." : "asaman sync or asaman lock"));
     }
-    TomlTableReader root = TomlTableReader.parseLock(file, text, HINT);
+    TomlTableReader root = TomlTableReader.parseLock(displayName, text, RECREATE_HINT);
     String format = root.text("lock-version");
-    boolean hasTargets = format.equals(BuildLockWriter.WITH_TARGETS);
-    if (!hasTargets && !format.equals(BuildLockWriter.FORMAT)) {
+    boolean hasTargets = format.equals(BuildLockWriter.MULTI_TARGET_FORMAT);
+    if (!hasTargets && !format.equals(BuildLockWriter.SINGLE_TARGET_FORMAT)) {
       throw root.refuse(
           "lock-version",
           "the lock has format "
               + format
               + ", and this asaman knows "
-              + BuildLockWriter.FORMAT
+              + BuildLockWriter.SINGLE_TARGET_FORMAT
               + " and "
-              + BuildLockWriter.WITH_TARGETS,
+              + BuildLockWriter.MULTI_TARGET_FORMAT,
           "use the asaman that wrote it, or create it again with asaman lock --upgrade");
     }
     HermeticBuildRules rules =
@@ -86,86 +90,86 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
                 HermeticBuildRules::parse)
             : HermeticBuildRules.FIRST;
     if (hasTargets && !rules.hasLockTargets()) {
-      throw root.refuse("build-rules", "the first build rules have no lock in this format", HINT);
+      throw root.refuse("build-rules", "the first build rules have no lock in this format", RECREATE_HINT);
     }
-    LockTableSchema ofTarget = ofProject ? LockTableSchema.PROJECT_TARGET : LockTableSchema.TARGET;
+    LockTableSchema targetSchema = isProjectLock ? LockTableSchema.PROJECT_TARGET : LockTableSchema.TARGET;
     if (hasTargets) {
       LockTableSchema.rejectUnknownKeys(root, LockTableSchema.TOP, LockTableSchema.TOP_WITH_TARGETS);
     } else {
-      LockTableSchema.rejectUnknownKeys(root, LockTableSchema.TOP, LockTableSchema.TOP_WITHOUT_TARGETS, ofTarget);
+      LockTableSchema.rejectUnknownKeys(root, LockTableSchema.TOP, LockTableSchema.TOP_WITHOUT_TARGETS, targetSchema);
     }
     boolean fromSource =
         switch (root.text("build-deps")) {
           case "source" -> true;
           case "binary" -> false;
           default ->
-              throw root.refuse("build-deps", "'build-deps' is neither source nor binary", HINT);
+              throw root.refuse("build-deps", "'build-deps' is neither source nor binary", RECREATE_HINT);
         };
     if (!hasTargets) {
-      return new MultiTargetLock(List.of(target(root, fromSource, rules)));
+      return new MultiTargetLock(List.of(readTarget(root, fromSource, rules)));
     }
     List<TomlTableReader> tables = root.tables("targets");
-    if (tables.isEmpty() || tables.size() > MultiTargetLock.MOST * Platform.values().length) {
+    if (tables.isEmpty() || tables.size() > MultiTargetLock.MAX_PYTHONS * Platform.values().length) {
       throw root.refuse(
-          "targets", "a lock is for 1 to " + MultiTargetLock.MOST + " Pythons on each platform", HINT);
+          "targets", "a lock is for 1 to " + MultiTargetLock.MAX_PYTHONS + " Pythons on each platform", RECREATE_HINT);
     }
     Map<PythonTarget, BuildLock> targets = new LinkedHashMap<>();
     for (TomlTableReader table : tables) {
-      LockTableSchema.rejectUnknownKeys(table, ofTarget);
-      BuildLock target = target(table, fromSource, rules);
+      LockTableSchema.rejectUnknownKeys(table, targetSchema);
+      BuildLock target = readTarget(table, fromSource, rules);
       if (!target
           .interpreter()
-          .fits(LockedInterpreter.hermetic(target.hermetic().orElseThrow().spec().target()))) {
-        throw table.refuse("interpreter", "the interpreter is not that of its toolchain", HINT);
+          .isCompatibleWith(LockedInterpreter.hermetic(target.hermeticToolchain().orElseThrow().spec().target()))) {
+        throw table.refuse("interpreter", "the interpreter is not that of its toolchain", RECREATE_HINT);
       }
       if (targets.put(target.target(), target) != null) {
-        throw table.refuse("interpreter", "Python " + target.target() + " is there twice", HINT);
+        throw table.refuse("interpreter", "Python " + target.target() + " is there twice", RECREATE_HINT);
       }
     }
     return new MultiTargetLock(List.copyOf(targets.values()));
   }
 
-  /// The part for one Python. In the first format that is the whole file.
-  private BuildLock target(TomlTableReader root, boolean fromSource, HermeticBuildRules rules) {
+  /// Reads the pins for one Python on one platform. In format 1.0, these make up the whole file.
+  private BuildLock readTarget(TomlTableReader root, boolean fromSource, HermeticBuildRules rules) {
     TomlTableReader interpreter = root.table("interpreter");
     LockTableSchema.rejectUnknownKeys(interpreter, LockTableSchema.INTERPRETER);
     Optional<PinnedToolchain> toolchain =
         (!rules.hasLockTargets()
                 ? root.tableIfAny("toolchain")
                 : Optional.of(root.table("toolchain")))
-            .map(table -> toolchain(table, rules));
+            .map(table -> readToolchain(table, rules));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>();
     SortedMap<Release, LockedRequirement> requirements = new TreeMap<>();
     for (TomlTableReader table : root.tables("build-requirements")) {
-      LockedRequirement requirement = requirement(table);
-      if (requirements.putIfAbsent(requirement.release(), requirement) != null && !partial) {
-        throw table.refuse("name", requirement.release() + " is there twice", HINT);
+      LockedRequirement requirement = readRequirement(table);
+      if (requirements.putIfAbsent(requirement.release(), requirement) != null && !isMergeSide) {
+        throw table.refuse("name", requirement.release() + " is there twice", RECREATE_HINT);
       }
     }
-    for (TomlTableReader table : ofProject ? List.of(root.table("project")) : root.tables("packages")) {
-      LockedPackage locked =
-          lockedPackage(
+    for (TomlTableReader table : isProjectLock ? List.of(root.table("project")) : root.tables("packages")) {
+      LockedPackage entry =
+          readPackage(
               table,
               toolchain,
               !rules.hasLockTargets()
                   ? table.parsedAll("build-requirements", Release::parse)
-                  : ownTools(table, requirements));
-      if (packages.putIfAbsent(locked.release(), locked) != null) {
-        throw table.refuse("name", locked.release() + " is there twice", HINT);
+                  : readPackageTools(table, requirements));
+      if (packages.putIfAbsent(entry.release(), entry) != null) {
+        throw table.refuse("name", entry.release() + " is there twice", RECREATE_HINT);
       }
       Set<ProjectName> names = new TreeSet<>();
-      for (Release release : locked.buildRequirements()) {
+      for (Release release : entry.buildRequirements()) {
         if (!names.add(release.name())) {
           throw table.refuse(
               "build-requirements",
-              locked.release().subject() + " needs " + release.name() + " twice",
-              HINT);
+              entry.release().subject() + " needs " + release.name() + " twice",
+              RECREATE_HINT);
         }
-        if (!requirements.containsKey(release) && !partial) {
+        if (!requirements.containsKey(release) && !isMergeSide) {
           throw table.refuse(
               "build-requirements",
-              locked.release().subject() + " needs " + release + ", which the lock has no files of",
-              HINT);
+              entry.release().subject() + " needs " + release + ", which the lock has no files of",
+              RECREATE_HINT);
         }
       }
     }
@@ -180,80 +184,81 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
             packages,
             requirements,
             toolchain,
-            root.tables("only-binary").stream().map(this::wheel).toList());
-    if (fromSource && !partial) {
-      requireChain(root, lock);
+            root.tables("only-binary").stream().map(this::readWheel).toList());
+    if (fromSource && !isMergeSide) {
+      requireBuildableFromSource(root, lock);
     }
     return lock;
   }
 
-  /// In a lock with the whole chain every build requirement can be built, in some order.
-  private static void requireChain(TomlTableReader root, BuildLock lock) {
+  /// Throws if a `--build-deps=source` lock has a dependency cycle, or lacks the package entry of a
+  /// build tool that must be built.
+  private static void requireBuildableFromSource(TomlTableReader root, BuildLock lock) {
     for (Release release : lock.requirements().keySet()) {
-      if (!lock.requirement(release).isAllowed() && !lock.packages().containsKey(release)) {
-        throw root.refuse("packages", release + " has no package to be built from", HINT);
+      if (!lock.requirement(release).isBinaryAllowed() && !lock.packages().containsKey(release)) {
+        throw root.refuse("packages", release + " has no package to be built from", RECREATE_HINT);
       }
     }
-    List<Release> cycle = new BuildDependencyGraph(lock).cycle();
+    List<Release> cycle = new BuildDependencyGraph(lock).findCycle();
     if (!cycle.isEmpty()) {
       throw root.refuse(
           "packages",
           cycle.stream().map(Release::subject).collect(Collectors.joining(" and "))
               + (cycle.size() == 1 ? " needs itself" : " need each other")
               + " to be built, and no seed breaks the cycle",
-          HINT);
+          RECREATE_HINT);
     }
   }
 
-  private static PinnedToolchain toolchain(TomlTableReader table, HermeticBuildRules rules) {
+  private static PinnedToolchain readToolchain(TomlTableReader table, HermeticBuildRules rules) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.TOOLCHAIN);
     List<CondaPackage> packages = table.parsedAll("packages", CondaPackage::parse);
     if (!rules.hasLockTargets()
         && table.parsed("spec", ToolchainSpec::parse).platform() != Platform.BUILD_HOST) {
-      throw table.refuse("spec", "this format has no platforms", HINT);
+      throw table.refuse("spec", "this format has no platforms", RECREATE_HINT);
     }
     return table.parsed(
         "spec", text -> new PinnedToolchain(ToolchainSpec.parse(text).with(rules), packages));
   }
 
-  private static Release release(TomlTableReader table) {
+  private static Release readRelease(TomlTableReader table) {
     return new Release(
         table.parsed("name", ProjectName::of), table.parsed("version", Version::parse));
   }
 
-  /// Reads the tools that a package lists, and adds their files to those of the whole lock.
-  private List<Release> ownTools(TomlTableReader entry, Map<Release, LockedRequirement> all) {
+  /// Reads the build tools listed under a package, and merges their files into `requirements`.
+  private List<Release> readPackageTools(TomlTableReader entry, Map<Release, LockedRequirement> requirements) {
     List<Release> tools = new ArrayList<>();
     for (TomlTableReader table : entry.tables("build-requirements")) {
-      LockedRequirement tool = requirement(table);
-      LockedRequirement other = all.getOrDefault(tool.release(), tool);
-      if (other.isSource() != tool.isSource()
-          || !other.binary().equals(tool.binary())
-          || (tool.isSource() && !other.equals(tool))) {
-        throw table.refuse("name", "another package has other files for " + tool.release(), HINT);
+      LockedRequirement tool = readRequirement(table);
+      LockedRequirement existingTool = requirements.getOrDefault(tool.release(), tool);
+      if (existingTool.isSourceOnly() != tool.isSourceOnly()
+          || !existingTool.binaryOrigin().equals(tool.binaryOrigin())
+          || (tool.isSourceOnly() && !existingTool.equals(tool))) {
+        throw table.refuse("name", "another package has other files for " + tool.release(), RECREATE_HINT);
       }
-      all.put(tool.release(), other.with(tool));
+      requirements.put(tool.release(), existingTool.merge(tool));
       tools.add(tool.release());
     }
     return tools;
   }
 
-  private LockedPackage lockedPackage(
+  private LockedPackage readPackage(
       TomlTableReader table, Optional<PinnedToolchain> toolchain, List<Release> tools) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.PACKAGE);
-    Release release = ofProject ? SourcePackage.FOLDER : release(table);
+    Release release = isProjectLock ? SourcePackage.FOLDER : readRelease(table);
     Optional<DistributionFile> sdist =
-        ofProject ? Optional.empty() : Optional.of(sdist(table.table("sdist")));
+        isProjectLock ? Optional.empty() : Optional.of(readSdist(table.table("sdist")));
     if (sdist.filter(file -> file.digest().isEmpty()).isPresent()) {
-      throw table.refuse("sdist", "the sdist of " + release + " has no size or no sha256", HINT);
+      throw table.refuse("sdist", "the sdist of " + release + " has no size or no sha256", RECREATE_HINT);
     }
     List<Requirement> _ = table.parsedAll("requires", Requirement::parse);
     List<Requirement> _ = table.parsedAll("dynamic-requires", Requirement::parse);
     return new LockedPackage(
         release,
         sdist,
-        ofProject || table.isTrue("requested"),
-        asOf(table),
+        isProjectLock || table.isTrue("requested"),
+        readCutoff(table),
         new TreeSet<>(table.parsedAll("undated", ProjectName::of)),
         table.text("build-backend"),
         table.texts("backend-path"),
@@ -261,21 +266,21 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
         table.texts("dynamic-requires"),
         tools,
         table.texts("settings"),
-        crates(table),
-        pins(table, toolchain),
+        readCrates(table),
+        readPins(table, toolchain),
         new InstallerSettings(
             table.parsedAll("installer-settings", InstallerSettings.Setting::parse)));
   }
 
-  private static PackagePins pins(TomlTableReader table, Optional<PinnedToolchain> toolchain) {
+  private static PackagePins readPins(TomlTableReader table, Optional<PinnedToolchain> toolchain) {
     PackagePins pins =
         new PackagePins(
             table.parsedAll("toolchain", CondaPackage::parse),
             table.parsedAll("switches", PackagePins::requireValidSwitch),
             table.parsedAll("wraps", WrapFile::parse));
     if (!pins.wraps().isEmpty()
-        && toolchain.map(shared -> !shared.spec().rules().pinsMesonWraps()).orElse(true)) {
-      throw table.refuse("wraps", "this format has no 'wraps'", HINT);
+        && toolchain.map(sharedToolchain -> !sharedToolchain.spec().rules().pinsMesonWraps()).orElse(true)) {
+      throw table.refuse("wraps", "this format has no 'wraps'", RECREATE_HINT);
     }
     if (pins.equals(PackagePins.NONE)) {
       return pins;
@@ -284,49 +289,49 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
     try {
       var _ =
           toolchain
-              .filter(shared -> shared.spec().isHermetic())
+              .filter(sharedToolchain -> sharedToolchain.spec().isHermetic())
               .orElseThrow(() ->
                   table.refuse(
                       key,
                       "'" + key + "' is for hermetic locks, and [toolchain] names no Python",
-                      HINT))
+                      RECREATE_HINT))
               .with(pins);
       return pins;
     } catch (IllegalArgumentException e) {
-      throw table.refuse(key, String.valueOf(e.getMessage()), HINT);
+      throw table.refuse(key, String.valueOf(e.getMessage()), RECREATE_HINT);
     }
   }
 
-  private static LockedCrates crates(TomlTableReader table) {
-    SortedMap<String, String> locks = new TreeMap<>();
+  private static LockedCrates readCrates(TomlTableReader table) {
+    SortedMap<String, String> cargoLocks = new TreeMap<>();
     for (TomlTableReader lock : table.tables("cargo-locks")) {
       LockTableSchema.rejectUnknownKeys(lock, LockTableSchema.CARGO_LOCK);
-      locks.put(lock.text("path"), lock.text("text"));
+      cargoLocks.put(lock.text("path"), lock.text("text"));
     }
-    return new LockedCrates(table.parsedAll("crates", Crate::parse), locks);
+    return new LockedCrates(table.parsedAll("crates", Crate::parse), cargoLocks);
   }
 
-  private static Optional<ResolutionCutoff> asOf(TomlTableReader table) {
+  private static Optional<ResolutionCutoff> readCutoff(TomlTableReader table) {
     return table
         .instantIfAny("as-of")
         .map(instant -> new ResolutionCutoff(instant, table.parsed("as-of-reason", ResolutionCutoff.Reason::parse)));
   }
 
-  private LockedRequirement requirement(TomlTableReader table) {
+  private LockedRequirement readRequirement(TomlTableReader table) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.BUILD_REQUIREMENT);
     List<DistributionFile> files =
         Stream.concat(
-                table.tableIfAny("sdist").stream().map(this::sdist),
-                table.tables("wheels").stream().map(this::wheel))
+                table.tableIfAny("sdist").stream().map(this::readSdist),
+                table.tables("wheels").stream().map(this::readWheel))
             .toList();
     if (files.isEmpty() && !table.isTrue("from-project")) {
-      throw table.refuse("wheels", release(table) + " has no file", HINT);
+      throw table.refuse("wheels", readRelease(table) + " has no file", RECREATE_HINT);
     }
     return new LockedRequirement(
-        release(table), files, table.parsedIfAny("binary", BuildLockReader::binary));
+        readRelease(table), files, table.parsedIfAny("binary", BuildLockReader::parseBinaryOrigin));
   }
 
-  private static BuildToolWheel.Origin binary(String text) {
+  private static BuildToolWheel.Origin parseBinaryOrigin(String text) {
     return switch (text) {
       case "seed" -> BuildToolWheel.Origin.SEED;
       case "allowed" -> BuildToolWheel.Origin.ALLOWED;
@@ -334,34 +339,34 @@ public record BuildLockReader(Path folder, boolean ofProject, boolean partial) {
     };
   }
 
-  private DistributionFile wheel(TomlTableReader table) {
-    return file(table, "a wheel", name -> name.endsWith(".whl"));
+  private DistributionFile readWheel(TomlTableReader table) {
+    return readFileEntry(table, "a wheel", name -> name.endsWith(".whl"));
   }
 
-  private DistributionFile sdist(TomlTableReader table) {
-    return file(table, "an sdist", ArchiveExtensions::isSdist);
+  private DistributionFile readSdist(TomlTableReader table) {
+    return readFileEntry(table, "an sdist", ArchiveExtensions::isSdist);
   }
 
-  private DistributionFile file(TomlTableReader table, String kind, Predicate<String> isValidName) {
+  private DistributionFile readFileEntry(TomlTableReader table, String kind, Predicate<String> isValidName) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.FILE);
-    List<Hash> all = table.hashes();
-    if (all.isEmpty()) {
-      throw table.refuse("hashes", "a file without a hash", HINT);
+    List<Hash> hashes = table.hashes();
+    if (hashes.isEmpty()) {
+      throw table.refuse("hashes", "a file without a hash", RECREATE_HINT);
     }
     OptionalLong size = table.numberIfAny("size");
     if (size.isPresent() && size.getAsLong() < 0) {
-      throw table.refuse("size", "a negative size", HINT);
+      throw table.refuse("size", "a negative size", RECREATE_HINT);
     }
     String name = table.text("name");
     if (!DistributionFile.isValidFileName(name) || !isValidName.test(name)) {
-      throw table.refuse("name", "'" + name + "' is not the name of " + kind, HINT);
+      throw table.refuse("name", "'" + name + "' is not the name of " + kind, RECREATE_HINT);
     }
     return new DistributionFile(
         name,
         table.has("url")
             ? table.address("url")
             : table.parsed("path", text -> folder.resolve(text).normalize().toUri()),
-        all,
+        hashes,
         table.instantIfAny("upload-time"),
         size);
   }

@@ -15,15 +15,17 @@ import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.toml.TomlLiterals;
 import org.asaman.formats.wheel.WheelName;
 
-/// A build lock as text: sorted, one fact a line, so that what changes is what a diff shows.
+/// Serializes a build lock as TOML. The output is sorted and has one item per line, which keeps
+/// diffs small.
 ///
-/// Files are described in the words of PEP 751.
+/// File entries use the keys of PEP 751.
 public final class BuildLockWriter {
-  static final String FORMAT = "1.0";
+  static final String SINGLE_TARGET_FORMAT = "1.0";
 
-  /// The format of hermetic locks. Each Python on each platform is a target, and each package lists
-  /// the files of its own tools. So changes to two packages share no line.
-  static final String WITH_TARGETS = "2.0";
+  /// The format version of hermetic locks. It has a table for each Python and platform, and each
+  /// package lists the files of its own build tools, so changes to different packages never touch
+  /// the same line.
+  static final String MULTI_TARGET_FORMAT = "2.0";
 
   private static final String HEADER =
       """
@@ -49,162 +51,165 @@ public final class BuildLockWriter {
     this.hasTargets = lock.rules().hasLockTargets();
   }
 
-  /// The text of a lock.
+  /// Returns the lock as TOML.
   ///
-  /// @param folder where it will lie: files of this machine are named relative to it
-  public static String text(MultiTargetLock lock, PackageSelection choice, Path folder) {
-    return text(lock, choice, Optional.of(folder.toAbsolutePath().normalize()));
+  /// @param folder the lock file's folder; local paths are written relative to it
+  public static String render(MultiTargetLock lock, PackageSelection selection, Path folder) {
+    return render(lock, selection, Optional.of(folder.toAbsolutePath().normalize()));
   }
 
-  /// The text of a lock that may lie anywhere: files of this machine are named without a folder.
-  public static String portable(BuildLock lock) {
-    return text(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, Optional.empty());
+  /// Returns the lock as TOML that does not depend on its location: local files are listed by file
+  /// name only.
+  public static String renderPortable(BuildLock lock) {
+    return render(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, Optional.empty());
   }
 
-  private static String text(MultiTargetLock lock, PackageSelection choice, Optional<Path> folder) {
-    return new BuildLockWriter(lock.first(), folder).start(choice)
-        + lock.all().stream()
-            .map(one -> new BuildLockWriter(one, folder).target())
+  private static String render(MultiTargetLock lock, PackageSelection selection, Optional<Path> folder) {
+    return new BuildLockWriter(lock.first(), folder).renderHeader(selection)
+        + lock.locks().stream()
+            .map(target -> new BuildLockWriter(target, folder).renderTarget())
             .collect(Collectors.joining());
   }
 
-  private String start(PackageSelection choice) {
+  private String renderHeader(PackageSelection selection) {
     text.append(
-        lock.packages().values().stream().anyMatch(one -> one.source().isEmpty())
+        lock.packages().values().stream().anyMatch(entry -> entry.source().isEmpty())
             ? PROJECT_HEADER
-            : choice.synced() ? SYNC_HEADER : HEADER);
-    string("lock-version", hasTargets ? WITH_TARGETS : FORMAT);
-    string("created-by", choice.author());
-    string("build-deps", lock.fromSource() ? "source" : "binary");
+            : selection.isSynced() ? SYNC_HEADER : HEADER);
+    writeString("lock-version", hasTargets ? MULTI_TARGET_FORMAT : SINGLE_TARGET_FORMAT);
+    writeString("created-by", selection.author());
+    writeString("build-deps", lock.fromSource() ? "source" : "binary");
     if (hasTargets) {
-      line("build-rules", lock.rules().toString());
+      writeValue("build-rules", lock.rules().toString());
     }
-    if (!choice.options().isEmpty()) {
-      // Earlier versions of asaman read the first format, and refuse a key that they do not know.
-      line(hasTargets ? "options" : "# options", TomlLiterals.array(choice.options()));
+    if (!selection.options().isEmpty()) {
+      // Format 1.0 stores the options in a comment, because older versions of asaman reject unknown
+      // keys.
+      writeValue(hasTargets ? "options" : "# options", TomlLiterals.array(selection.options()));
     }
     return text.toString();
   }
 
-  private String target() {
+  private String renderTarget() {
     if (hasTargets) {
       text.append("\n[[targets]]\n");
     }
-    linesIfAny("only-binary", lock.published(), this::file);
-    header("[%s]", "interpreter");
-    string("implementation", lock.interpreter().implementation());
-    string("version", lock.interpreter().version());
-    string("platform", lock.interpreter().platform());
+    writeMultilineIfAny("only-binary", lock.publishedWheels(), this::formatFile);
+    writeTableHeader("[%s]", "interpreter");
+    writeString("implementation", lock.interpreter().implementation());
+    writeString("version", lock.interpreter().version());
+    writeString("platform", lock.interpreter().platform());
     if (lock.interpreter().freeThreaded()) {
-      line("free-threaded", "true");
+      writeValue("free-threaded", "true");
     }
     lock.toolchain()
         .ifPresent(toolchain -> {
-          header("[%s]", "toolchain");
-          string("spec", toolchain.spec().with(HermeticBuildRules.FIRST));
-          lines("packages", toolchain.packages(), TomlLiterals::string);
+          writeTableHeader("[%s]", "toolchain");
+          writeString("spec", toolchain.spec().with(HermeticBuildRules.FIRST));
+          writeMultiline("packages", toolchain.packages(), TomlLiterals::string);
         });
-    lock.packages().values().forEach(this::write);
+    lock.packages().values().forEach(this::writePackage);
     if (!hasTargets) {
-      lock.requirements().values().forEach(tool -> write(tool, ""));
+      lock.requirements().values().forEach(tool -> writeRequirement(tool, ""));
     }
     return text.toString();
   }
 
-  private void write(LockedPackage locked) {
-    if (locked.source().isEmpty()) {
-      header("[%s]", "project");
+  private void writePackage(LockedPackage entry) {
+    if (entry.source().isEmpty()) {
+      writeTableHeader("[%s]", "project");
     } else {
-      header("[[%s]]", "packages");
-      string("name", locked.release().name());
-      string("version", locked.release().version());
-      line("requested", Boolean.toString(locked.requested()));
-      line("sdist", file(locked.sdist()));
+      writeTableHeader("[[%s]]", "packages");
+      writeString("name", entry.release().name());
+      writeString("version", entry.release().version());
+      writeValue("requested", Boolean.toString(entry.requested()));
+      writeValue("sdist", formatFile(entry.sdist()));
     }
-    string("build-backend", locked.backend());
-    arrayIfAny("backend-path", locked.backendPath());
-    line("requires", TomlLiterals.array(locked.requires()));
-    line("dynamic-requires", TomlLiterals.array(locked.dynamicRequires()));
-    if (locked.asOf().isPresent()) {
-      line("as-of", locked.asOf().get().instant().toString());
-      string("as-of-reason", locked.asOf().get().reason());
+    writeString("build-backend", entry.backend());
+    writeArrayIfAny("backend-path", entry.backendPath());
+    writeValue("requires", TomlLiterals.array(entry.requires()));
+    writeValue("dynamic-requires", TomlLiterals.array(entry.dynamicRequires()));
+    if (entry.cutoff().isPresent()) {
+      writeValue("as-of", entry.cutoff().get().instant().toString());
+      writeString("as-of-reason", entry.cutoff().get().reason());
     }
-    arrayIfAny("undated", locked.undated());
+    writeArrayIfAny("undated", entry.undatedTools());
     if (!hasTargets) {
-      lines("build-requirements", locked.buildRequirements(), TomlLiterals::string);
+      writeMultiline("build-requirements", entry.buildRequirements(), TomlLiterals::string);
     }
-    linesIfAny("crates", locked.crates().crates(), TomlLiterals::string);
-    linesIfAny("cargo-locks", locked.crates().madeLocks().entrySet(), BuildLockWriter::cargoLock);
-    linesIfAny("toolchain", locked.pins().packages(), TomlLiterals::string);
-    arrayIfAny("switches", locked.pins().switches());
-    linesIfAny("wraps", locked.pins().wraps(), TomlLiterals::string);
-    if (!locked.settings().isEmpty()) {
+    writeMultilineIfAny("crates", entry.crates().crates(), TomlLiterals::string);
+    writeMultilineIfAny("cargo-locks", entry.crates().madeLocks().entrySet(), BuildLockWriter::formatCargoLock);
+    writeMultilineIfAny("toolchain", entry.pins().packages(), TomlLiterals::string);
+    writeArrayIfAny("switches", entry.pins().switches());
+    writeMultilineIfAny("wraps", entry.pins().wraps(), TomlLiterals::string);
+    if (!entry.settings().isEmpty()) {
       lock.defaults()
-          .reasons(locked.release())
+          .reasons(entry.release())
           .forEach(reason -> text.append("# With asaman's defaults. " + reason + "\n"));
-      lines("settings", locked.settings(), TomlLiterals::string);
+      writeMultiline("settings", entry.settings(), TomlLiterals::string);
     }
-    linesIfAny("installer-settings", locked.installer().entries(), TomlLiterals::string);
+    writeMultilineIfAny("installer-settings", entry.installer().entries(), TomlLiterals::string);
     if (hasTargets) {
-      lock.pins(locked)
+      lock.toolPins(entry)
           .forEach(pin ->
-              write(
+              writeRequirement(
                   new LockedRequirement(
                       pin.release(),
-                      lock.files(pin).orElseThrow(),
-                      lock.requirement(pin.release()).binary()),
-                  locked.source().isEmpty() ? "project." : "packages."));
+                      lock.filesFor(pin).orElseThrow(),
+                      lock.requirement(pin.release()).binaryOrigin()),
+                  entry.source().isEmpty() ? "project." : "packages."));
     }
   }
 
-  private static String cargoLock(Map.Entry<String, String> lock) {
+  private static String formatCargoLock(Map.Entry<String, String> lock) {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("path", TomlLiterals.string(lock.getKey()));
     fields.put("text", TomlLiterals.string(lock.getValue()));
     return TomlLiterals.inline(fields);
   }
 
-  private void write(LockedRequirement requirement, String parent) {
-    header("[[%s]]", parent + "build-requirements");
-    string("name", requirement.release().name());
-    string("version", requirement.release().version());
+  private void writeRequirement(LockedRequirement requirement, String tablePrefix) {
+    writeTableHeader("[[%s]]", tablePrefix + "build-requirements");
+    writeString("name", requirement.release().name());
+    writeString("version", requirement.release().version());
     if (requirement.isFromProject()) {
-      line("from-project", "true");
+      writeValue("from-project", "true");
     }
-    requirement.binary().ifPresent(why -> string("binary", why));
+    requirement.binaryOrigin().ifPresent(origin -> writeString("binary", origin));
     requirement.files().stream()
         .filter(file -> !file.isWheel())
         .findFirst()
-        .ifPresent(sdist -> line("sdist", file(sdist)));
-    lines(
+        .ifPresent(sdist -> writeValue("sdist", formatFile(sdist)));
+    writeMultiline(
         "wheels",
         requirement.files().stream()
             .filter(DistributionFile::isWheel)
-            .filter(this::isListed)
+            .filter(this::shouldList)
             .toList(),
-        this::file);
+        this::formatFile);
   }
 
-  /// A target lists only the wheels for its builder's processor and version of Python.
-  private boolean isListed(DistributionFile wheel) {
+  /// Returns true if a build tool's wheel belongs in the lock. Format 2.0 lists only wheels for the
+  /// build machine's architecture and Python version.
+  private boolean shouldList(DistributionFile wheel) {
     return !hasTargets
         || WheelName.tryParse(wheel.filename()).stream()
             .flatMap(name -> name.tags().stream())
-            .anyMatch(lock.toolPython()::hasVersionOf);
+            .anyMatch(lock.toolPython()::matchesIgnoringThreading);
   }
 
-  private void header(String brackets, String table) {
+  private void writeTableHeader(String brackets, String table) {
     text.append("\n" + brackets.formatted((hasTargets ? "targets." : "") + table) + "\n");
   }
 
-  private String file(DistributionFile file) {
+  private String formatFile(DistributionFile file) {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("name", TomlLiterals.string(file.filename()));
     file.uploadTime().ifPresent(time -> fields.put("upload-time", time.toString()));
     URI url = file.url();
     if ("file".equalsIgnoreCase(url.getScheme())) {
       String path =
-          folder.map(f -> PortablePath.between(f, Path.of(url))).orElseGet(file::filename);
+          folder.map(base -> PortablePath.between(base, Path.of(url))).orElseGet(file::filename);
       fields.put("path", TomlLiterals.string(path));
     } else {
       fields.put("url", TomlLiterals.string(url));
@@ -214,27 +219,27 @@ public final class BuildLockWriter {
     return TomlLiterals.inline(fields);
   }
 
-  private <T> void lines(String key, Collection<T> values, Function<T, String> toml) {
-    line(key, TomlLiterals.lines(values.stream().map(toml).toList()));
+  private <T> void writeMultiline(String key, Collection<T> values, Function<T, String> formatter) {
+    writeValue(key, TomlLiterals.lines(values.stream().map(formatter).toList()));
   }
 
-  private <T> void linesIfAny(String key, Collection<T> values, Function<T, String> toml) {
+  private <T> void writeMultilineIfAny(String key, Collection<T> values, Function<T, String> formatter) {
     if (!values.isEmpty()) {
-      lines(key, values, toml);
+      writeMultiline(key, values, formatter);
     }
   }
 
-  private void arrayIfAny(String key, Collection<?> values) {
+  private void writeArrayIfAny(String key, Collection<?> values) {
     if (!values.isEmpty()) {
-      line(key, TomlLiterals.array(values));
+      writeValue(key, TomlLiterals.array(values));
     }
   }
 
-  private void string(String key, Object value) {
-    line(key, TomlLiterals.string(value));
+  private void writeString(String key, Object value) {
+    writeValue(key, TomlLiterals.string(value));
   }
 
-  private void line(String key, String value) {
+  private void writeValue(String key, String value) {
     text.append(key).append(" = ").append(value).append('\n');
   }
 }

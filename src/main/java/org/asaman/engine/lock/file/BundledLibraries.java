@@ -18,51 +18,52 @@ import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.WheelName;
 
-/// The packages of conda-forge that existing wheels bundle, as the wheels' own SBOMs name them. A
-/// lock cannot tell: it also pins libraries that only the build's tools use.
+/// Finds the conda packages that existing wheels bundle, by reading the wheels' SBOMs. The build
+/// lock is not enough for this, because it also pins libraries that only build tools use.
 public final class BundledLibraries {
   public static final BundledLibraries UNKNOWN = new BundledLibraries(List.of());
 
-  private final Lazy<Map<WheelName, Set<String>>> byWheel;
+  private final Lazy<Map<WheelName, Set<String>>> librariesByWheel;
 
   public BundledLibraries(List<Path> wheels) {
-    this.byWheel = new Lazy<>(() -> read(wheels));
+    this.librariesByWheel = new Lazy<>(() -> readSboms(wheels));
   }
 
-  private static Map<WheelName, Set<String>> read(List<Path> wheels) {
-    Map<WheelName, Set<String>> byWheel = new HashMap<>();
+  private static Map<WheelName, Set<String>> readSboms(List<Path> wheels) {
+    Map<WheelName, Set<String>> librariesByWheel = new HashMap<>();
     for (Path wheel : wheels) {
       Set<String> names =
           WheelSbom.read(wheel).components().stream()
               .filter(component -> component.is("conda"))
               .map(SbomComponent::name)
               .collect(Collectors.toSet());
-      // A damaged wheel, or one with libraries that no SBOM names, counts as unknown.
+      // Skip a wheel that is damaged, or that bundles libraries without an SBOM: its libraries are
+      // unknown.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)
               .filter(files -> files.stream().allMatch(file -> BundledLibrary.at(file).isEmpty()))
               .isPresent()) {
         WheelName.tryParse(String.valueOf(wheel.getFileName()))
-            .ifPresent(name -> byWheel.computeIfAbsent(name, _ -> new HashSet<>()).addAll(names));
+            .ifPresent(name -> librariesByWheel.computeIfAbsent(name, _ -> new HashSet<>()).addAll(names));
       }
     }
-    return byWheel;
+    return librariesByWheel;
   }
 
-  /// Returns what a package's wheels for this Python and platform bundle; empty if there is no such
-  /// wheel.
-  public Optional<Set<String>> of(ProjectName name, LockedInterpreter python) {
-    return byWheel.get().entrySet().stream()
-        .filter(wheel -> wheel.getKey().name().equals(name) && python.installs(wheel.getKey()))
+  /// Returns the conda packages bundled in a project's wheels for this Python and platform, or
+  /// empty if no such wheel is known.
+  public Optional<Set<String>> find(ProjectName name, LockedInterpreter python) {
+    return librariesByWheel.get().entrySet().stream()
+        .filter(wheel -> wheel.getKey().name().equals(name) && python.canInstall(wheel.getKey()))
         .map(Map.Entry::getValue)
         .reduce((first, second) ->
             Stream.concat(first.stream(), second.stream()).collect(Collectors.toSet()));
   }
 
-  /// Whether this name means a library, as opposed to a tool such as `rust`.
+  /// Returns true if the name refers to a library, as opposed to a tool such as `rust`.
   public boolean isLibrary(ProjectName name) {
     return UpstreamProject.meantBy(name).isPresent()
-        || byWheel.get().values().stream()
+        || librariesByWheel.get().values().stream()
             .flatMap(Set::stream)
             .anyMatch(library -> UpstreamProject.isMeant(name, library));
   }

@@ -17,34 +17,35 @@ import org.asaman.formats.requirements.Release;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The ways to show who needs whom.
+/// The formats in which `asaman lock --graph` prints the build dependency graph.
 public enum DependencyGraphFormat {
-  /// A tree for people.
+  /// An indented, human-readable tree.
   TEXT,
 
-  /// Nodes and edges for programs.
+  /// Machine-readable lists of nodes and edges.
   JSON,
 
   DOT;
 
-  private static final int DEEPEST = 200;
+  private static final int MAX_DEPTH = 200;
 
-  public String print(BuildLock lock) {
+  public String render(BuildLock lock) {
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
     return switch (this) {
       case TEXT -> {
-        Tree tree = new Tree(lock, graph::needs);
-        lock.requested().forEach(locked -> tree.add(locked.release(), ""));
+        TreeRenderer tree = new TreeRenderer(lock, graph::dependencies);
+        lock.requestedPackages().forEach(entry -> tree.add(entry.release(), ""));
         yield tree.text.toString();
       }
-      case JSON -> json(lock, graph);
-      case DOT -> dot(lock, graph);
+      case JSON -> renderJson(lock, graph);
+      case DOT -> renderDot(lock, graph);
     };
   }
 
-  /// Who needs a project to be built, up to what the requirements name.
-  public static String why(BuildLock lock, ProjectName name, Path file) {
-    Tree tree = new Tree(lock, new BuildDependencyGraph(lock)::neededBy);
+  /// Renders the inverted tree for a project: the packages that need it to build, up to the
+  /// requested packages.
+  public static String renderDependents(BuildLock lock, ProjectName name, Path file) {
+    TreeRenderer tree = new TreeRenderer(lock, new BuildDependencyGraph(lock)::dependents);
     releases(lock).stream()
         .filter(release -> release.name().equals(name))
         .forEach(release -> tree.add(release, ""));
@@ -55,37 +56,37 @@ public enum DependencyGraphFormat {
     return tree.text.toString();
   }
 
-  /// What was shown once is not opened again.
-  private static final class Tree {
+  /// Renders an indented dependency tree, expanding each package only at its first occurrence.
+  private static final class TreeRenderer {
     private final BuildLock lock;
-    private final Function<Release, Collection<Release>> next;
-    private final Set<Release> shown = new HashSet<>();
-    private final Set<Release> above = new HashSet<>();
+    private final Function<Release, Collection<Release>> childrenOf;
+    private final Set<Release> visited = new HashSet<>();
+    private final Set<Release> ancestors = new HashSet<>();
     private final StringBuilder text = new StringBuilder();
 
-    Tree(BuildLock lock, Function<Release, Collection<Release>> next) {
+    TreeRenderer(BuildLock lock, Function<Release, Collection<Release>> childrenOf) {
       this.lock = lock;
-      this.next = next;
+      this.childrenOf = childrenOf;
     }
 
     void add(Release release, String indent) {
-      Collection<Release> children = next.apply(release);
-      boolean again = !children.isEmpty() && !shown.add(release);
-      String from = from(lock, release);
+      Collection<Release> children = childrenOf.apply(release);
+      boolean isRepeat = !children.isEmpty() && !visited.add(release);
+      String origin = wheelOrigin(lock, release);
       text.append(indent).append(release.subject());
       text.append(isRequested(lock, release) ? " (requested)" : "");
-      text.append(from.equals("seed") || from.equals("allowed") ? " (" + from + ")" : "");
-      text.append(above.contains(release) ? " (a cycle)" : again ? " (see above)" : "");
+      text.append(origin.equals("seed") || origin.equals("allowed") ? " (" + origin + ")" : "");
+      text.append(ancestors.contains(release) ? " (a cycle)" : isRepeat ? " (see above)" : "");
       text.append('\n');
-      if (!again && indent.length() < 2 * DEEPEST) {
-        above.add(release);
+      if (!isRepeat && indent.length() < 2 * MAX_DEPTH) {
+        ancestors.add(release);
         children.forEach(child -> add(child, indent + "  "));
-        above.remove(release);
+        ancestors.remove(release);
       }
     }
   }
 
-  private static String json(BuildLock lock, BuildDependencyGraph graph) {
+  private static String renderJson(BuildLock lock, BuildDependencyGraph graph) {
     List<Object> nodes = new ArrayList<>();
     List<Object> edges = new ArrayList<>();
     for (Release release : releases(lock)) {
@@ -94,9 +95,9 @@ public enum DependencyGraphFormat {
               "name", release.name().value(),
               "version", release.version().toString(),
               "requested", isRequested(lock, release),
-              "from", from(lock, release)));
-      for (Release needed : graph.needs(release)) {
-        edges.add(Map.of("from", release.toString(), "to", needed.toString()));
+              "from", wheelOrigin(lock, release)));
+      for (Release dependency : graph.dependencies(release)) {
+        edges.add(Map.of("from", release.toString(), "to", dependency.toString()));
       }
     }
     return JsonMapper.builder()
@@ -108,16 +109,16 @@ public enum DependencyGraphFormat {
         + "\n";
   }
 
-  private static String dot(BuildLock lock, BuildDependencyGraph graph) {
+  private static String renderDot(BuildLock lock, BuildDependencyGraph graph) {
     StringBuilder text = new StringBuilder("digraph build {\n  rankdir=LR;\n  node [shape=box];\n");
     for (Release release : releases(lock)) {
       String style =
           isRequested(lock, release)
               ? " [style=bold]"
-              : from(lock, release).equals("source") ? "" : " [style=dashed]";
+              : wheelOrigin(lock, release).equals("source") ? "" : " [style=dashed]";
       text.append("  \"" + release + "\"" + style + ";\n");
-      for (Release needed : graph.needs(release)) {
-        text.append("  \"" + release + "\" -> \"" + needed + "\";\n");
+      for (Release dependency : graph.dependencies(release)) {
+        text.append("  \"" + release + "\" -> \"" + dependency + "\";\n");
       }
     }
     return text.append("}\n").toString();
@@ -130,15 +131,15 @@ public enum DependencyGraphFormat {
   }
 
   private static boolean isRequested(BuildLock lock, Release release) {
-    LockedPackage locked = lock.packages().get(release);
-    return locked != null && locked.requested();
+    LockedPackage entry = lock.packages().get(release);
+    return entry != null && entry.requested();
   }
 
-  /// Where its wheel is from when the whole chain is built: `source`, `index`, `seed` or `allowed`.
-  private static String from(BuildLock lock, Release release) {
+  /// Returns where a release's wheel comes from: `source`, `index`, `seed` or `allowed`.
+  private static String wheelOrigin(BuildLock lock, Release release) {
     LockedRequirement requirement = lock.requirements().get(release);
-    return requirement != null && requirement.binary().isPresent()
-        ? requirement.binary().get().toString()
+    return requirement != null && requirement.binaryOrigin().isPresent()
+        ? requirement.binaryOrigin().get().toString()
         : lock.packages().containsKey(release) ? "source" : "index";
   }
 

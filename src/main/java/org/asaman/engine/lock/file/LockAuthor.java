@@ -2,13 +2,14 @@ package org.asaman.engine.lock.file;
 
 import java.util.stream.Stream;
 
-/// What a lock says in `created-by`. It shows where the project keeps its choices.
+/// The command that wrote a build lock, as stored in its `created-by` key. This determines whether
+/// the project's options are read from the lock or from the settings.
 
 public enum LockAuthor {
   LOCK("asaman"),
-  /// A sync that recorded its choices only in the lock.
+  /// An older version of `asaman sync`, which recorded its options only in the lock.
   EARLIER_SYNC("asaman sync"),
-  /// A sync whose choices stand in the settings.
+  /// `asaman sync`, with its options saved in the project's settings.
   SYNC("asaman sync, from the settings");
 
   private final String text;
@@ -17,8 +18,8 @@ public enum LockAuthor {
     this.text = text;
   }
 
-  static LockAuthor of(String text) {
-    return Stream.of(values()).filter(one -> one.text.equals(text)).findFirst().orElse(LOCK);
+  static LockAuthor parse(String text) {
+    return Stream.of(values()).filter(author -> author.text.equals(text)).findFirst().orElse(LOCK);
   }
 
   @Override

@@ -9,57 +9,57 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Finds the pins that still hold after git merged a lock. `asaman lock` then adds what is missing,
-/// and drops what no line needs.
+/// Resolves a git merge of a build lock by keeping the pins that are still valid. `asaman lock`
+/// then adds the missing pins, and drops those that no requirement needs.
 final class LockConflictResolver {
   private LockConflictResolver() {}
 
-  static MultiTargetLock of(MultiTargetLock ours, MultiTargetLock theirs) {
+  static MultiTargetLock merge(MultiTargetLock ours, MultiTargetLock theirs) {
     return new MultiTargetLock(
         Stream.concat(
-                ours.all().stream(),
-                theirs.all().stream()
-                    .filter(one ->
-                        ours.first().rules().hasLockTargets() && ours.find(one.target()).isEmpty()))
-            .map(one ->
-                of(
-                    one,
+                ours.locks().stream(),
+                theirs.locks().stream()
+                    .filter(lock ->
+                        ours.first().rules().hasLockTargets() && ours.find(lock.target()).isEmpty()))
+            .map(lock ->
+                mergeTarget(
+                    lock,
                     theirs
-                        .find(one.target())
-                        .filter(other -> other.holdsWith(one.toolchain()))
-                        .orElse(one)))
+                        .find(lock.target())
+                        .filter(theirLock -> theirLock.isValidWith(lock.toolchain()))
+                        .orElse(lock)))
             .toList());
   }
 
-  private static BuildLock of(BuildLock ours, BuildLock theirs) {
+  private static BuildLock mergeTarget(BuildLock ours, BuildLock theirs) {
     SortedMap<Release, LockedRequirement> tools = new TreeMap<>(theirs.requirements());
     ours.requirements()
-        .forEach((release, tool) -> tools.merge(release, tool, LockedRequirement::with));
-    // Git merges by lines, so a tool may end up with the files of another version.
+        .forEach((release, tool) -> tools.merge(release, tool, LockedRequirement::merge));
+    // Git merges line by line, so a tool may end up with the files of another version.
     tools
         .values()
         .removeIf(tool ->
             tool.files().stream().anyMatch(file -> file.isWheel() && !file.belongsTo(tool.release())));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>(theirs.packages());
     packages.putAll(ours.packages());
-    // The entry of a package that both sides changed may mix their lines.
-    Set<ProjectName> mixed = changed(ours, theirs);
-    mixed.retainAll(changed(theirs, ours));
+    // Drop packages that both sides changed, because their entries may mix lines from both.
+    Set<ProjectName> conflictingNames = changedPackages(ours, theirs);
+    conflictingNames.retainAll(changedPackages(theirs, ours));
     packages
         .values()
-        .removeIf(one ->
-            mixed.contains(one.release().name())
-                || !tools.keySet().containsAll(one.buildRequirements()));
+        .removeIf(entry ->
+            conflictingNames.contains(entry.release().name())
+                || !tools.keySet().containsAll(entry.buildRequirements()));
     return new BuildLock(ours.interpreter(), ours.fromSource(), packages, tools)
-        .with(ours.toolchain())
-        .withPublished(
-            Stream.concat(ours.published().stream(), theirs.published().stream()).toList());
+        .withToolchain(ours.toolchain())
+        .withPublishedWheels(
+            Stream.concat(ours.publishedWheels().stream(), theirs.publishedWheels().stream()).toList());
   }
 
-  private static Set<ProjectName> changed(BuildLock side, BuildLock other) {
+  private static Set<ProjectName> changedPackages(BuildLock side, BuildLock other) {
     return side.packages().values().stream()
-        .filter(one -> !one.equals(other.packages().get(one.release())))
-        .map(one -> one.release().name())
+        .filter(entry -> !entry.equals(other.packages().get(entry.release())))
+        .map(entry -> entry.release().name())
         .collect(Collectors.toCollection(HashSet::new));
   }
 }

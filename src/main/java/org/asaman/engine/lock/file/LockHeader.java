@@ -13,26 +13,26 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// What a lock says of itself. It can be read from a damaged one too, so that renewing it loses no
-/// choice.
+/// The options that a build lock was created with. They can also be read from a damaged lock, so
+/// that regenerating it preserves them.
 ///
-/// @param recorded the options that it was made with. In a merge conflict, both sides count
-/// @param kind empty if it names no Python
-/// @param hermetic the toolchain of each Python, if it is hermetic
+/// @param selection the recorded package selection; in a merge conflict, the union of both sides
+/// @param options empty if the lock names no Python
+/// @param hermeticSpecs the toolchain of each target; empty if the lock is not hermetic
 public record LockHeader(
-    PackageSelection recorded, Optional<LockOptions> kind, List<ToolchainSpec> hermetic) {
+    PackageSelection selection, Optional<LockOptions> options, List<ToolchainSpec> hermeticSpecs) {
   static final LockHeader NONE =
       new LockHeader(PackageSelection.DEFAULT, Optional.empty(), List.of());
 
-  /// Whether the text of a lock names a toolchain with a Python. All else may be wrong or of a
-  /// later format, so that damage cannot turn a hermetic lock into one that is ignored.
+  /// Returns true if a lock's text has a toolchain spec that includes Python. The rest may be
+  /// invalid or in a newer format, so that damaging a hermetic lock cannot cause it to be ignored.
   public static boolean isHermetic(String text) {
     return MergeConflict.splitSides(text).stream()
         .map(side -> TomlTableReader.parseWhatItCan("", side).leaves())
-        .anyMatch(LockHeader::namesPython);
+        .anyMatch(LockHeader::hasPythonSpec);
   }
 
-  private static boolean namesPython(Object value) {
+  private static boolean hasPythonSpec(Object value) {
     return switch (value) {
       case Map<?, ?> table ->
           table.entrySet().stream()
@@ -40,23 +40,23 @@ public record LockHeader(
                   entry.getValue() instanceof String text
                       ? (((List<?>) entry.getKey()).getLast().equals("spec")
                           && text.contains("python"))
-                      : namesPython(entry.getValue()));
-      case List<?> array -> array.stream().anyMatch(LockHeader::namesPython);
+                      : hasPythonSpec(entry.getValue()));
+      case List<?> array -> array.stream().anyMatch(LockHeader::hasPythonSpec);
       default -> false;
     };
   }
 
-  static LockHeader ofDamaged(PackageSelection recorded, String text) {
+  static LockHeader recover(PackageSelection selection, String text) {
     TomlTableReader root = TomlTableReader.parseWhatItCan("", MergeConflict.splitSides(text).getFirst());
     try {
       List<TomlTableReader> targets = root.has("targets") ? root.tables("targets") : List.of(root);
-      String number = Long.toString(root.numberIfAny("build-rules").orElse(1));
+      String rulesRevision = Long.toString(root.numberIfAny("build-rules").orElse(1));
       HermeticBuildRules rules =
           Stream.of(HermeticBuildRules.values())
-              .filter(known -> known.toString().equals(number))
+              .filter(candidate -> candidate.toString().equals(rulesRevision))
               .findFirst()
               .orElse(HermeticBuildRules.FIRST);
-      List<ToolchainSpec> hermetic =
+      List<ToolchainSpec> hermeticSpecs =
           targets.stream()
               .flatMap(target ->
                   target
@@ -68,41 +68,42 @@ public record LockHeader(
               .toList();
       TomlTableReader interpreter = root.tableOrEmpty("interpreter");
       List<String> pythons =
-          hermetic.isEmpty()
+          hermeticSpecs.isEmpty()
               ? interpreter
                   .textIfAny("version")
                   .map(version ->
                       new PythonName(version, interpreter.isTrue("free-threaded")).minor())
                   .stream()
                   .toList()
-              : hermetic.stream().map(ToolchainSpec::python).distinct().toList();
-      LockOptions kind =
+              : hermeticSpecs.stream().map(ToolchainSpec::python).distinct().toList();
+      LockOptions options =
           new LockOptions(
               pythons,
-              hermetic.stream().map(ToolchainSpec::platform).toList(),
-              !hermetic.isEmpty(),
+              hermeticSpecs.stream().map(ToolchainSpec::platform).toList(),
+              !hermeticSpecs.isEmpty(),
               rules,
               root.textIfAny("build-deps").equals(Optional.of("source")));
       return new LockHeader(
-          recorded, pythons.isEmpty() ? Optional.empty() : Optional.of(kind), hermetic);
+          selection, pythons.isEmpty() ? Optional.empty() : Optional.of(options), hermeticSpecs);
     } catch (AsamanException | IllegalArgumentException _) {
-      // Reading the whole lock says what is wrong.
-      return new LockHeader(recorded, Optional.empty(), List.of());
+      // The error is reported when the whole lock is parsed.
+      return new LockHeader(selection, Optional.empty(), List.of());
     }
   }
 
-  public static LockHeader of(PackageSelection recorded, MultiTargetLock lock) {
+  public static LockHeader of(PackageSelection selection, MultiTargetLock lock) {
     return new LockHeader(
-        recorded,
+        selection,
         Optional.of(LockOptions.of(lock)),
-        lock.all().stream()
-            .flatMap(one -> one.hermetic().stream())
+        lock.locks().stream()
+            .flatMap(target -> target.hermeticToolchain().stream())
             .map(PinnedToolchain::spec)
             .toList());
   }
 
-  /// Parses only the keys before the first table. Format 1.0 has its options as a comment.
-  static PackageSelection recorded(String file, String text) {
+  /// Parses the package selection from the keys before the first TOML table. Format 1.0 stores its
+  /// `options` key in a comment.
+  static PackageSelection parseSelection(String file, String text) {
     List<TomlTableReader> sides =
         MergeConflict.splitSides(text).stream()
             .map(side ->
@@ -110,12 +111,12 @@ public record LockHeader(
                     .takeWhile(line -> !line.startsWith("["))
                     .map(line -> line.startsWith("# options") ? line.substring(2) : line)
                     .collect(Collectors.joining("\n")))
-            .map(start -> TomlTableReader.parseWhatItCan(file, start))
+            .map(preamble -> TomlTableReader.parseWhatItCan(file, preamble))
             .toList();
     try {
       return PackageSelection.parse(
           sides.stream().flatMap(side -> side.texts("options").stream()).toList(),
-          LockAuthor.of(sides.getFirst().textIfAny("created-by").orElse("")));
+          LockAuthor.parse(sides.getFirst().textIfAny("created-by").orElse("")));
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "correct its 'options'");
     }

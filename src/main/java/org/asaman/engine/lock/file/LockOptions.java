@@ -18,24 +18,24 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectFiles;
 
-/// The choices that hold for a whole lock.
+/// The options that apply to a whole build lock.
 ///
-/// @param pythons their versions, in the order in which they build; empty while none is chosen
-/// @param platforms those of a hermetic lock. The builder's comes first, so that another changes no
-///   wheel
-/// @param fromSource whether build tools are built from source
+/// @param pythons the Python versions in build order; empty if none is chosen yet
+/// @param platforms the platforms of a hermetic lock. The build machine's platform comes first, so
+///   that adding another changes no existing wheel
+/// @param fromSource true if build tools are built from source
 public record LockOptions(
     List<String> pythons,
     List<Platform> platforms,
     boolean hermetic,
     HermeticBuildRules rules,
     boolean fromSource) {
-  /// That of `asaman lock` without options.
-  public static final LockOptions PLAIN =
+  /// The defaults of `asaman lock`.
+  public static final LockOptions DEFAULT =
       new LockOptions(
           List.of(), List.of(), /* hermetic= */ false, HermeticBuildRules.FIRST, /* fromSource= */ false);
 
-  private static final Pattern TOOLCHAIN_SPEC =
+  private static final Pattern TOOLCHAIN_SPEC_PATTERN =
       Pattern.compile("\\n\\h*+spec\\h*+=\\h*+[\"']([^\"'\\n]++)");
 
   public LockOptions {
@@ -45,7 +45,8 @@ public record LockOptions(
             : List.of(Platform.BUILD_HOST);
   }
 
-  /// The defaults of a new hermetic lock: the newest build rules, and build tools as wheels.
+  /// Returns the defaults for a new hermetic lock: the newest build rules, and published wheels for
+  /// build tools.
   public static LockOptions newHermetic(List<String> pythons, List<Platform> platforms) {
     return new LockOptions(
         pythons, platforms, /* hermetic= */ true, HermeticBuildRules.NEWEST, /* fromSource= */ false);
@@ -53,59 +54,59 @@ public record LockOptions(
 
   public static LockOptions of(MultiTargetLock lock) {
     return new LockOptions(
-        lock.all().stream()
-            .map(one -> one.hermetic().map(pinned -> pinned.spec().python()).orElse(one.python()))
+        lock.locks().stream()
+            .map(target -> target.hermeticToolchain().map(toolchain -> toolchain.spec().python()).orElse(target.python()))
             .distinct()
             .toList(),
         lock.targets().stream().map(PythonTarget::platform).toList(),
-        lock.first().hermetic().isPresent(),
+        lock.first().hermeticToolchain().isPresent(),
         lock.first().rules(),
         lock.first().fromSource());
   }
 
-  /// What the settings ask for.
+  /// Returns the options in a sync table of the settings. Throws if they are invalid.
   public static LockOptions of(SyncTable table, Config settings) {
     try {
       Config config = settings.forInput(table.input());
-      LockOptions kind =
+      LockOptions options =
           new LockOptions(
-              table.pythons().isEmpty() ? usualPython(config) : table.pythons(),
+              table.pythons().isEmpty() ? configuredPython(config) : table.pythons(),
               table.platforms().stream().map(Platform::parse).toList(),
               table.hermetic(),
               table.hermetic()
                   ? HermeticBuildRules.parse(Long.toString(table.buildRules()))
                   : HermeticBuildRules.FIRST,
               config.option("--build-deps").equals(Optional.of("source")));
-      if (Set.copyOf(kind.minors()).size() < kind.pythons.size()) {
+      if (Set.copyOf(options.minorVersions()).size() < options.pythons.size()) {
         throw new IllegalArgumentException("it names two releases of one Python");
       }
-      for (OnlyBinary taken : table.onlyBinary()) {
-        Optional<Platform> _ = taken.platform().map(Platform::parse);
+      for (OnlyBinary onlyBinary : table.onlyBinary()) {
+        Optional<Platform> _ = onlyBinary.platform().map(Platform::parse);
       }
       if (!table.hermetic() && !table.platforms().isEmpty()) {
         throw new IllegalArgumentException("only hermetic builds have a choice of 'platform'");
       }
-      return kind;
+      return options;
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(
           settings.file(), String.valueOf(e.getMessage()), "check the table of " + table.name());
     }
   }
 
-  /// Sorts the Pythons in the settings of `input` as asaman's lock has them. The first Python
-  /// builds the shared wheels, and a formatter that sorts the settings must not change those.
+  /// Returns the settings with the Pythons for `input` in the build lock's order. The first Python
+  /// builds the shared wheels, which must not change when a TOML formatter sorts the list.
   public static Config withLockedOrder(Config settings, Path input) {
     return settings
         .findSyncTable(input)
         .filter(table -> table.pythons().size() > 1 && !table.inBuildOrder())
-        .map(_ -> settings.withBuildOrder(input, lockedMinors(BuildLockFile.of(input))))
+        .map(_ -> settings.withBuildOrder(input, scanLockedPythons(BuildLockFile.pathFor(input))))
         .orElse(settings);
   }
 
-  /// Scans the lock's text, as parsing it would slow down a sync that has nothing to do. A wrong
-  /// answer makes the parsed lock count as outdated.
-  private static List<String> lockedMinors(Path lock) {
-    return TOOLCHAIN_SPEC
+  /// Returns a hermetic lock's Python versions in order. Uses a regular expression, because parsing
+  /// the lock would slow down a no-op sync. A wrong result only makes the lock count as outdated.
+  private static List<String> scanLockedPythons(Path lock) {
+    return TOOLCHAIN_SPEC_PATTERN
         .matcher(ProjectFiles.readText(lock))
         .results()
         .flatMap(match -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(match.group(1))).stream())
@@ -114,8 +115,8 @@ public record LockOptions(
         .toList();
   }
 
-  /// The version that `[tool.asaman]` names, if it names one.
-  public static List<String> usualPython(Config config) {
+  /// Returns the Python version set in `[tool.asaman]`, or an empty list if there is none.
+  public static List<String> configuredPython(Config config) {
     return config
         .option("--python")
         .flatMap(program -> PythonName.parseMinorVersion(program).filter(program::endsWith))
@@ -123,7 +124,7 @@ public record LockOptions(
         .toList();
   }
 
-  public List<String> minors() {
+  public List<String> minorVersions() {
     return pythons.stream().map(name -> PythonName.of(name).minor()).toList();
   }
 
@@ -131,30 +132,32 @@ public record LockOptions(
     return new LockOptions(versions, platforms, hermetic, rules, fromSource);
   }
 
-  public LockOptions withPlatforms(List<Platform> others) {
-    return new LockOptions(pythons, others, hermetic, rules, fromSource);
+  public LockOptions withPlatforms(List<Platform> newPlatforms) {
+    return new LockOptions(pythons, newPlatforms, hermetic, rules, fromSource);
   }
 
-  /// Each Python on each platform, in the order in which they build.
+  /// Returns every combination of Python and platform, in build order.
   public List<PythonTarget> targets() {
     return platforms.stream()
-        .flatMap(platform -> minors().stream().map(python -> new PythonTarget(python, platform)))
+        .flatMap(platform -> minorVersions().stream().map(python -> new PythonTarget(python, platform)))
         .toList();
   }
 
-  /// The same for these minor versions. New ones come last, so that they change no wheel. The
-  /// oldest comes first among them, as its `abi3` wheels fit the others.
-  public LockOptions forMinors(List<String> wanted) {
+  /// Returns a copy for these Python minor versions. New versions go last, so that no existing
+  /// wheel changes. They are sorted oldest first, because the oldest one's `abi3` wheels also work
+  /// on the others.
+  public LockOptions withMinorVersions(List<String> versions) {
     return withPythons(
         Stream.concat(
-                pythons.stream().filter(one -> wanted.contains(PythonName.of(one).minor())),
-                wanted.stream()
-                    .filter(one -> !minors().contains(one))
+                pythons.stream().filter(version -> versions.contains(PythonName.of(version).minor())),
+                versions.stream()
+                    .filter(version -> !minorVersions().contains(version))
                     .sorted(PythonName.OLDEST_FIRST))
             .toList());
   }
 
-  /// The same with the oldest Python first, so that it builds the wheels that others share.
+  /// Returns a copy with the oldest Python first, so that it builds the wheels that the others
+  /// share.
   public LockOptions oldestFirst() {
     return withPythons(pythons.stream().sorted(PythonName.OLDEST_FIRST).toList());
   }
@@ -162,7 +165,7 @@ public record LockOptions(
   @Override
   public String toString() {
     return "Python "
-        + String.join(" and ", minors())
+        + String.join(" and ", minorVersions())
         + Platform.messageSuffix(platforms)
         + (hermetic ? ", hermetic with build rules " + rules : ", not hermetic")
         + (fromSource ? ", with build tools from source" : "");

@@ -4,11 +4,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The keys that each table of a lock may have.
+/// The allowed keys of each TOML table in a build lock.
 ///
-/// Anybody may edit a lock, so each key must be checked against the reviewed files.
-/// `LockFieldsTest` fails until `lock-fields.txt` says whether a new key is derived from those
-/// files or a free choice.
+/// Anyone may edit a lock, so each key must be checked against the files that people review, such
+/// as the settings. `LockFieldsTest` fails until `lock-fields.txt` classifies a new key as either
+/// derived from those files or freely chosen.
 enum LockTableSchema {
   TOP("lock-version created-by build-deps"),
   TOP_WITH_TARGETS("build-rules options targets"),
@@ -31,9 +31,9 @@ enum LockTableSchema {
     this.keys = keys;
   }
 
-  /// Throws if the table has a key that none of these kinds has.
-  static void rejectUnknownKeys(TomlTableReader table, LockTableSchema... kinds) {
+  /// Throws if the table has a key that none of the schemas allows.
+  static void rejectUnknownKeys(TomlTableReader table, LockTableSchema... schemas) {
     table.allowOnly(
-        Stream.of(kinds).map(kind -> kind.keys).collect(Collectors.joining(" ")), BuildLockReader.HINT);
+        Stream.of(schemas).map(schema -> schema.keys).collect(Collectors.joining(" ")), BuildLockReader.RECREATE_HINT);
   }
 }

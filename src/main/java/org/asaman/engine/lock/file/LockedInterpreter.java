@@ -12,7 +12,7 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
 
-/// The interpreter that a lock was made for, in the words of environment markers.
+/// The interpreter that a build lock was created for, described by environment marker values.
 ///
 /// @param version the full version, such as `3.11.7`
 /// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
@@ -27,15 +27,16 @@ public record LockedInterpreter(
         interpreter.isFreeThreaded());
   }
 
-  /// Whether what was resolved for this interpreter holds for the other: releases of one minor
-  /// version differ in no marker that build requirements use.
-  public boolean fits(LockedInterpreter other) {
+  /// Returns true if build requirements resolved for this interpreter are valid for `other`. The
+  /// patch version is ignored, because the markers of build requirements do not depend on it.
+  public boolean isCompatibleWith(LockedInterpreter other) {
     return implementation.equals(other.implementation)
         && platform.equals(other.platform)
         && minor().equals(other.minor());
   }
 
-  /// Stands for the newest release of a hermetic Python that is not locked yet.
+  /// Returns a placeholder for a hermetic Python that is not locked yet. Patch version 99 stands
+  /// for the newest release.
   public static LockedInterpreter hermetic(PythonTarget target) {
     PythonName python = PythonName.of(target.python());
     return new LockedInterpreter(
@@ -46,12 +47,12 @@ public record LockedInterpreter(
     return PythonTarget.of(minor(), platform);
   }
 
-  /// Its environment markers. Unless it is CPython on Linux, all but the version are those of
-  /// `here`.
-  public Map<String, String> markers(Supplier<Interpreter> here) {
+  /// Returns this interpreter's environment markers. Unless it is CPython on Linux, all markers
+  /// except the Python version come from `hostPython`.
+  public Map<String, String> markers(Supplier<Interpreter> hostPython) {
     return implementation.equals("cpython") && platform.startsWith("linux-")
         ? linuxMarkers()
-        : withVersion(here.get().markers());
+        : withVersion(hostPython.get().markers());
   }
 
   public Map<String, String> linuxMarkers() {
@@ -87,49 +88,52 @@ public record LockedInterpreter(
     return new PythonName(version, freeThreaded);
   }
 
-  /// Such as `3.14` or `3.14t`.
+  /// Returns the minor version, such as `3.14` or `3.14t`.
   public String minor() {
     return name().minor();
   }
 
-  /// Like [#mayInstall], where the wheel's Python tag must fit too, as in `cp312-abi3`.
-  public boolean installs(WheelName wheel) {
-    return mayInstall(wheel)
+  /// Like [#matchesAbiAndPlatform], but also checks the wheel's Python tag: `cp312-abi3` requires
+  /// Python 3.12 or later.
+  public boolean canInstall(WheelName wheel) {
+    return matchesAbiAndPlatform(wheel)
         && wheel.tags().stream()
-            .filter(this::hasThreadingOf)
+            .filter(this::matchesThreading)
             .anyMatch(tag -> {
-              Optional<Version> named =
+              Optional<Version> tagVersion =
                   Version.tryParse(tag.interpreter().replaceFirst("^[cp][py]3(?=\\d)", "3."));
-              int order =
-                  named
-                      .flatMap(oldest ->
-                          Version.tryParse(name().languageVersion()).map(oldest::compareTo))
+              int comparison =
+                  tagVersion
+                      .flatMap(minVersion ->
+                          Version.tryParse(name().languageVersion()).map(minVersion::compareTo))
                       .orElse(0);
-              return order == 0
-                  || (order < 0
+              return comparison == 0
+                  || (comparison < 0
                       && (tag.abi().startsWith("abi3") || tag.interpreter().startsWith("py")));
             });
   }
 
-  /// Whether this interpreter could install a wheel, as far as its ABI and its processor tell.
-  public boolean mayInstall(WheelName wheel) {
-    return wheel.tags().stream().anyMatch(tag -> hasVersionOf(tag) && hasThreadingOf(tag));
+  /// Returns true if the wheel's ABI and platform tags match this interpreter. Ignores the Python
+  /// tag.
+  public boolean matchesAbiAndPlatform(WheelName wheel) {
+    return wheel.tags().stream().anyMatch(tag -> matchesIgnoringThreading(tag) && matchesThreading(tag));
   }
 
-  /// Whether a tag fits the standard or the free-threaded build of this Python.
-  boolean hasVersionOf(WheelTag tag) {
-    // uv ignores a sign and zeros before a number.
-    String abi =
+  /// Returns true if a tag's ABI and platform match either the standard or the free-threaded build
+  /// of this Python.
+  boolean matchesIgnoringThreading(WheelTag tag) {
+    // uv accepts a plus sign and leading zeros before the minor version, as in cp3+012.
+    String abiPattern =
         "cp3\\+?0*" + Pattern.quote(name().languageVersion().replaceFirst("^3\\.", "")) + "\\D*";
-    String system = platform.replaceFirst("-.*", "");
-    return (!tag.abi().startsWith("cp3") || tag.abi().matches(abi))
+    String os = platform.replaceFirst("-.*", "");
+    return (!tag.abi().startsWith("cp3") || tag.abi().matches(abiPattern))
         && (tag.isAnyPlatform()
-            || (tag.platform().contains(system)
-                && (!system.equals("linux")
+            || (tag.platform().contains(os)
+                && (!os.equals("linux")
                     || tag.platform().endsWith(platform.replaceFirst(".*-", "")))));
   }
 
-  private boolean hasThreadingOf(WheelTag tag) {
+  private boolean matchesThreading(WheelTag tag) {
     return !tag.abi().matches("(cp|abi)3.*") || tag.isFreeThreaded() == freeThreaded;
   }
 

@@ -19,25 +19,29 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// A package that is built from its sdist, with all that its build needs.
+/// A build lock's entry for a package that is built from source, with all inputs of its build.
 ///
-/// @param source its sdist; a project's folder has none
-/// @param requested whether the requirements name it; otherwise it is needed to build others
-/// @param asOf the moment its build requirements were resolved as of; empty if there was nothing to
-///   resolve
-/// @param undated projects that no upload times are known of
-/// @param requires the build requirements that its source and its settings state, as written
-/// @param dynamicRequires what its backend asked for beside these, as it worded it
-/// @param buildRequirements all that its environment holds, each among the lock's requirements
-/// @param settings the lines of its settings ([org.asaman.formats.config.PackageConfig#lockLines])
-/// @param pins what it gets for itself in a hermetic lock
-/// @param installer the settings of uv or pip that its build gets, whatever the project says now
+/// @param source the sdist; empty for a local project folder
+/// @param requested true if the user's requirements list the package; false if it is only a build
+///   tool
+/// @param cutoff the cutoff date for resolving the build requirements; empty if there was nothing
+///   to resolve
+/// @param undatedTools the build tools whose upload times are unknown
+/// @param requires the build requirements declared in the source and the settings, verbatim
+/// @param dynamicRequires the additional build requirements that the backend reported, verbatim
+/// @param buildRequirements every release in the build environment; [BuildLock#requirements] has
+///   their files
+/// @param settings the package's settings, one per line
+///   ([org.asaman.formats.config.PackageConfig#lockLines])
+/// @param pins the package's own additions to the shared toolchain of a hermetic lock
+/// @param installer the uv or pip settings that the build uses, even if the project's have changed
+///   since
 public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,
     boolean requested,
-    Optional<ResolutionCutoff> asOf,
-    SortedSet<ProjectName> undated,
+    Optional<ResolutionCutoff> cutoff,
+    SortedSet<ProjectName> undatedTools,
     String backend,
     List<String> backendPath,
     List<String> requires,
@@ -53,12 +57,12 @@ public record LockedPackage(
     buildRequirements = buildRequirements.stream().sorted().toList();
   }
 
-  public LockedPackage withRequested(boolean now) {
-    return with(now, pins);
+  public LockedPackage withRequested(boolean isRequested) {
+    return with(isRequested, pins);
   }
 
-  public LockedPackage withPins(PackagePins now) {
-    return with(requested, now);
+  public LockedPackage withPins(PackagePins newPins) {
+    return with(requested, newPins);
   }
 
   private LockedPackage with(boolean isRequested, PackagePins newPins) {
@@ -66,8 +70,8 @@ public record LockedPackage(
         release,
         source,
         isRequested,
-        asOf,
-        undated,
+        cutoff,
+        undatedTools,
         backend,
         backendPath,
         requires,
@@ -79,39 +83,40 @@ public record LockedPackage(
         installer);
   }
 
-  public boolean needsAnyOf(Collection<ProjectName> names) {
+  public boolean isOrNeedsAnyOf(Collection<ProjectName> names) {
     return names.contains(release.name())
         || buildRequirements.stream().map(Release::name).anyMatch(names::contains);
   }
 
-  /// Returns the date of its build tools, if asaman's `--exclude-newer` chose it.
-  public Optional<ResolutionCutoff> namedDate() {
-    return asOf.filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED);
+  /// Returns the cutoff date for the build tools, if the user set it with asaman's
+  /// `--exclude-newer`.
+  public Optional<ResolutionCutoff> explicitCutoff() {
+    return cutoff.filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED);
   }
 
   public DistributionFile sdist() {
     return source.orElseThrow();
   }
 
-  /// Whether a line names this package, in any version.
-  public boolean isAbout(RequirementLine line) {
-    Optional<ProjectName> name = line.target().name();
+  /// Returns true if the requirement refers to this package, in any version.
+  public boolean matchesName(RequirementLine requirement) {
+    Optional<ProjectName> name = requirement.target().name();
     return name.isPresent()
         ? name.get().equals(release.name())
-        : line.target().fileName().equals(Optional.of(sdist().filename()));
+        : requirement.target().fileName().equals(Optional.of(sdist().filename()));
   }
 
-  /// Whether it has the version and the sdist that a line asks for.
-  public boolean meets(RequirementLine line) {
-    return isAbout(line)
-        && line.target().allows(release.version())
-        && (line.hashes().isEmpty()
-            ? isSame(sdist(), line.target())
-            : line.hashes().stream().anyMatch(sdist().hashes()::contains));
+  /// Returns true if the locked version and sdist satisfy the requirement.
+  public boolean satisfies(RequirementLine requirement) {
+    return matchesName(requirement)
+        && requirement.target().allows(release.version())
+        && (requirement.hashes().isEmpty()
+            ? matchesTarget(sdist(), requirement.target())
+            : requirement.hashes().stream().anyMatch(sdist().hashes()::contains));
   }
 
-  /// Whether a target without a hash is what was locked.
-  private static boolean isSame(DistributionFile sdist, RequirementTarget target) {
+  /// Returns true if the target of a requirement without hashes refers to the locked sdist.
+  private static boolean matchesTarget(DistributionFile sdist, RequirementTarget target) {
     return switch (target) {
       case RequirementTarget.Named _ -> true;
       case RequirementTarget.NoArchive _ -> false;
@@ -122,7 +127,7 @@ public record LockedPackage(
           Digest digest = Digest.of(Files.readAllBytes(path.path()));
           yield sdist.hashes().contains(Hash.sha256(digest.hash()));
         } catch (IOException _) {
-          yield true; // that it cannot be read is told when it is built
+          yield true; // The build will report the unreadable file.
         }
       }
     };

@@ -15,79 +15,83 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// A build requirement at one version, with all of its files.
+/// A build requirement pinned to one version, with all of its files.
 ///
-/// @param files its wheels and its sdist, each with at least one hash
-/// @param binary why it is taken as a wheel where the rest of the chain is built from source: as a
-///   `SEED` or as `ALLOWED`
+/// @param files the wheels and the sdist, each with at least one hash
+/// @param binaryOrigin why a published wheel is used despite `--build-deps=source`: `SEED` or
+///   `ALLOWED`
 public record LockedRequirement(
-    Release release, List<DistributionFile> files, Optional<BuildToolWheel.Origin> binary) {
+    Release release, List<DistributionFile> files, Optional<BuildToolWheel.Origin> binaryOrigin) {
 
   public LockedRequirement {
     files = files.stream().sorted(Comparator.comparing(DistributionFile::filename)).toList();
   }
 
-  /// Whether it has no wheel, so that asaman builds one.
-  public boolean isSource() {
+  /// Returns true if no wheel is locked, so asaman has to build one.
+  public boolean isSourceOnly() {
     return files.stream().noneMatch(DistributionFile::isWheel);
   }
 
-  /// Whether the project has it as a folder or a wheel, so that only its version is pinned.
+  /// Returns true if the project itself supplies this tool as a folder or a wheel. Only its version
+  /// is pinned then.
   public boolean isFromProject() {
     return files.isEmpty();
   }
 
-  public boolean isAllowed() {
-    return binary.equals(Optional.of(BuildToolWheel.Origin.ALLOWED));
+  public boolean isBinaryAllowed() {
+    return binaryOrigin.equals(Optional.of(BuildToolWheel.Origin.ALLOWED));
   }
 
-  /// The requirement as it is installed: any of the files that were there will do.
+  /// Returns a pin that accepts any file that existed at the cutoff date.
   ///
-  /// @param before the moment as of which it was resolved; empty if all files count
-  PinnedBuildRequirement pin(Optional<Instant> before) {
-    if (isFromProject()) { // No file of an index may stand for it, and none has this hash.
+  /// @param cutoff the date used to resolve the requirement; empty to accept all files
+  PinnedBuildRequirement toPin(Optional<Instant> cutoff) {
+    // An all-zero hash ensures that no file from an index can replace the project's own tool.
+    if (isFromProject()) {
       return new PinnedBuildRequirement(release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));
     }
     return new PinnedBuildRequirement(
         release.name(),
         release.version(),
         files.stream()
-            .filter(file -> wasThere(file, before))
+            .filter(file -> isWithinCutoff(file, cutoff))
             .flatMap(file -> file.hashes().stream())
             .distinct()
             .toList());
   }
 
-  /// A version may get further wheels later, which must not change a build; of sdists there is one.
-  private static boolean wasThere(DistributionFile file, Optional<Instant> before) {
+  /// Returns false for a wheel uploaded at or after the cutoff, because wheels added to a release
+  /// later must not change a build. The sdist always passes, as a release has only one.
+  private static boolean isWithinCutoff(DistributionFile file, Optional<Instant> cutoff) {
     return !file.isWheel()
-        || before.isEmpty()
-        || file.uploadTime().map(time -> time.isBefore(before.get())).orElse(true);
+        || cutoff.isEmpty()
+        || file.uploadTime().map(time -> time.isBefore(cutoff.get())).orElse(true);
   }
 
-  /// This requirement with the files that an index lists now beside those of an earlier lock.
+  /// Returns this requirement with the files of `newer` added. If either has no wheels, returns
+  /// `newer`.
   ///
-  /// @throws AsamanException if one has another hash than it had
-  public LockedRequirement with(LockedRequirement now) {
-    if (isSource() || now.isSource()) {
-      return now;
+  /// @throws AsamanException if the hash of a file has changed
+  public LockedRequirement merge(LockedRequirement newer) {
+    if (isSourceOnly() || newer.isSourceOnly()) {
+      return newer;
     }
-    SortedMap<String, DistributionFile> all = new TreeMap<>();
-    now.files.forEach(file -> all.put(file.filename(), file));
+    SortedMap<String, DistributionFile> filesByName = new TreeMap<>();
+    newer.files.forEach(file -> filesByName.put(file.filename(), file));
     for (DistributionFile file : files) {
-      DistributionFile other = all.put(file.filename(), file);
-      if (other != null && other.hashes().stream().noneMatch(file.hashes()::contains)) {
+      DistributionFile newerFile = filesByName.put(file.filename(), file);
+      if (newerFile != null && newerFile.hashes().stream().noneMatch(file.hashes()::contains)) {
         throw new AsamanException(
             new Problem.HashMismatch(
                 file.filename(),
                 file.hashes().stream().map(Hash::toString).toList(),
-                other.hashes().stream().map(Hash::toString).collect(Collectors.joining(", "))));
+                newerFile.hashes().stream().map(Hash::toString).collect(Collectors.joining(", "))));
       }
     }
-    return new LockedRequirement(release, List.copyOf(all.values()), binary);
+    return new LockedRequirement(release, List.copyOf(filesByName.values()), binaryOrigin);
   }
 
-  public LockedRequirement with(Optional<BuildToolWheel.Origin> other) {
-    return new LockedRequirement(release, files, other);
+  public LockedRequirement withBinaryOrigin(Optional<BuildToolWheel.Origin> origin) {
+    return new LockedRequirement(release, files, origin);
   }
 }

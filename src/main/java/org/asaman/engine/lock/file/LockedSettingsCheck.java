@@ -12,70 +12,74 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Refuses a tool, a variable or a config setting that a lock ascribes to the installer, and that
-/// the user's settings do not name.
+/// Rejects installer settings in a build lock (extra build tools, environment variables and config
+/// settings) that the user's own uv or pip settings do not contain.
 ///
-/// A setting that the user removed looks like one that a stranger added. So the cache remembers
-/// what the settings gave to each lock.
+/// A setting that the user has since removed looks the same as one that an attacker added. To tell
+/// them apart, the cache records which locked settings once came from the user.
 public record LockedSettingsCheck(CacheStore store, PinFile file) {
-  /// Takes a lock that was just made from the settings.
-  public void remember(BuildLock lock) {
-    lock.packages().values().forEach(entry -> require(entry, entry.installer()));
+  /// Records the installer settings of a lock as trusted. The lock must have just been created from
+  /// the user's settings.
+  public void markTrusted(BuildLock lock) {
+    lock.packages().values().forEach(entry -> requireTrusted(entry, entry.installer()));
   }
 
-  /// A bundle travels without the settings, and `asaman bundle` has checked it.
-  public void require(LockedPackage entry, InstallerSettings now) {
+  /// Throws if the entry has installer settings that did not come from the user. Offline bundles
+  /// are exempt: they ship without the user's settings, and `asaman bundle` has already checked
+  /// them.
+  public void requireTrusted(LockedPackage entry, InstallerSettings currentSettings) {
     AsamanException.throwIfAny(
-        outdated(file, entry, now).filter(_ -> file.strict()).stream().toList());
-    List<String> extra = new ArrayList<>();
-    for (InstallerSettings.Setting locked : entry.installer().additions().entries()) {
+        findMismatch(file, entry, currentSettings).filter(_ -> file.strict()).stream().toList());
+    List<String> untrustedSettings = new ArrayList<>();
+    for (InstallerSettings.Setting setting : entry.installer().additions().entries()) {
       Digest key =
           Digest.ofLines(
               "given setting 1",
               file.path().toAbsolutePath().normalize().toString(),
               entry.release().toString(),
-              locked.toString());
-      if (now.entries().contains(locked)) {
+              setting.toString());
+      if (currentSettings.entries().contains(setting)) {
         store.putValue(key, key);
-      } else if (now.entries().stream().noneMatch(locked::hasSameName) && store.findValue(key).isEmpty()) {
-        extra.add(locked.toString());
+      } else if (currentSettings.entries().stream().noneMatch(setting::hasSameName) && store.findValue(key).isEmpty()) {
+        untrustedSettings.add(setting.toString());
       }
     }
-    if (!extra.isEmpty() && file.kind() != PinFile.Kind.BUNDLE) {
+    if (!untrustedSettings.isEmpty() && file.kind() != PinFile.Kind.BUNDLE) {
       throw AsamanException.staleLock(
           file,
           (entry.source().isPresent() ? entry.release().subject() : "the project")
               + " has extra settings that your own do not give: "
-              + ProblemFormatter.some(extra, 10));
+              + ProblemFormatter.some(untrustedSettings, 10));
     }
   }
 
-  /// What fails a verification, and only warns in a build: the lock adds something else than the
-  /// settings do, or lacks one of their limits on tools.
-  public static Optional<Problem> outdated(
-      PinFile file, LockedPackage entry, InstallerSettings now) {
-    InstallerSettings locked = entry.installer();
-    InstallerSettings limits =
-        now.filterByKind(
+  /// Returns a problem if the locked installer settings add different build inputs than the current
+  /// ones, or lack one of their build constraints or `no-binary` entries. This fails a
+  /// verification, but is only a warning in a build.
+  public static Optional<Problem> findMismatch(
+      PinFile file, LockedPackage entry, InstallerSettings currentSettings) {
+    InstallerSettings lockedSettings = entry.installer();
+    InstallerSettings restrictions =
+        currentSettings.filterByKind(
             InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
             InstallerSettings.Kind.NO_BINARY_PACKAGE);
-    return locked.additions().isEquivalentTo(now.additions()) && locked.containsAll(limits)
+    return lockedSettings.additions().isEquivalentTo(currentSettings.additions()) && lockedSettings.containsAll(restrictions)
         ? Optional.empty()
         : Optional.of(
             new Problem.StaleLock(
                 file,
                 "it has extra settings, or lacks yours ("
-                    + difference(locked.lockLines(), now.lockLines())
+                    + describeChanges(lockedSettings.lockLines(), currentSettings.lockLines())
                     + ")",
                 ""));
   }
 
-  public static String difference(List<String> before, List<String> now) {
-    List<String> words =
+  public static String describeChanges(List<String> lockedSettings, List<String> currentSettings) {
+    List<String> changes =
         Stream.concat(
-                now.stream().filter(fact -> !before.contains(fact)).map(fact -> "added " + fact),
-                before.stream().filter(fact -> !now.contains(fact)).map(fact -> "removed " + fact))
+                currentSettings.stream().filter(setting -> !lockedSettings.contains(setting)).map(setting -> "added " + setting),
+                lockedSettings.stream().filter(setting -> !currentSettings.contains(setting)).map(setting -> "removed " + setting))
             .toList();
-    return words.isEmpty() ? "in a different order" : ProblemFormatter.some(words, 10);
+    return changes.isEmpty() ? "in a different order" : ProblemFormatter.some(changes, 10);
   }
 }

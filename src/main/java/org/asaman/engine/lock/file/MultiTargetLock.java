@@ -11,62 +11,64 @@ import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.WheelName;
 
-/// All that a lock file pins: a [BuildLock] for each Python on each platform. Only a hermetic lock
-/// has several.
+/// The content of a build lock file: one [BuildLock] per target (a Python on a platform). Only a
+/// hermetic lock has several targets.
 ///
-/// Their order counts. The first target builds a wheel that fits later ones too.
-public record MultiTargetLock(List<BuildLock> all) {
-  /// The most Pythons. Each needs a download of its own.
-  public static final int MOST = 12;
+/// Order matters: a wheel that is compatible with several targets is built by the first of them.
+public record MultiTargetLock(List<BuildLock> locks) {
+  /// The number of Pythons is limited because each one needs a separate download.
+  public static final int MAX_PYTHONS = 12;
 
   public MultiTargetLock {
-    all = List.copyOf(all);
+    locks = List.copyOf(locks);
   }
 
   public BuildLock first() {
-    return all.getFirst();
+    return locks.getFirst();
   }
 
   public List<PythonTarget> targets() {
-    return all.stream().map(BuildLock::target).toList();
+    return locks.stream().map(BuildLock::target).toList();
   }
 
   public Optional<BuildLock> find(PythonTarget target) {
-    return all.stream().filter(one -> one.target().equals(target)).findFirst();
+    return locks.stream().filter(lock -> lock.target().equals(target)).findFirst();
   }
 
-  /// The lock for a target, or else one for its Python or its platform, or else the first. Its
-  /// caller finds that this does not fit.
-  public BuildLock nearest(PythonTarget target) {
+  /// Returns the lock for a target. Falls back to a lock with the same Python, then the same
+  /// platform, then the first lock, so the caller must check for a mismatch.
+  public BuildLock bestMatch(PythonTarget target) {
     return Collections.min(
-        all,
-        Comparator.comparing((BuildLock one) -> !one.python().equals(target.python()))
-            .thenComparing(one -> one.target().platform() != target.platform()));
+        locks,
+        Comparator.comparing((BuildLock lock) -> !lock.python().equals(target.python()))
+            .thenComparing(lock -> lock.target().platform() != target.platform()));
   }
 
-  /// The lock that builds a wheel of this name.
-  public BuildLock nearest(WheelName wheel) {
+  /// Returns the lock that would build this wheel: the first one that best matches its tags.
+  public BuildLock bestMatch(WheelName wheel) {
     return Collections.min(
-        all,
-        Comparator.comparing((BuildLock one) -> !one.interpreter().mayInstall(wheel))
-            .thenComparing(one -> !one.interpreter().installs(wheel)));
+        locks,
+        Comparator.comparing((BuildLock lock) -> !lock.interpreter().matchesAbiAndPlatform(wheel))
+            .thenComparing(lock -> !lock.interpreter().canInstall(wheel)));
   }
 
-  /// The same, where a record may name another of these Pythons, as `asaman build --python` can.
-  public BuildLock nearest(WheelName wheel, Optional<BuildRecord> record) {
-    BuildLock byName = nearest(wheel);
+  /// Returns the lock that would build this wheel, preferring the Python in its build record. With
+  /// `asaman build --python`, that need not be the first compatible one.
+  public BuildLock bestMatch(WheelName wheel, Optional<BuildRecord> record) {
+    BuildLock matchByTags = bestMatch(wheel);
     return record
         .flatMap(
-            claim -> find(new PythonTarget(python(claim.inputs()), byName.target().platform())))
-        .filter(one -> one.interpreter().mayInstall(wheel))
-        .orElse(byName);
+            buildRecord -> find(new PythonTarget(recordedPython(buildRecord.inputs()), matchByTags.target().platform())))
+        .filter(lock -> lock.interpreter().matchesAbiAndPlatform(wheel))
+        .orElse(matchByTags);
   }
 
-  /// Only the toolchain of a record says whether its Python was free-threaded.
-  private static String python(BuildRecord.Inputs inputs) {
+  /// Returns the Python version in a build record. Prefers the toolchain spec, because no other
+  /// field says whether the Python was free-threaded.
+  private static String recordedPython(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()
-        .flatMap(pinned -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(pinned.spec())))
+        .flatMap(toolchain -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(toolchain.spec())))
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)
         .orElseGet(() -> PythonName.of(inputs.python().version()).minor());

@@ -15,31 +15,35 @@ import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Which packages of the user's lock are wanted, and which of them are not built.
+/// Selects the packages to use from the application's lock, and those to download instead of build.
+/// The component names reach the last-run cache key through `toString()`.
 ///
-/// @param onlyBinary those that sync's table or the command line add to the setting
-/// @param stated what else the settings of a synced project demand
+/// @param onlyBinary the packages that the sync table or the command line adds to the `only-binary`
+///   setting
+/// @param stated the other options stated in the project's sync table, if it has one
 public record PackageSelection(
     DependencySelection selection, Set<OnlyBinary> onlyBinary, LockAuthor author, Optional<Stated> stated) {
   public static final PackageSelection DEFAULT =
       new PackageSelection(DependencySelection.BUILD_DEFAULTS, Set.of(), LockAuthor.LOCK, Optional.empty());
 
-  private static final String ONLY_BINARY = "--only-binary=";
+  private static final String ONLY_BINARY_PREFIX = "--only-binary=";
 
-  /// What sync's table demands beyond the packages.
+  /// The options that a sync table in the settings states besides the package selection.
   ///
-  /// @param output the folder of the wheels, which must supply no input of a build
+  /// @param kind the options that the build lock must have
+  /// @param output the wheel output folder, which must not supply any build input
   public record Stated(LockOptions kind, Path output) {}
 
-  /// What the settings choose for a file or, without a table there, what an earlier sync recorded.
-  public static PackageSelection of(Path input) {
+  /// Reads the selection for an input file from its sync table in the settings. Without a table,
+  /// falls back to the selection that an older `asaman sync` recorded in the build lock.
+  public static PackageSelection readFor(Path input) {
     Config settings = LockOptions.withLockedOrder(FileOwnership.readConfigBeside(input), input);
     return settings
         .findSyncTable(input)
         .map(table -> of(table, settings))
         .or(() ->
-            Optional.of(BuildLockFile.choice(BuildLockFile.of(input)))
-                .filter(recorded -> recorded.author == LockAuthor.EARLIER_SYNC))
+            Optional.of(BuildLockFile.readSelection(BuildLockFile.pathFor(input)))
+                .filter(lockedSelection -> lockedSelection.author == LockAuthor.EARLIER_SYNC))
         .orElse(DEFAULT);
   }
 
@@ -52,65 +56,67 @@ public record PackageSelection(
             new Stated(LockOptions.of(table, settings), settings.forInput(table.input()).output())));
   }
 
-  /// Whether `asaman sync` keeps the lock.
-  public boolean synced() {
+  /// Returns true if `asaman sync` manages the build lock.
+  public boolean isSynced() {
     return author != LockAuthor.LOCK;
   }
 
-  public PackageSelection with(DependencySelection chosen, Set<OnlyBinary> published) {
-    return new PackageSelection(chosen, published, author, stated);
+  public PackageSelection with(DependencySelection newSelection, Set<OnlyBinary> newOnlyBinary) {
+    return new PackageSelection(newSelection, newOnlyBinary, author, stated);
   }
 
-  /// Reads what [#options] gives.
+  /// Parses the command-line options that [#options] returns.
   static PackageSelection parse(List<String> options, LockAuthor author) {
     return new PackageSelection(
-        DependencySelection.parse(options.stream().filter(word -> !word.startsWith(ONLY_BINARY)).toList()),
+        DependencySelection.parse(options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
         options.stream()
-            .filter(word -> word.startsWith(ONLY_BINARY))
-            .map(word -> OnlyBinary.parse(word.substring(ONLY_BINARY.length())))
+            .filter(option -> option.startsWith(ONLY_BINARY_PREFIX))
+            .map(option -> OnlyBinary.parse(option.substring(ONLY_BINARY_PREFIX.length())))
             .collect(Collectors.toCollection(TreeSet::new)),
         author,
         Optional.empty());
   }
 
-  /// The options that choose it.
+  /// Returns this selection as command-line options.
   public List<String> options() {
     return Stream.concat(
             selection.toOptions().stream(),
-            onlyBinary.stream().sorted().map(name -> ONLY_BINARY + name))
+            onlyBinary.stream().sorted().map(name -> ONLY_BINARY_PREFIX + name))
         .toList();
   }
 
-  /// Whether the published wheel of a line is taken for a target.
-  public boolean isBinary(RequirementLine line, Config config, PythonTarget target) {
-    return line.project()
+  /// Returns true if `only-binary` applies to the requirement on this target.
+  public boolean usesPublishedWheel(RequirementLine requirement, Config config, PythonTarget target) {
+    return requirement.project()
         .filter(name ->
             config.onlyBinary().contains(name)
                 || onlyBinary.stream()
-                    .anyMatch(one -> one.name().equals(name) && target.isCoveredBy(one)))
+                    .anyMatch(entry -> entry.name().equals(name) && target.isCoveredBy(entry)))
         .isPresent();
   }
 
-  /// The same with those of the lines whose published wheels a lock pins.
-  public PackageSelection withPublishedOf(List<BuildLock> targets, List<RequirementLine> lines) {
+  /// Returns a copy with an `only-binary` entry for each requirement whose published wheel is
+  /// pinned in `targets`. The entry is limited to a platform if another platform builds the
+  /// package.
+  public PackageSelection withOnlyBinaryFrom(List<BuildLock> targets, List<RequirementLine> requirements) {
     Set<OnlyBinary> names = new TreeSet<>(onlyBinary);
-    for (RequirementLine line : lines) {
-      List<BuildLock> taking =
+    for (RequirementLine requirement : requirements) {
+      List<BuildLock> binaryTargets =
           targets.stream()
               .filter(lock ->
-                  lock.published(line).isPresent() && !isBinary(line, Config.NONE, lock.target()))
+                  lock.findPublishedWheel(requirement).isPresent() && !usesPublishedWheel(requirement, Config.NONE, lock.target()))
               .toList();
-      boolean builtElsewhere =
+      boolean isBuiltOnOtherPlatform =
           targets.stream()
-              .filter(lock -> lock.requested().stream().anyMatch(entry -> entry.isAbout(line)))
+              .filter(lock -> lock.requestedPackages().stream().anyMatch(entry -> entry.matchesName(requirement)))
               .anyMatch(lock ->
-                  taking.stream()
+                  binaryTargets.stream()
                       .noneMatch(other -> other.target().platform() == lock.target().platform()));
-      taking.forEach(lock ->
+      binaryTargets.forEach(lock ->
           names.add(
               new OnlyBinary(
-                  line.project().orElseThrow(),
-                  Optional.of(lock.target().platform().toString()).filter(_ -> builtElsewhere))));
+                  requirement.project().orElseThrow(),
+                  Optional.of(lock.target().platform().toString()).filter(_ -> isBuiltOnOtherPlatform))));
     }
     return with(selection, names);
   }

@@ -101,7 +101,7 @@ public final class BuildRecordComparison {
     boolean otherCommit =
         line.target() instanceof RequirementTarget.Git git
             && !recorded.sdist().filename().endsWith(git.source().archiveSuffix());
-    if (expected.locked().map(one -> !one.entry().meets(line)).orElse(otherHash || otherCommit)) {
+    if (expected.locked().map(one -> !one.entry().satisfies(line)).orElse(otherHash || otherCommit)) {
       found.add(new Mismatch("sdist", sdist(), "that of " + line.origin()));
     }
   }
@@ -156,7 +156,7 @@ public final class BuildRecordComparison {
             entry.buildRequirements(),
             tool -> tool.name().value(),
             tool -> tool.version().toString()));
-    for (PinnedBuildRequirement pin : lock.pins(entry)) {
+    for (PinnedBuildRequirement pin : lock.toolPins(entry)) {
       tools.stream()
           .filter(tool -> is(pin.release(), tool) && !isLocked(tool, pin, lock))
           .forEach(tool ->
@@ -187,8 +187,8 @@ public final class BuildRecordComparison {
     LockedRequirement locked = lock.requirement(pin.release());
     return (locked.isFromProject() && !tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
         || (tool.from().equals(BuildToolWheel.Origin.SOURCE.toString())
-            ? locked.isSource() || (lock.fromSource() && !locked.isAllowed())
-            : lock.files(pin).orElseThrow().stream()
+            ? locked.isSourceOnly() || (lock.fromSource() && !locked.isBinaryAllowed())
+            : lock.filesFor(pin).orElseThrow().stream()
                 .anyMatch(file ->
                     file.filename().equals(tool.filename())
                         && file.sha256().orElse(tool.sha256()).equals(tool.sha256())));

@@ -46,8 +46,8 @@ public record ExpectedBuildInputs(
       Optional<BuildLock> lock,
       InstallerConfig installer) {
     List<LockedPackage> entries =
-        lock.filter(one -> one.mayBuild(wheel)).stream()
-            .flatMap(one -> one.requested().stream())
+        lock.filter(one -> one.canProduce(wheel)).stream()
+            .flatMap(one -> one.requestedPackages().stream())
             .filter(one -> one.release().name().equals(wheel.name()))
             .toList();
     Optional<LockedPackage> entry =
@@ -61,13 +61,13 @@ public record ExpectedBuildInputs(
                     && !(one.target() instanceof RequirementTarget.OwnProject))
             .filter(one ->
                 entry
-                    .map(found -> found.isAbout(one))
+                    .map(found -> found.matchesName(one))
                     // A line without a version means the one that the lock has for it.
                     .orElseGet(() ->
                         one.project().equals(Optional.of(wheel.name()))
-                            && entries.stream().noneMatch(other -> other.meets(one))))
-            .min(Comparator.comparing(one -> entry.filter(found -> found.meets(one)).isEmpty()));
-    PinFile pins = PinFile.strict(BuildLockFile.of(file), PinFile.Kind.REQUIREMENTS_LOCK);
+                            && entries.stream().noneMatch(other -> other.satisfies(one))))
+            .min(Comparator.comparing(one -> entry.filter(found -> found.satisfies(one)).isEmpty()));
+    PinFile pins = PinFile.strict(BuildLockFile.pathFor(file), PinFile.Kind.REQUIREMENTS_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         file,
@@ -82,7 +82,7 @@ public record ExpectedBuildInputs(
   /// tools.
   public static ExpectedBuildInputs in(
       Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
-    PinFile pins = PinFile.strict(BuildLockFile.ofProject(folder), PinFile.Kind.PROJECT_LOCK);
+    PinFile pins = PinFile.strict(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         folder.resolve("pyproject.toml"),
@@ -90,9 +90,9 @@ public record ExpectedBuildInputs(
         LocalProjects.readName(folder)
             .filter(wheel.name()::equals)
             .flatMap(_ -> BuildLockFile.readProject(folder))
-            .map(lock -> lock.nearest(wheel, record))
-            .filter(lock -> lock.mayBuild(wheel))
-            .map(lock -> new PinSource.Locked(pins, lock, lock.project())),
+            .map(lock -> lock.bestMatch(wheel, record))
+            .filter(lock -> lock.canProduce(wheel))
+            .map(lock -> new PinSource.Locked(pins, lock, lock.projectEntry())),
         installer);
   }
 
@@ -200,6 +200,6 @@ public record ExpectedBuildInputs(
 
   public Optional<Problem> staleSettings() {
     return locked.flatMap(
-        one -> LockedSettingsCheck.outdated(one.pinFile(), one.entry(), installer.forPackage(wheel.name())));
+        one -> LockedSettingsCheck.findMismatch(one.pinFile(), one.entry(), installer.forPackage(wheel.name())));
   }
 }

@@ -56,7 +56,7 @@ public final class UserLockFinder {
             InstallerConfigReader.readForProject(Path.of(""), environment, pythons.getFirst().markers()));
     for (Path file :
         request.requirements().isEmpty() ? filesIn(project()) : request.requirements()) {
-      List<BuildLock> targets = BuildLockFile.read(file).map(MultiTargetLock::all).orElse(List.of());
+      List<BuildLock> targets = BuildLockFile.read(file).map(MultiTargetLock::locks).orElse(List.of());
       for (BuildLock lock : targets) {
         sources.add(
             new Source(
@@ -92,7 +92,7 @@ public final class UserLockFinder {
 
   /// The same, unless it may hold downloads: nothing shows that the project builds its wheels.
   public static boolean holdsOwnWheels(Path folder) {
-    return hasRecords(folder) || (!BuildLockFile.lockedIn(project()).isEmpty() && isOutput(folder));
+    return hasRecords(folder) || (!BuildLockFile.findLockedInputs(project()).isEmpty() && isOutput(folder));
   }
 
   public static boolean hasRecords(Path folder) {
@@ -100,7 +100,7 @@ public final class UserLockFinder {
   }
 
   private static List<Path> filesIn(Path folder) {
-    return Stream.of(DependencyFileFinder.find(folder), BuildLockFile.lockedIn(folder))
+    return Stream.of(DependencyFileFinder.find(folder), BuildLockFile.findLockedInputs(folder))
         .flatMap(List::stream)
         .distinct()
         .filter(file -> !DependencyFileReader.isGenerated(file))

@@ -76,12 +76,12 @@ public record LockUpdateOptions(
   public List<String> unusedUpgradeWarnings(MultiTargetLock lock, Path file) {
     List<String> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
-      if (lock.all().stream().noneMatch(target -> canUpgrade(name, target))) {
+      if (lock.locks().stream().noneMatch(target -> canUpgrade(name, target))) {
         warnings.add(
             "--upgrade "
                 + name
                 + ": "
-                + (lock.all().stream().anyMatch(target -> target.hasCondaPackage(name))
+                + (lock.locks().stream().anyMatch(target -> target.hasCondaPackage(name))
                     ? "no wheel bundles it, so its pins stay; --upgrade without a name renews the build environments too"
                     : file + " has nothing of this name"));
       }
@@ -91,7 +91,7 @@ public record LockUpdateOptions(
 
   private boolean canUpgrade(ProjectName name, BuildLock lock) {
     return lock.hasProject(name)
-        || lock.hermetic()
+        || lock.hermeticToolchain()
             .map(sharedToolchain ->
                 sharedToolchain.spec().isSharedProgram(name)
                     || lock.packages().values().stream()

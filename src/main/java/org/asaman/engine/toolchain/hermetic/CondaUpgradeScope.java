@@ -28,7 +28,7 @@ public record CondaUpgradeScope(
   /// yet. A build tool's wheel is not shipped, so it is treated as bundling nothing.
   Optional<Set<String>> librariesBundledBy(LockedPackage lockedPackage) {
     return lockedPackage.requested()
-        ? bundledLibraries.of(lockedPackage.release().name(), LockedInterpreter.hermetic(sharedToolchain.spec().target()))
+        ? bundledLibraries.find(lockedPackage.release().name(), LockedInterpreter.hermetic(sharedToolchain.spec().target()))
         : Optional.of(Set.of());
   }
 

@@ -72,15 +72,15 @@ public final class NativeDependencyScanner {
   /// lock is an error instead of being ignored, because native code would pass verification more
   /// easily without its pins.
   public Optional<MultiTargetLock> readProjectLock() {
-    if (findFile(source.inProject(BuildLockFile.OF_PROJECT))
+    if (findFile(source.inProject(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)
         .isPresent()) {
       throw AsamanException.badArchive(
           source.sdist().fileName(),
-          BuildLockFile.OF_PROJECT,
+          BuildLockFile.PROJECT_LOCK_NAME,
           "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
     }
-    String text = readProjectFile(BuildLockFile.OF_PROJECT);
+    String text = readProjectFile(BuildLockFile.PROJECT_LOCK_NAME);
     try {
       return text.isEmpty() ? Optional.empty() : Optional.of(BuildLockReader.readProject(text));
     } catch (AsamanException e) {

@@ -112,7 +112,7 @@ record FinalComparison(
     Optional<MultiTargetLock> lock =
         unproven
             .flatMap(_ -> new NativeDependencyScanner(task.source(), task.judge().store()).readProjectLock())
-            .filter(all -> all.first().hermetic().isPresent());
+            .filter(all -> all.first().hermeticToolchain().isPresent());
     if (lock.isEmpty()) {
       return judged;
     }
@@ -121,7 +121,7 @@ record FinalComparison(
       return judged;
     }
     WheelName built = WheelName.parse(judged.made().fileName());
-    return lock.get().all().stream()
+    return lock.get().locks().stream()
             .allMatch(
                 one -> HermeticRelease.candidates(one, built, true, Optional.empty()).isEmpty())
         ? judged.plus(

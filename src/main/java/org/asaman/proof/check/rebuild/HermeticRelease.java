@@ -23,7 +23,7 @@ final class HermeticRelease {
   static BuildLock target(MultiTargetLock lock, WheelName wheel) {
     return Stream.of(false, true)
         .flatMap(anyPlatform ->
-            Stream.concat(Stream.of(lock.nearest(wheel)), lock.all().stream())
+            Stream.concat(Stream.of(lock.bestMatch(wheel)), lock.locks().stream())
                 .filter(one -> !candidates(one, wheel, anyPlatform, Optional.empty()).isEmpty()))
         .findFirst()
         .orElse(lock.first());
@@ -35,8 +35,8 @@ final class HermeticRelease {
   /// @param time of all files of the wheel, if it is canonical
   static List<HermeticBuild> candidates(
       BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> time) {
-    PackagePins own = lock.project().pins();
-    PinnedToolchain pinned = lock.hermetic().map(shared -> shared.with(own)).orElse(null);
+    PackagePins own = lock.projectEntry().pins();
+    PinnedToolchain pinned = lock.hermeticToolchain().map(shared -> shared.with(own)).orElse(null);
     if (pinned == null || !Platform.BUILD_HOST.isCurrent()) {
       return List.of();
     }

@@ -97,8 +97,8 @@ record RecipeSearch(
                 .any()
                 .requestedCutoff()
                 .or(() ->
-                    lock.filter(found -> canonicalTime.isPresent() || found.hermetic().isPresent())
-                        .flatMap(found -> found.project().asOf())
+                    lock.filter(found -> canonicalTime.isPresent() || found.hermeticToolchain().isPresent())
+                        .flatMap(found -> found.projectEntry().cutoff())
                         .map(ResolutionCutoff::instant))
                 .or(() -> canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
                 .or(() -> state.uploaded)
@@ -116,7 +116,7 @@ record RecipeSearch(
     if (!hermetic.isEmpty()) {
       InstallerSettings limits =
           lock.orElseThrow()
-              .project()
+              .projectEntry()
               .installer()
               .filterByKind(InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
       return nearest(hermetic, task.source().with(limits), date.moment());

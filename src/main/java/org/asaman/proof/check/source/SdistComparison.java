@@ -183,7 +183,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
 
   /// Without the commit's hermetic lock, a rebuild would not compare machine code byte for byte.
   private void requirePins() {
-    String path = BuildLockFile.OF_PROJECT;
+    String path = BuildLockFile.PROJECT_LOCK_NAME;
     if (!sdist.has(path)
         && commit.has(path)
         && commit

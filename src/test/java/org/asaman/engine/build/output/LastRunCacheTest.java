@@ -33,28 +33,28 @@ final class LastRunCacheTest {
   @TempDir Path project;
   private CacheStore store;
 
-  /// Caches a run that reads everything on another thread.
+  /// Caches a run that reads all of its files and environment variables on a worker thread.
   @BeforeEach
-  void run() throws Exception {
+  void cacheRun() throws Exception {
     store = CacheStore.open(cache);
     variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
-    BuildContext host = host();
-    LastRunCache memory = new LastRunCache(host, List.of(), _ -> {});
+    BuildContext context = newContext();
+    LastRunCache runCache = new LastRunCache(context, List.of(), _ -> {});
     FileSnapshot.runWithChildThreads(() -> {
       ParallelTasks.runAll(() -> {
-        assertThat(host.environment().get("TOKEN")).isEqualTo(SECRET);
-        assertThat(host.environment().getOrDefault("UNSET", "")).isEmpty();
-        assertThat(ExecutableSearchPath.of(host.environment()).find("python3")).isEmpty();
+        assertThat(context.environment().get("TOKEN")).isEqualTo(SECRET);
+        assertThat(context.environment().getOrDefault("UNSET", "")).isEmpty();
+        assertThat(ExecutableSearchPath.of(context.environment()).find("python3")).isEmpty();
         assertThat(ProjectFiles.glob(project, "*.lock")).isEmpty();
         assertThat(ProjectFiles.readText(project.resolve("settings"))).isEmpty();
         assertThat(ProjectRoot.ancestorsInRepository(project)).contains(project);
-        PipSettings _ = new PipSettings(Optional.empty(), host.environment());
+        PipSettings _ = new PipSettings(Optional.empty(), context.environment());
       });
-      memory.watchReads();
-      memory.keep("answer");
-      return memory;
+      runCache.watchReads();
+      runCache.save("answer");
+      return runCache;
     });
-    assertThat(answer()).contains("answer");
+    assertThat(cachedResult()).contains("answer");
   }
 
   @AfterEach
@@ -62,38 +62,38 @@ final class LastRunCacheTest {
     store.close();
   }
 
-  private BuildContext host() {
+  private BuildContext newContext() {
     return new BuildContext("asaman", Path.of("uv"), store, variables);
   }
 
-  private Optional<String> answer() {
-    return new LastRunCache(host(), List.of(), _ -> {}).find(Optional::of);
+  private Optional<String> cachedResult() {
+    return new LastRunCache(newContext(), List.of(), _ -> {}).find(Optional::of);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"TOKEN", "UNSET", "PATH", "PIP_NO_BINARY", "XDG_CONFIG_HOME"})
-  void dependsOnEachVariableThatWasRead(String name) {
+  void invalidatesWhenUsedEnvVariableChanges(String name) {
     variables.put(name, "");
-    assertThat(answer()).isEmpty();
+    assertThat(cachedResult()).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"bin/python3", "uv.lock", "settings", ".git", ".config/pip/pip.conf"})
-  void dependsOnEachFileThatWasLookedFor(String name) throws IOException {
+  void invalidatesWhenMissingFileAppears(String name) throws IOException {
     Files.createDirectories(project.resolve(name).getParent());
     Files.createFile(project.resolve(name));
-    assertThat(answer()).isEmpty();
+    assertThat(cachedResult()).isEmpty();
   }
 
   @Test
-  void ignoresOtherVariablesAndFiles() throws IOException {
+  void ignoresUnrelatedVariablesAndFiles() throws IOException {
     variables.put("GITHUB_RUN_ID", "2");
     Files.createFile(project.resolve("main.py"));
-    assertThat(answer()).contains("answer");
+    assertThat(cachedResult()).contains("answer");
   }
 
   @Test
-  void storesNoValueOfAVariable() throws IOException {
+  void doesNotStoreEnvVariableValues() throws IOException {
     assertThat(FolderListing.walk(cache.resolve("ac")))
         .filteredOn(Files::isRegularFile)
         .isNotEmpty()

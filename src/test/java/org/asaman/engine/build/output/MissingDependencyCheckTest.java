@@ -34,7 +34,7 @@ final class MissingDependencyCheckTest {
   }
 
   @Test
-  void whatIsNeededHereAndWasNotBuiltIsNamed() throws IOException {
+  void reportsMissingDependenciesWhoseMarkersApply() throws IOException {
     List<PackageOutcome> outcomes =
         List.of(
             wheel(
@@ -45,7 +45,7 @@ final class MissingDependencyCheckTest {
                 "pytest; extra == 'test'"),
             wheel("lib"));
     Interpreter python = Interpreter.probe("python3", System.getenv());
-    assertThat(MissingDependencyCheck.of(new BuildResult.Python(python, outcomes)))
+    assertThat(MissingDependencyCheck.warnings(new BuildResult.InterpreterResult(python, outcomes)))
         .containsExactly("app needs six, which you did not list: pip cannot install it");
   }
 }

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Output folders that another user can write, and prepared.
+/// Tests writing to an output folder in which another user may have planted files.
 class OutputFolderTest {
-  private static final String NAME = "foo-1.0-py3-none-any.whl";
+  private static final String WHEEL_NAME = "foo-1.0-py3-none-any.whl";
 
   @TempDir private Path folder;
   private Path wheels;
@@ -45,54 +45,54 @@ class OutputFolderTest {
   }
 
   @Test
-  void theWheelThatWasThereCannotBeChangedAfterwards() throws IOException {
-    Path theirs = Files.writeString(wheels.resolve(NAME), "wheel");
-    Files.setPosixFilePermissions(theirs, PosixFilePermissions.fromString("rw-rw-rw-"));
-    try (FileChannel stillOpen = FileChannel.open(theirs, StandardOpenOption.WRITE)) {
-      Path placed = new OutputFolder(wheels, store).place(NAME, wheel);
-      stillOpen.write(ByteBuffer.wrap("WHEEL".getBytes(UTF_8)));
-      assertThat(placed).hasContent("wheel");
+  void replacesWorldWritableWheelEvenIfIdentical() throws IOException {
+    Path plantedFile = Files.writeString(wheels.resolve(WHEEL_NAME), "wheel");
+    Files.setPosixFilePermissions(plantedFile, PosixFilePermissions.fromString("rw-rw-rw-"));
+    try (FileChannel openChannel = FileChannel.open(plantedFile, StandardOpenOption.WRITE)) {
+      Path outputFile = new OutputFolder(wheels, store).write(WHEEL_NAME, wheel);
+      openChannel.write(ByteBuffer.wrap("WHEEL".getBytes(UTF_8)));
+      assertThat(outputFile).hasContent("wheel");
     }
   }
 
   @Test
-  void linksAreReplacedAndNotFollowed() throws IOException {
-    Path theirs = Files.writeString(folder.resolve("theirs"), "wheel");
-    Files.createSymbolicLink(wheels.resolve(NAME), theirs);
-    Path placed = new OutputFolder(wheels, store).place(NAME, wheel);
-    assertThat(Files.isRegularFile(placed, NOFOLLOW_LINKS)).isTrue();
-    assertThat(placed).hasContent("wheel");
+  void replacesSymlinkWithoutFollowingIt() throws IOException {
+    Path plantedFile = Files.writeString(folder.resolve("theirs"), "wheel");
+    Files.createSymbolicLink(wheels.resolve(WHEEL_NAME), plantedFile);
+    Path outputFile = new OutputFolder(wheels, store).write(WHEEL_NAME, wheel);
+    assertThat(Files.isRegularFile(outputFile, NOFOLLOW_LINKS)).isTrue();
+    assertThat(outputFile).hasContent("wheel");
   }
 
   @Test
-  void aPipeKeepsNoRunWaiting() throws Exception {
-    Path pipe = wheels.resolve(temporary(0));
+  void doesNotBlockOnNamedPipe() throws Exception {
+    Path pipe = wheels.resolve(tempFileName(0));
     int exitCode = new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor();
     assertThat(exitCode).isZero();
     OutputFolder output =
         assertTimeoutPreemptively(Duration.ofMinutes(1), () -> new OutputFolder(wheels, store));
-    assertThat(output.place(NAME, wheel)).hasContent("wheel");
+    assertThat(output.write(WHEEL_NAME, wheel)).hasContent("wheel");
   }
 
   @Test
-  void whatAKilledRunLeftIsRemovedADayLater() throws IOException {
-    Path old = Files.writeString(wheels.resolve(temporary(1)), "whe");
-    Path link = Files.createSymbolicLink(wheels.resolve(temporary(2)), folder);
-    Path full = Files.createDirectories(wheels.resolve(temporary(3) + "/full")).getParent();
-    Path young = Files.writeString(wheels.resolve(temporary(4)), "whe");
-    FileTime before = FileTime.from(Instant.now().minus(Duration.ofDays(2)));
-    Files.setLastModifiedTime(old, before);
-    Files.setLastModifiedTime(full, before);
-    Path closed = Files.createDirectory(wheels.resolve(temporary(5)));
-    Files.setLastModifiedTime(Files.createFile(closed.resolve(temporary(6))), before);
-    Files.setLastModifiedTime(closed, before);
+  void removesTempFilesOlderThanOneDay() throws IOException {
+    Path staleFile = Files.writeString(wheels.resolve(tempFileName(1)), "whe");
+    Path link = Files.createSymbolicLink(wheels.resolve(tempFileName(2)), folder);
+    Path folderWithOtherContent = Files.createDirectories(wheels.resolve(tempFileName(3) + "/full")).getParent();
+    Path recentFile = Files.writeString(wheels.resolve(tempFileName(4)), "whe");
+    FileTime twoDaysAgo = FileTime.from(Instant.now().minus(Duration.ofDays(2)));
+    Files.setLastModifiedTime(staleFile, twoDaysAgo);
+    Files.setLastModifiedTime(folderWithOtherContent, twoDaysAgo);
+    Path staleFolder = Files.createDirectory(wheels.resolve(tempFileName(5)));
+    Files.setLastModifiedTime(Files.createFile(staleFolder.resolve(tempFileName(6))), twoDaysAgo);
+    Files.setLastModifiedTime(staleFolder, twoDaysAgo);
     OutputFolder _ = new OutputFolder(wheels, store);
-    assertThat(wheels).isDirectoryNotContaining(file -> file.equals(old));
-    assertThat(Files.list(wheels)).containsExactlyInAnyOrder(link, full, young);
+    assertThat(wheels).isDirectoryNotContaining(file -> file.equals(staleFile));
+    assertThat(Files.list(wheels)).containsExactlyInAnyOrder(link, folderWithOtherContent, recentFile);
   }
 
   @Test
-  void aFileOfTheUserWithASimilarNameStays() throws IOException {
+  void keepsUserFileNamedLikeTempFile() throws IOException {
     Path notes =
         Files.writeString(Files.createDirectories(wheels).resolve(".asaman-notes.md"), "mine");
     Files.setLastModifiedTime(notes, FileTime.fromMillis(0));
@@ -100,7 +100,7 @@ class OutputFolderTest {
     assertThat(notes).hasContent("mine");
   }
 
-  private static String temporary(int number) {
+  private static String tempFileName(int number) {
     return ".asaman-" + new UUID(0, number);
   }
 }

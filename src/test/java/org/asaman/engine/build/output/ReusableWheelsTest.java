@@ -50,11 +50,10 @@ final class ReusableWheelsTest {
   }
 
   private static Supplier<Set<WheelTag>> tags(String... tags) {
-    return () -> Set.copyOf(List.of(tags).stream().map(t -> WheelTag.parseSet(t).first()).toList());
+    return () -> Set.copyOf(List.of(tags).stream().map(tag -> WheelTag.parseSet(tag).first()).toList());
   }
 
-  /// What an interpreter of version 3.12 takes.
-  private static final Supplier<Set<WheelTag>> NEXT =
+  private static final Supplier<Set<WheelTag>> PYTHON_312_TAGS =
       tags(
           "cp312-cp312-linux_x86_64",
           "cp312-abi3-linux_x86_64",
@@ -70,25 +69,25 @@ final class ReusableWheelsTest {
     "cp311-cp311-linux_x86_64, false",
     "cp312-cp312t-linux_x86_64, false"
   })
-  void whatFitsTheNextInterpreterIsNotBuiltAgain(String tags, boolean fits) {
-    ReusableWheels first = new ReusableWheels();
-    first.add(source("a"), wheel(tags));
-    assertThat(first.find(source("a"), NEXT).isPresent()).isEqualTo(fits);
+  void reusesOnlyWheelsWithCompatibleTags(String tags, boolean isCompatible) {
+    ReusableWheels wheels = new ReusableWheels();
+    wheels.add(source("a"), wheel(tags));
+    assertThat(wheels.find(source("a"), PYTHON_312_TAGS).isPresent()).isEqualTo(isCompatible);
   }
 
   @Test
-  void aWheelStandsForItsOwnSourceAlone() {
-    ReusableWheels first = new ReusableWheels();
-    first.add(source("a"), wheel("py3-none-any"));
-    assertThat(first.find(source("b"), NEXT)).isEmpty();
+  void doesNotReuseWheelOfDifferentSource() {
+    ReusableWheels wheels = new ReusableWheels();
+    wheels.add(source("a"), wheel("py3-none-any"));
+    assertThat(wheels.find(source("b"), PYTHON_312_TAGS)).isEmpty();
   }
 
   @Test
-  void whatWasNotBuiltBeforeAsksForNoTags() {
-    Supplier<Set<WheelTag>> never =
+  void doesNotQueryTagsWithoutCandidateWheel() {
+    Supplier<Set<WheelTag>> failingSupplier =
         () -> {
           throw new AssertionError("asked");
         };
-    assertThat(new ReusableWheels().find(source("a"), never)).isEmpty();
+    assertThat(new ReusableWheels().find(source("a"), failingSupplier)).isEmpty();
   }
 }

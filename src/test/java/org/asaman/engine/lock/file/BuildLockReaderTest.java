@@ -53,12 +53,12 @@ final class BuildLockReaderTest {
         OptionalLong.of(12));
   }
 
-  private static LockedPackage built(String release, String... needs) {
-    Release parsed = Release.parse(release);
+  private static LockedPackage lockedPackage(String pin, String... buildRequirements) {
+    Release release = Release.parse(pin);
     return new LockedPackage(
-        parsed,
+        release,
         Optional.of(
-            file(parsed.name() + "-1.0.tar.gz", "https://h.invalid/" + parsed.name() + ".tar.gz")),
+            file(release.name() + "-1.0.tar.gz", "https://h.invalid/" + release.name() + ".tar.gz")),
         /* requested= */ false,
         Optional.of(
             new ResolutionCutoff(Instant.parse("2024-01-02T03:04:05Z"), ResolutionCutoff.Reason.INTERPRETER_RELEASE)),
@@ -67,7 +67,7 @@ final class BuildLockReaderTest {
         List.of("."),
         List.of("b >= 1; python_version > '3'", "\"odd\\ \ttext\u0001"),
         List.of("c"),
-        List.of(needs).stream().map(Release::parse).toList(),
+        List.of(buildRequirements).stream().map(Release::parse).toList(),
         List.of("environment A=\"quoted\"\nand more"),
         new LockedCrates(
             List.of(new Crate("itoa", "1.0.1", "ab".repeat(32))),
@@ -76,14 +76,14 @@ final class BuildLockReaderTest {
         InstallerSettings.NONE);
   }
 
-  private static LockedRequirement needed(String release, String... binary) {
-    Release parsed = Release.parse(release);
+  private static LockedRequirement lockedTool(String pin, String... binaryOrigin) {
+    Release release = Release.parse(pin);
     return new LockedRequirement(
-        parsed,
+        release,
         List.of(
-            file(parsed.name() + "-1.0-py3-none-any.whl", "https://h.invalid/x"),
-            file(parsed.name() + "-1.0.tar.gz", "https://h.invalid/y")),
-        List.of(binary).stream().map(b -> BuildToolWheel.Origin.valueOf(b)).findFirst());
+            file(release.name() + "-1.0-py3-none-any.whl", "https://h.invalid/x"),
+            file(release.name() + "-1.0.tar.gz", "https://h.invalid/y")),
+        List.of(binaryOrigin).stream().map(origin -> BuildToolWheel.Origin.valueOf(origin)).findFirst());
   }
 
   private static BuildLock lock(
@@ -91,34 +91,34 @@ final class BuildLockReaderTest {
     return new BuildLock(
         CPYTHON,
         buildDeps == BuildDepsMode.SOURCE,
-        new TreeMap<>(packages.stream().collect(Collectors.toMap(LockedPackage::release, p -> p))),
+        new TreeMap<>(packages.stream().collect(Collectors.toMap(LockedPackage::release, entry -> entry))),
         new TreeMap<>(
-            requirements.stream().collect(Collectors.toMap(LockedRequirement::release, r -> r))));
+            requirements.stream().collect(Collectors.toMap(LockedRequirement::release, tool -> tool))));
   }
 
-  private static BuildLock seededChain() {
-    return chain(needed("b==1.0", "SEED"));
+  private static BuildLock cyclicLockWithSeed() {
+    return cyclicLock(lockedTool("b==1.0", "SEED"));
   }
 
-  private static BuildLock unseededChain() {
-    return chain(needed("b==1.0"));
+  private static BuildLock cyclicLockWithoutSeed() {
+    return cyclicLock(lockedTool("b==1.0"));
   }
 
-  private static BuildLock chain(LockedRequirement b) {
+  private static BuildLock cyclicLock(LockedRequirement toolB) {
     return lock(
         BuildDepsMode.SOURCE,
         List.of(
-            built("a==1", "b==1.0", "d==4").withRequested(true),
-            built("b==1.0", "c==1"),
-            built("c==1", "b==1.0")),
-        List.of(b, needed("c==1"), needed("d==4", "ALLOWED")));
+            lockedPackage("a==1", "b==1.0", "d==4").withRequested(true),
+            lockedPackage("b==1.0", "c==1"),
+            lockedPackage("c==1", "b==1.0")),
+        List.of(toolB, lockedTool("c==1"), lockedTool("d==4", "ALLOWED")));
   }
 
   @Test
-  void aLockThatAStrangerPutBesideTheRequirementsIsRefused() throws IOException {
+  void rejectsLockOwnedByAnotherUser() throws IOException {
     Path requirements = Files.createFile(folder.resolve("r.txt"));
     assertThat(BuildLockFile.read(requirements)).isEmpty();
-    Path lock = Files.createFile(BuildLockFile.of(requirements));
+    Path lock = Files.createFile(BuildLockFile.pathFor(requirements));
     OtherUser.owns(lock);
     Files.setAttribute(folder, "unix:mode", 01777);
     assertThatThrownBy(() -> BuildLockFile.read(requirements))
@@ -127,7 +127,7 @@ final class BuildLockReaderTest {
   }
 
   @Test
-  void whatIsWrittenIsReadAndWrittenAgainTheSame() {
+  void roundTripsLockWithLocalSdist() {
     BuildLock lock =
         lock(
             BuildDepsMode.BINARY,
@@ -149,94 +149,94 @@ final class BuildLockReaderTest {
                     PackagePins.NONE,
                     InstallerSettings.NONE)),
             List.of());
-    String text = BuildLockWriter.text(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder);
+    String text = BuildLockWriter.render(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder);
 
     assertThat(text).contains("path = \"sub/p-1.tar.gz\"");
     assertThat(BuildLockReader.read("shown", text, folder).first()).isEqualTo(lock);
-    assertThat(BuildLockWriter.portable(lock)).contains("path = \"p-1.tar.gz\"");
+    assertThat(BuildLockWriter.renderPortable(lock)).contains("path = \"p-1.tar.gz\"");
   }
 
   @Test
-  void everyTextSurvives() {
-    BuildLock lock = seededChain();
+  void roundTripsQuotesAndNewlines() {
+    BuildLock lock = cyclicLockWithSeed();
     String text =
-        BuildLockWriter.text(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder)
+        BuildLockWriter.render(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder)
             .replace("\\\"odd\\\\ \\ttext\\u0001", "odd");
 
-    BuildLock read = BuildLockReader.read("shown", text, folder).first();
+    BuildLock parsedLock = BuildLockReader.read("shown", text, folder).first();
 
-    assertThat(BuildLockWriter.text(new MultiTargetLock(List.of(read)), PackageSelection.DEFAULT, folder))
+    assertThat(BuildLockWriter.render(new MultiTargetLock(List.of(parsedLock)), PackageSelection.DEFAULT, folder))
         .isEqualTo(text);
-    assertThat(read.packages().firstEntry().getValue().settings())
+    assertThat(parsedLock.packages().firstEntry().getValue().settings())
         .containsExactly("environment A=\"quoted\"\nand more");
-    assertThat(read.requirements()).isEqualTo(lock.requirements());
+    assertThat(parsedLock.requirements()).isEqualTo(lock.requirements());
   }
 
   @Test
-  void whatIsNoRequirementIsRefusedThoughItIsAString() {
+  void rejectsInvalidRequirementString() {
     AsamanException e =
         catchThrowableOfType(
             AsamanException.class,
             () ->
                 BuildLockReader.read(
                     "shown",
-                    BuildLockWriter.text(
-                        new MultiTargetLock(List.of(seededChain())), PackageSelection.DEFAULT, folder),
+                    BuildLockWriter.render(
+                        new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, folder),
                     folder));
 
     assertThat(e.problem())
         .isInstanceOfSatisfying(
-            Problem.BadPlace.class, p -> assertThat(p.what()).startsWith("'requires': '\"odd"));
+            Problem.BadPlace.class, problem -> assertThat(problem.what()).startsWith("'requires': '\"odd"));
   }
 
   @Test
-  void aSeedIsAWheelForThoseThatItNeedsAndForNoOther() {
-    BuildDependencyGraph graph = new BuildDependencyGraph(seededChain());
+  void usesSeedWheelOnlyInsideDependencyCycle() {
+    BuildDependencyGraph graph = new BuildDependencyGraph(cyclicLockWithSeed());
 
-    assertThat(graph.cycle()).isEmpty();
+    assertThat(graph.findCycle()).isEmpty();
     assertThat(graph.origin(Release.parse("c==1"), Release.parse("b==1.0")))
         .isEqualTo(BuildToolWheel.Origin.SEED);
     assertThat(graph.origin(Release.parse("a==1"), Release.parse("b==1")))
         .isEqualTo(BuildToolWheel.Origin.SOURCE);
     assertThat(graph.origin(Release.parse("a==1"), Release.parse("d==4")))
         .isEqualTo(BuildToolWheel.Origin.ALLOWED);
-    assertThat(graph.builtBefore(Release.parse("a==1"))).containsExactly(Release.parse("b==1"));
-    assertThat(new BuildDependencyGraph(unseededChain()).cycle())
+    assertThat(graph.sourceDependencies(Release.parse("a==1"))).containsExactly(Release.parse("b==1"));
+    assertThat(new BuildDependencyGraph(cyclicLockWithoutSeed()).findCycle())
         .containsExactlyInAnyOrder(Release.parse("b==1"), Release.parse("c==1"));
-    assertThat(BuildLockAssembler.unbrokenCycles(unseededChain(), Set.of())).hasSize(1);
-    assertThat(BuildLockAssembler.unbrokenCycles(unseededChain(), Set.of(ProjectName.of("c")))).isEmpty();
+    assertThat(BuildLockAssembler.findUnbrokenCycles(cyclicLockWithoutSeed(), Set.of())).hasSize(1);
+    assertThat(BuildLockAssembler.findUnbrokenCycles(cyclicLockWithoutSeed(), Set.of(ProjectName.of("c")))).isEmpty();
     assertThat(
-            BuildLockAssembler.markSeeds(unseededChain(), Set.of(ProjectName.of("d"), ProjectName.of("b"))))
-        .isEqualTo(seededChain());
+            BuildLockAssembler.markSeeds(cyclicLockWithoutSeed(), Set.of(ProjectName.of("d"), ProjectName.of("b"))))
+        .isEqualTo(cyclicLockWithSeed());
   }
 
   @Test
-  void aLongChainIsNoTroubleAndALongCycleIsNamed() {
+  void handlesLongDependencyChainsAndCycles() {
     List<LockedPackage> packages = new ArrayList<>();
     List<LockedRequirement> requirements = new ArrayList<>();
     int length = 2000;
     for (int i = 0; i < length; i++) {
       packages.add(
           i + 1 < length
-              ? built("p" + i + "==1", "p" + (i + 1) + "==1").withRequested(i == 0)
-              : built("p" + i + "==1"));
-      requirements.add(needed("p" + i + "==1"));
+              ? lockedPackage("p" + i + "==1", "p" + (i + 1) + "==1").withRequested(i == 0)
+              : lockedPackage("p" + i + "==1"));
+      requirements.add(lockedTool("p" + i + "==1"));
     }
-    BuildLock line = lock(BuildDepsMode.SOURCE, packages, requirements);
-    assertThat(new BuildDependencyGraph(line).cycle()).isEmpty();
-    assertThat(DependencyGraphFormat.TEXT.print(line)).startsWith("p0 1 (requested)\n  p1 1\n");
-    packages.set(length - 1, built("p" + (length - 1) + "==1", "p0==1"));
-    assertThat(new BuildDependencyGraph(lock(BuildDepsMode.SOURCE, packages, requirements)).cycle())
+    BuildLock chainLock = lock(BuildDepsMode.SOURCE, packages, requirements);
+    assertThat(new BuildDependencyGraph(chainLock).findCycle()).isEmpty();
+    assertThat(DependencyGraphFormat.TEXT.render(chainLock)).startsWith("p0 1 (requested)\n  p1 1\n");
+    packages.set(length - 1, lockedPackage("p" + (length - 1) + "==1", "p0==1"));
+    assertThat(new BuildDependencyGraph(lock(BuildDepsMode.SOURCE, packages, requirements)).findCycle())
         .hasSize(length);
   }
 
   @Test
-  void theSameLockIsNotWrittenAgain() throws Exception {
+  void doesNotRewriteUnchangedLock() throws Exception {
     Path file = folder.resolve("x.build.toml");
 
-    assertThat(BuildLockFile.write(new MultiTargetLock(List.of(seededChain())), PackageSelection.DEFAULT, file))
+    assertThat(BuildLockFile.write(new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
         .isTrue();
-    assertThat(BuildLockFile.write(new MultiTargetLock(List.of(seededChain())), PackageSelection.DEFAULT, file))
+    assertThat(BuildLockFile.write(new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
         .isFalse();
     try (var files = Files.list(folder)) {
       assertThat(files).containsExactly(file);
@@ -252,25 +252,25 @@ final class BuildLockReaderTest {
     "uv.lock, uv.lock.build.toml",
     "pylock.toml, pylock.toml.build.toml",
   })
-  void noTwoInputsShareALock(Path input, Path lock) {
-    assertThat(BuildLockFile.of(input)).isEqualTo(lock);
+  void derivesLockPathFromInputPath(Path input, Path lock) {
+    assertThat(BuildLockFile.pathFor(input)).isEqualTo(lock);
     assertThat(lock.toString()).doesNotMatch("pylock\\.[^.]+\\.toml");
   }
 
   @Test
-  void aToolchainIsReadBackAndChecked() {
-    String rest = "-0.conda 5 sha256:" + "ab".repeat(32);
+  void roundTripsAndValidatesToolchain() {
+    String pinSuffix = "-0.conda 5 sha256:" + "ab".repeat(32);
     var toolchain =
         Optional.of(
             PinnedToolchain.parse(
                 "gcc=14.2",
                 List.of(
-                    "linux-64/gxx_impl_linux-64-14.2.0" + rest,
-                    "noarch/sysroot_linux-64-2.28" + rest)));
-    BuildLock plain = lock(BuildDepsMode.BINARY, List.of(), List.of());
-    String text = BuildLockWriter.portable(plain.with(toolchain));
+                    "linux-64/gxx_impl_linux-64-14.2.0" + pinSuffix,
+                    "noarch/sysroot_linux-64-2.28" + pinSuffix)));
+    BuildLock emptyLock = lock(BuildDepsMode.BINARY, List.of(), List.of());
+    String text = BuildLockWriter.renderPortable(emptyLock.withToolchain(toolchain));
     assertThat(BuildLockReader.read("lock", text, folder).first().toolchain()).isEqualTo(toolchain);
-    assertThat(BuildLockWriter.portable(plain)).doesNotContain("toolchain");
+    assertThat(BuildLockWriter.renderPortable(emptyLock)).doesNotContain("toolchain");
     assertThatThrownBy(
             () -> BuildLockReader.read("lock", text.replace("noarch/", "noarch/../../other/"), folder))
         .isInstanceOf(AsamanException.class)

@@ -34,16 +34,16 @@ public class HermeticLockTest {
   }
 
   @Test
-  void thePinsOfAPackageReplaceTheSharedOnesAndAreWrittenAgain() {
+  void packagePinsOverrideSharedPinsAndRoundTrip() {
     BuildLock lock = read(LOCK);
-    assertThat(lock.hermetic().orElseThrow().with(lock.project().pins()).packages())
+    assertThat(lock.hermeticToolchain().orElseThrow().with(lock.projectEntry().pins()).packages())
         .extracting(CondaPackage::displayName)
         .containsExactly("openssl 3.6", "python 3.11.17", "sysroot_linux-64 2.28");
-    assertThat(BuildLockReader.readProject(BuildLockWriter.portable(lock)).first()).isEqualTo(lock);
+    assertThat(BuildLockReader.readProject(BuildLockWriter.renderPortable(lock)).first()).isEqualTo(lock);
   }
 
   @Test
-  void refusesPinsThatDoNotFit() {
+  void rejectsInvalidToolchainPins() {
     Map.of(
             LOCK.replace("DEMO_USE_MYPYC", "LD_PRELOAD"), "is not a switch",
             LOCK.replace("linux-64/openssl-3.6", "../other/openssl-3.6"), "must have the form",
@@ -51,14 +51,14 @@ public class HermeticLockTest {
                 "no package for python 3.11",
             LOCK.replace("openssl-3.0", "python-3.11.1"), "two versions",
             LOCK.replaceAll("(?s)\\[toolchain].*\\[project]", "[project]"), "is for hermetic locks")
-        .forEach((text, why) ->
+        .forEach((text, expectedMessage) ->
             assertThatThrownBy(() -> read(text))
                 .isInstanceOf(AsamanException.class)
-                .hasMessageContaining(why));
+                .hasMessageContaining(expectedMessage));
   }
 
   @Test
-  void theSecondFormatHasItsRulesAndTheToolsOfEachPackage() {
+  void roundTripsAndValidatesLockFormat2() {
     String text =
         LOCK.replace("\"1.0\"", "\"2.0\"")
                 .replace("\n[", "\n[targets.")
@@ -72,8 +72,8 @@ public class HermeticLockTest {
             """;
     BuildLock lock = read(text);
     assertThat(lock.rules()).isEqualTo(HermeticBuildRules.SECOND);
-    assertThat(lock.project().buildRequirements()).containsExactly(Release.parse("tool==1"));
-    assertThat(BuildLockReader.readProject(BuildLockWriter.portable(lock)).first()).isEqualTo(lock);
+    assertThat(lock.projectEntry().buildRequirements()).containsExactly(Release.parse("tool==1"));
+    assertThat(BuildLockReader.readProject(BuildLockWriter.renderPortable(lock)).first()).isEqualTo(lock);
     Map.of(
             text.replace("rules = 2", "rules = 4"),
             "not 4; upgrade asaman",
@@ -87,6 +87,6 @@ public class HermeticLockTest {
             "only hermetic builds",
             LOCK + "wraps = [\"a.zip @\"]",
             "has no 'wraps'")
-        .forEach((wrong, why) -> assertThatThrownBy(() -> read(wrong)).hasMessageContaining(why));
+        .forEach((invalidText, expectedMessage) -> assertThatThrownBy(() -> read(invalidText)).hasMessageContaining(expectedMessage));
   }
 }

@@ -25,17 +25,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Keeps the lock's reader, its writer, `lock-fields.txt` and `docs/trust.md` in agreement.
+/// Checks that the build lock's reader and writer, `lock-fields.txt` and `docs/trust.md` agree on
+/// the lock's fields.
 final class LockFieldsTest {
   @Test
-  void everyFieldThatTheReaderAcceptsIsClassified() throws IOException {
+  void classifiesEveryFieldInLockSchema() throws IOException {
     Set<String> fields = new TreeSet<>();
     for (LockTableSchema table : LockTableSchema.values()) {
-      for (String parent : parents(table)) {
-        Stream.of(table.keys.split(" ")).map(parent::concat).forEach(fields::add);
+      for (String prefix : keyPrefixes(table)) {
+        Stream.of(table.keys.split(" ")).map(prefix::concat).forEach(fields::add);
       }
     }
-    partsOfStrings().forEach((key, parts) -> parts.forEach(part -> fields.add(key + "." + part)));
+    fieldsEncodedInStrings().forEach((key, parts) -> parts.forEach(part -> fields.add(key + "." + part)));
     List<String> leaves =
         fields.stream()
             .filter(field -> fields.stream().noneMatch(other -> other.startsWith(field + ".")))
@@ -43,7 +44,7 @@ final class LockFieldsTest {
     assertThat(LockField.all()).map(LockField::name).containsExactlyInAnyOrderElementsOf(leaves);
   }
 
-  private static List<String> parents(LockTableSchema table) {
+  private static List<String> keyPrefixes(LockTableSchema table) {
     return switch (table) {
       case TOP, TOP_WITH_TARGETS, TOP_WITHOUT_TARGETS, TARGET, PROJECT_TARGET -> List.of("");
       case INTERPRETER -> List.of("interpreter.");
@@ -60,12 +61,12 @@ final class LockFieldsTest {
     };
   }
 
-  private static Map<String, Stream<?>> partsOfStrings() {
+  private static Map<String, Stream<?>> fieldsEncodedInStrings() {
     Stream<?> spec =
         Stream.of(
                 Stream.of(ToolchainSpec.Component.values()).map(String::valueOf),
-                components(ToolchainSpec.class).filter(name -> !name.equals("versions")),
-                matches(
+                componentNames(ToolchainSpec.class).filter(name -> !name.equals("versions")),
+                findAll(
                     "(\\w+)=",
                     ToolchainSpec.parse("python=3.11").with(Platform.LINUX_AARCH64).toString()))
             .flatMap(names -> names);
@@ -73,56 +74,57 @@ final class LockFieldsTest {
         "toolchain.spec",
         spec,
         "toolchain.packages",
-        components(CondaPackage.class),
+        componentNames(CondaPackage.class),
         "packages.toolchain",
-        components(CondaPackage.class),
+        componentNames(CondaPackage.class),
         "packages.crates",
-        components(Crate.class),
+        componentNames(Crate.class),
         "packages.wraps",
-        components(WrapFile.class),
+        componentNames(WrapFile.class),
         "packages.installer-settings",
         Stream.of(InstallerSettings.Kind.values()));
   }
 
-  private static Stream<String> components(Class<?> type) {
+  private static Stream<String> componentNames(Class<?> type) {
     return Stream.of(type.getRecordComponents()).map(RecordComponent::getName);
   }
 
-  /// Any one-word string in these classes may be a key, also if it is written as a comment.
+  /// Treats every one-word string literal in these classes as a possible lock key, including keys
+  /// written as TOML comments, such as `# options`.
   @ParameterizedTest
   @ValueSource(strings = {"BuildLockReader", "BuildLockWriter", "LockHeader"})
-  void noClassUsesAKeyOutsideTheTables(String name) throws IOException {
+  void usesOnlyKeysDeclaredInSchema(String className) throws IOException {
     String source =
-        Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", name + ".java"));
-    Set<String> known =
+        Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", className + ".java"));
+    Set<String> allowedStrings =
         new HashSet<>(Set.of("source", "seed", "allowed", "true", "file", "python"));
-    Stream.of(LockTableSchema.values()).forEach(table -> known.addAll(List.of(table.keys.split(" "))));
-    assertThat(matches("\"(?:# )?([a-z][\\w-]*)(?:\"| = )", source)).isNotEmpty().isSubsetOf(known);
+    Stream.of(LockTableSchema.values()).forEach(table -> allowedStrings.addAll(List.of(table.keys.split(" "))));
+    assertThat(findAll("\"(?:# )?([a-z][\\w-]*)(?:\"| = )", source)).isNotEmpty().isSubsetOf(allowedStrings);
     assertThat(source).doesNotContain("allowOnly");
   }
 
   @Test
-  void theManualListsExactlyTheFreeFields() throws IOException {
+  void manualListsExactlyTheNonDerivedLockFields() throws IOException {
     String section =
-        matches(
+        findAll(
                 "(?s)### What asaman's lock can choose(.*?)\n#",
                 Files.readString(Path.of("docs/trust.md")))
             .findFirst()
             .orElseThrow();
-    List<String> listed = new ArrayList<>();
+    List<String> documentedFields = new ArrayList<>();
     for (String row : section.lines().filter(line -> line.startsWith("|")).toList()) {
       String[] cells = row.split("\\|", -1);
-      List<String> tables = matches("`(.*?)`", cells[1]).map(table -> table + ".").toList();
+      List<String> tables = findAll("`(.*?)`", cells[1]).map(table -> table + ".").toList();
       for (String table : tables.isEmpty() ? List.of("") : tables) {
-        matches("`(.*?)`", cells[2]).map(table::concat).forEach(listed::add);
+        findAll("`(.*?)`", cells[2]).map(table::concat).forEach(documentedFields::add);
       }
     }
-    assertThat(listed)
+    assertThat(documentedFields)
         .containsExactlyInAnyOrderElementsOf(
             LockField.all().stream().filter(LockField::free).map(LockField::name).toList());
   }
 
-  private static Stream<String> matches(String pattern, String text) {
+  private static Stream<String> findAll(String pattern, String text) {
     return Pattern.compile(pattern).matcher(text).results().map(match -> match.group(1));
   }
 }

@@ -24,40 +24,40 @@ final class LockedInterpreterTest {
           cp315-abi3.abi3t-linux_x86_64, 3.15 3.15t
           py3-none-any,                  3.14 3.14t 3.15 3.15t
           """)
-  void theTagsTellFreeThreadedWheelsFromOthers(String tags, String pythons) {
+  void distinguishesFreeThreadedWheelsByTag(String tags, String expectedPythons) {
     WheelName wheel = WheelName.parse("demo-1.0-" + tags + ".whl");
 
     assertThat(
             Stream.of("3.14", "3.14t", "3.15", "3.15t")
                 .filter(python ->
                     LockedInterpreter.hermetic(new PythonTarget(python, Platform.BUILD_HOST))
-                        .installs(wheel)))
-        .containsExactly(pythons.split(" "));
+                        .canInstall(wheel)))
+        .containsExactly(expectedPythons.split(" "));
   }
 
   @Test
-  void anOlderLockThatIsNotHermeticStillServesAFreeThreadedPython() {
+  void nonHermeticLockAcceptsFreeThreadedPython() {
     LockedInterpreter standard =
         new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", /* freeThreaded= */ false);
-    LockedInterpreter threaded =
+    LockedInterpreter freeThreaded =
         new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", /* freeThreaded= */ true);
 
     assertThat(
             new BuildLock(standard, /* fromSource= */ false, new TreeMap<>(), new TreeMap<>())
-                .isFor(threaded))
+                .isFor(freeThreaded))
         .isTrue();
     assertThat(
-            new BuildLock(threaded, /* fromSource= */ false, new TreeMap<>(), new TreeMap<>())
+            new BuildLock(freeThreaded, /* fromSource= */ false, new TreeMap<>(), new TreeMap<>())
                 .isFor(standard))
         .isFalse();
   }
 
   @Test
-  void newPythonsComeLastWithTheOldestFirst() {
+  void appendsNewPythonVersionsOldestFirst() {
     assertThat(
-            LockOptions.PLAIN
+            LockOptions.DEFAULT
                 .withPythons(List.of("3.15"))
-                .forMinors(List.of("3.14t", "3.15", "3.14", "3.9"))
+                .withMinorVersions(List.of("3.14t", "3.15", "3.14", "3.9"))
                 .pythons())
         .containsExactly("3.15", "3.9", "3.14", "3.14t");
   }

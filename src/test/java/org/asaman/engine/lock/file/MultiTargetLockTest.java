@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MultiTargetLockTest {
   @TempDir Path folder;
 
-  private static final String START =
+  private static final String HEADER =
       "lock-version = \"2.0\"\nbuild-deps = \"binary\"\nbuild-rules = 2\n";
 
   private static String target(String python, String openssl) {
@@ -36,7 +36,7 @@ class MultiTargetLockTest {
         .replace("OPENSSL", openssl);
   }
 
-  private static String onArm(String python) {
+  private static String armTarget(String python) {
     return target(python, "3.5-0")
         .replace("linux-x86_64", "linux-aarch64")
         .replace(
@@ -54,14 +54,14 @@ class MultiTargetLockTest {
     "cp311-cp311-manylinux_2_17_x86_64, 3.11",
     "cp311-cp311-manylinux_2_17_aarch64, 3.11 on linux-aarch64"
   })
-  void aWheelBelongsToItsPlatform(String tag, String target) throws IOException {
-    MultiTargetLock lock = read(target("3.11", "3.5-0") + onArm("3.11"));
-    assertThat(lock.nearest(WheelName.parse("a-1-" + tag + ".whl")).target()).hasToString(target);
+  void selectsTargetByWheelPlatform(String tag, String target) throws IOException {
+    MultiTargetLock lock = read(target("3.11", "3.5-0") + armTarget("3.11"));
+    assertThat(lock.bestMatch(WheelName.parse("a-1-" + tag + ".whl")).target()).hasToString(target);
   }
 
   @Test
-  void aMergeKeepsThePlatformThatOneSideAdded() throws IOException {
-    MultiTargetLock lock = read(target("3.11", "3.5-0") + conflict("", onArm("3.11")));
+  void mergeKeepsPlatformAddedByOneSide() throws IOException {
+    MultiTargetLock lock = read(target("3.11", "3.5-0") + conflict("", armTarget("3.11")));
     assertThat(lock.targets()).hasToString("[3.11, 3.11 on linux-aarch64]");
   }
 
@@ -77,8 +77,8 @@ class MultiTargetLockTest {
           platform=linux-aarch64        | platform=linux-x86_64       | is for another platform
           platform = "linux-aarch64"    | platform = "linux-x86_64"   | not that of its toolchain
           """)
-  void pinsForArmMustFitTogether(String from, String to, String why) {
-    assertThatThrownBy(() -> read(onArm("3.11").replace(from, to))).hasMessageContaining(why);
+  void rejectsInconsistentArmPins(String original, String replacement, String expectedMessage) {
+    assertThatThrownBy(() -> read(armTarget("3.11").replace(original, replacement))).hasMessageContaining(expectedMessage);
   }
 
   private static String entry(String name, String version, String library) {
@@ -102,7 +102,7 @@ class MultiTargetLockTest {
     Path file =
         Files.writeString(
             folder.resolve("r.build.toml"),
-            (START + text).replace("@", "1 sha256:" + "0".repeat(64)));
+            (HEADER + text).replace("@", "1 sha256:" + "0".repeat(64)));
     return BuildLockFile.readForUpdate(file, folder.resolve("r.txt")).orElseThrow();
   }
 
@@ -123,56 +123,56 @@ class MultiTargetLockTest {
     "py312-none-any, 3.12",
     "cp312-none-any, 3.12"
   })
-  void theFirstPythonThatInstallsAWheelBuildsIt(String tags, String python) throws IOException {
+  void selectsFirstPythonCompatibleWithWheel(String tags, String python) throws IOException {
     assertThat(
             read(target("3.11", "3-0") + target("3.12", "3-0"))
-                .nearest(WheelName.parse("a-1-" + tags + ".whl"))
+                .bestMatch(WheelName.parse("a-1-" + tags + ".whl"))
                 .python())
         .isEqualTo(python);
   }
 
   @Test
-  void thePythonsAndTheOptionsAreReadAsTheyWereWritten() throws IOException {
+  void roundTripsTargetsAndOptions() throws IOException {
     MultiTargetLock lock =
         read(
             target("3.12", "3-0")
                 + entry("a", "2", "")
                 + target("3.11", "3-0")
                 + entry("a", "1", ""));
-    PackageSelection choice =
+    PackageSelection selection =
         PackageSelection.parse(
             List.of("--extra=db", "--all-groups", "--only-binary=b"), LockAuthor.SYNC);
     Path file = folder.resolve("r.build.toml");
-    assertThat(BuildLockFile.write(lock, choice, file)).isTrue();
+    assertThat(BuildLockFile.write(lock, selection, file)).isTrue();
     assertThat(BuildLockFile.read(folder.resolve("r.txt"))).contains(lock);
-    assertThat(BuildLockFile.choice(file)).isEqualTo(choice);
+    assertThat(BuildLockFile.readSelection(file)).isEqualTo(selection);
     assertThatThrownBy(() -> PackageSelection.parse(List.of("--sandbox=none"), LockAuthor.SYNC))
         .hasMessageContaining("chooses no packages");
   }
 
   @Test
-  void aMergeKeepsAllButWhatBothSidesChanged() throws IOException {
-    MultiTargetLock merged =
+  void mergeDropsOnlyPackagesChangedOnBothSides() throws IOException {
+    MultiTargetLock mergedLock =
         read(
             target("3.11", "3-0")
                 + conflict(entry("a", "1", ""), entry("b", "1", ""))
                 + entry("c", "1", "")
                 + conflict(entry("d", "2", ""), entry("d", "3", "")));
-    assertThat(merged.first().releases())
+    assertThat(mergedLock.first().releases())
         .map(Release::toString)
         .containsExactly("a==1", "b==1", "c==1");
   }
 
   @Test
-  void changesListBundledLibrariesFirstAndAllToolsInOneLine(@TempDir Path folder)
+  void diffListsBundledLibrariesBeforeBuildTools(@TempDir Path folder)
       throws IOException {
-    MultiTargetLock old =
+    MultiTargetLock oldLock =
         read(
             target("3.11", "3.5.1-0")
                 + entry("idna", "3.9", "")
                 + entry("psycopg2", "2", "libpq-17")
                 + entry("six", "1", ""));
-    MultiTargetLock now =
+    MultiTargetLock newLock =
         read(
             target("3.11", "3.5.2-0")
                 + entry("idna", "3.10", "")
@@ -188,18 +188,18 @@ class MultiTargetLockTest {
                 "psycopg2-2.dist-info/sboms/a.json",
                 CanonicalZipWriter.Content.of(sbom.getBytes(UTF_8)))),
         315532800);
-    BundledLibraries bundled = new BundledLibraries(List.of(wheel));
-    assertThat(ChangeText.of(BuildLockDiff.between(Optional.of(old), now, bundled)))
+    BundledLibraries bundledLibraries = new BundledLibraries(List.of(wheel));
+    assertThat(ChangeText.of(BuildLockDiff.between(Optional.of(oldLock), newLock, bundledLibraries)))
         .containsExactly(
             " - idna==3.9",
             " + idna==3.10",
             "   openssl 3.5.1 -> 3.5.2 in psycopg2",
             "   build tools in all builds: libpq 17 -> 18, openssl 3.5.1 -> 3.5.2");
-    assertThat(ChangeText.of(BuildLockDiff.between(Optional.of(now), now, bundled))).isEmpty();
+    assertThat(ChangeText.of(BuildLockDiff.between(Optional.of(newLock), newLock, bundledLibraries))).isEmpty();
   }
 
   @Test
-  void aLockBeyondTheLimitIsRefusedUnread() {
+  void rejectsOversizedLockBeforeParsing() {
     assertThatThrownBy(() -> read("[".repeat(16 << 20)))
         .hasMessageContaining("is larger than 16 MiB");
   }
