@@ -149,7 +149,7 @@ public record Sync(
             new CommandLineOptions(
                 request,
                 planner,
-                new Lazy<>(() -> ProjectEnvironment.find(request, planner.host()).place())));
+                new Lazy<>(() -> ProjectEnvironment.find(request, planner.context()).place())));
     new OutdatedInputCheck(project, UvSettings.of(request.input(), engine.environment()), listener)
         .run();
     SyncPlan plan = SyncPlan.of(project);

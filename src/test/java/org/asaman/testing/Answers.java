@@ -52,7 +52,7 @@ public final class Answers {
         try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
           HostFileCache files = HostFileCache.backedBy(store);
           var _ = Interpreter.probe("python3", environment, ExecutionContext.HOST, files);
-          InstalledPythons.probe(environment, files);
+          InstalledPythons.probeAll(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));
       } finally {

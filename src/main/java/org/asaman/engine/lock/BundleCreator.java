@@ -71,9 +71,9 @@ public final class BundleCreator {
   /// Downloads the files into the cache, and returns their digests by path in the bundle.
   public SortedMap<String, Digest> fetchAll(BuildLock lock) throws InterruptedException {
     List<PackagePlan> requestedPackages = plan.packages();
-    List<PublishedWheelPlan> publishedWheels = plan.published();
+    List<PublishedWheelPlan> publishedWheels = plan.publishedWheels();
     BuildSettings settings = plan.request().settings();
-    PinSource.Locked pinSource = requestedPackages.getFirst().locked().orElseThrow();
+    PinSource.Locked pinSource = requestedPackages.getFirst().lockedPins().orElseThrow();
 
     List<PackagePlan> packages = new ArrayList<>(requestedPackages);
     Set<PinnedBuildRequirement> pins = new LinkedHashSet<>();
@@ -81,7 +81,7 @@ public final class BundleCreator {
       pins.addAll(lock.toolPins(entry));
       if (requestedPackages.stream()
           .noneMatch(packagePlan -> lockEntry(packagePlan).release().equals(entry.release()))) {
-        packages.add(requestedPackages.getFirst().ofTool(entry.release()));
+        packages.add(requestedPackages.getFirst().planBuildTool(entry.release()));
       }
     }
     pins.removeIf(pin -> lock.requirement(pin.release()).isSourceOnly());
@@ -91,7 +91,7 @@ public final class BundleCreator {
     List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
     packages.forEach(packagePlan -> queueSourceFetches(packagePlan, fetches));
     for (PublishedWheelPlan wheel : publishedWheels) {
-      if (wheel.locked().isEmpty()) {
+      if (wheel.lockedWheel().isEmpty()) {
         throw AsamanException.staleLock(
             pinSource.pinFile(), "the published wheel of " + wheel.subject() + " is not locked");
       }
@@ -147,7 +147,7 @@ public final class BundleCreator {
     LockedPackage entry = lockEntry(packagePlan);
     fetches.add(() ->
         fetchWithProgress(
-            packagePlan.wanted().subject(),
+            packagePlan.sdistRequest().subject(),
             () -> {
               SourcePackage.SdistFile sdist =
                   sourcePreparer.withPins(packagePlan, sourcePreparer.fetch(packagePlan)).sdist();
@@ -158,7 +158,7 @@ public final class BundleCreator {
         config.forPackage(entry.release().name(), entry.release().version()).sources()) {
       fetches.add(() ->
           fetchWithProgress(
-              packagePlan.wanted().subject(),
+              packagePlan.sdistRequest().subject(),
               () -> add("sources", SourceFetcher.fileName(source.url()), sourcePreparer.sourceFetcher().get(source))));
     }
   }
@@ -172,7 +172,7 @@ public final class BundleCreator {
       throws InterruptedException {
     LockedPackage entry = lockEntry(packagePlan);
     return ValueOrProblem.capture(
-        packagePlan.wanted().subject(),
+        packagePlan.sdistRequest().subject(),
         listener,
         () -> {
           Map<Crate, Digest> crates =
@@ -191,6 +191,6 @@ public final class BundleCreator {
   }
 
   private static LockedPackage lockEntry(PackagePlan packagePlan) {
-    return packagePlan.locked().orElseThrow().entry();
+    return packagePlan.lockedPins().orElseThrow().entry();
   }
 }

@@ -63,7 +63,7 @@ public final class PackagePinner {
       LockPlan plan,
       ProgressListener listener) {
     this.pinFile = plan.file();
-    this.upgradeScope = plan.upgrade();
+    this.upgradeScope = plan.upgradeScope();
     this.builder = builder;
     this.prefetcher = prefetcher;
     this.entryFactory = entryFactory;
@@ -142,7 +142,7 @@ public final class PackagePinner {
       return new Result(
           plans
               .get(task)
-              .locked()
+              .lockedPins()
               .map(PinSource.Locked::entry)
               .or(() -> Optional.ofNullable(newEntries.get(task))),
           Optional.ofNullable(outcomes.get(task)));
@@ -151,14 +151,14 @@ public final class PackagePinner {
     @Override
     public boolean prepare(int task, SourcePackage source) {
       if (builds.includes(plans.get(task))) {
-        prefetcher.begin(() -> builds.output().expect(source));
+        prefetcher.runInBackground(() -> builds.output().prepare(source));
       }
-      prefetcher.begin(plans.get(task), source);
+      prefetcher.prefetch(plans.get(task), source);
       return true;
     }
 
     @Override
-    public void work(int task, SourcePackage source, Supplier<Optional<Instant>> latestUpload)
+    public void execute(int task, SourcePackage source, Supplier<Optional<Instant>> latestUpload)
         throws InterruptedException {
       PackagePlan plan = plans.get(task);
       BuildToolSelector toolSelector = builder.toolSelector();
@@ -173,7 +173,7 @@ public final class PackagePinner {
               OnMissingWheel.BUILD);
       if (builds.includes(plan)) {
         WheelRepairSettings repair = builds.buildPlan().request().settings().repair();
-        outcomes.put(task, builds.output().wheel(build(task, source, requirementProvider, repair)));
+        outcomes.put(task, builds.output().onBuilt(build(task, source, requirementProvider, repair)));
       } else {
         addEntry(task, source, builder.frontend().queryRequirements(source, requirementProvider));
         listener.onEvent(new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.LOCKED, ""));
@@ -182,7 +182,7 @@ public final class PackagePinner {
 
     private BuiltWheel build(int task, SourcePackage source, BuildRequirementProvider requirementProvider, WheelRepairSettings repair)
         throws InterruptedException {
-      if (plans.get(task).locked().isPresent()) {
+      if (plans.get(task).lockedPins().isPresent()) {
         return builder.buildExclusively(source, requirementProvider, repair);
       }
       // Everyone who later uses or verifies the lock checks these conda pins. Fail now instead of
@@ -208,18 +208,18 @@ public final class PackagePinner {
     }
 
     private void addEntry(int task, SourcePackage source, BuildFrontend.Attempt attempt) {
-      LockedPackage entry = createEntry(plans.get(task).wanted(), source, attempt);
+      LockedPackage entry = createEntry(plans.get(task).sdistRequest(), source, attempt);
       newEntries.put(task, entry);
       createUpgrader(entry, source).ifPresent(CondaPinUpgrader::reportHeldBack);
     }
 
     @Override
-    public boolean locates(int task) {
+    public boolean needsErrorLocation(int task) {
       return builds.buildPlan().packages().isEmpty();
     }
 
     @Override
-    public void failed(int task, PackageOutcome.Failed failure) {
+    public void onFailure(int task, PackageOutcome.Failed failure) {
       outcomes.put(task, () -> failure);
     }
   }

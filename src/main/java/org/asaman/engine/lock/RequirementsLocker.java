@@ -48,17 +48,17 @@ public final class RequirementsLocker {
 
   /// Pins the packages, and builds the requested wheels in the same pass.
   public TargetBuildResult run(PackagePinner.RequestedBuilds builds, int jobs) throws InterruptedException {
-    for (PackagePlan packagePlan : plan.requested()) {
-      LockedPackage entry = packagePlan.locked().orElseThrow().entry();
+    for (PackagePlan packagePlan : plan.lockedPackages()) {
+      LockedPackage entry = packagePlan.lockedPins().orElseThrow().entry();
       packages.put(entry.release(), entry.withRequested(true));
     }
-    List<PackagePlan> packagePlans = new ArrayList<>(plan.unlocked().packages());
+    List<PackagePlan> packagePlans = new ArrayList<>(plan.unlockedPlan().packages());
     // An upgrade may still change the pins of an already locked package. In that case its wheel is
     // built only after the lock is complete.
-    if (plan.upgrade().isEmpty()) {
-      plan.requested().stream().filter(builds::includes).forEach(packagePlans::add);
+    if (plan.upgradeScope().isEmpty()) {
+      plan.lockedPackages().stream().filter(builds::includes).forEach(packagePlans::add);
     }
-    List<PublishedWheelPlan> publishedPlans = plan.unlocked().published();
+    List<PublishedWheelPlan> publishedPlans = plan.unlockedPlan().publishedWheels();
     List<ValueOrProblem<DistributionFile>> downloads = new ArrayList<>();
     List<PackagePinner.Result> results = new ArrayList<>();
     ParallelTasks.runAll(
@@ -81,8 +81,8 @@ public final class RequirementsLocker {
           .get(i)
           .problem()
           .ifPresent(problem -> pendingOutcomes.add(() -> WheelOutputHandler.downloadFailure(wheel, problem)));
-      if (file.isPresent() && builds.buildPlan().published().contains(wheel)) {
-        downloadedWheels.add(new PublishedWheelPlan(wheel.line(), file, wheel.lock()));
+      if (file.isPresent() && builds.buildPlan().publishedWheels().contains(wheel)) {
+        downloadedWheels.add(new PublishedWheelPlan(wheel.line(), file, wheel.lockFile()));
       }
     }
     List<DistributionFile> files =
@@ -100,13 +100,13 @@ public final class RequirementsLocker {
     List<LockedPackage> entries =
         packages.values().stream()
             .filter(entry ->
-                plan.kept().containsKey(entry.release())
-                    && plan.upgrade().filter(upgrade -> upgrade.mayChange(entry)).isPresent())
+                plan.retainedEntries().containsKey(entry.release())
+                    && plan.upgradeScope().filter(upgrade -> upgrade.mayChange(entry)).isPresent())
             .toList();
     for (LockedPackage entry : entries) {
       PackagePlan sourcePlan =
-          plan.requested().stream()
-              .filter(packagePlan -> packagePlan.locked().orElseThrow().entry().release().equals(entry.release()))
+          plan.lockedPackages().stream()
+              .filter(packagePlan -> packagePlan.lockedPins().orElseThrow().entry().release().equals(entry.release()))
               .findFirst()
               .orElseGet(() -> planToolBuild(entry.release()));
       packages.put(entry.release(), pinner.upgrade(sourcePlan, entry));
@@ -135,18 +135,18 @@ public final class RequirementsLocker {
   }
 
   private BuildLock assembleLock(List<DistributionFile> publishedWheels) {
-    SortedMap<Release, LockedRequirement> requirements = new TreeMap<>(plan.old());
+    SortedMap<Release, LockedRequirement> requirements = new TreeMap<>(plan.oldBuildRequirements());
     pinner
         .requirements()
         .forEach((release, requirement) -> requirements.merge(release, requirement, LockedRequirement::merge));
     return BuildLockAssembler.assemble(
-            plan.unlocked().python(),
+            plan.unlockedPlan().python(),
             plan.fromSource(),
             packages,
             requirements,
             plan.config().seeds(),
             plan.config().allowBinary())
-        .withToolchain(plan.unlocked().system().toolchain())
+        .withToolchain(plan.unlockedPlan().system().toolchain())
         .withPublishedWheels(publishedWheels);
   }
 
@@ -157,7 +157,7 @@ public final class RequirementsLocker {
     Deque<LockedPackage> queue = new ArrayDeque<>(packages.values());
     while (!queue.isEmpty()) {
       for (Release release : queue.remove().buildRequirements()) {
-        LockedPackage existingEntry = plan.kept().get(release);
+        LockedPackage existingEntry = plan.retainedEntries().get(release);
         if (packages.containsKey(release) || !needsPackageEntry(release)) {
           continue;
         }
@@ -199,7 +199,7 @@ public final class RequirementsLocker {
 
   private LockedRequirement requirement(Release release) {
     return Objects.requireNonNull(
-        pinner.requirements().getOrDefault(release, plan.old().get(release)));
+        pinner.requirements().getOrDefault(release, plan.oldBuildRequirements().get(release)));
   }
 
   private List<Hash> sdistHashes(Release tool) {
@@ -218,6 +218,6 @@ public final class RequirementsLocker {
             plan.config(),
             requirement.files().stream().findFirst().filter(_ -> requirement.isSourceOnly())),
         new PinSource.None(),
-        plan.unlocked().inputs().getFirst().installer());
+        plan.unlockedPlan().inputs().getFirst().installer());
   }
 }

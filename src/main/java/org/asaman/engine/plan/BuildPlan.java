@@ -20,52 +20,56 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// All that a run does for one Python, decided before the first build.
+/// The packages that a run builds or downloads for one Python and platform, decided before the
+/// first build starts.
 ///
-/// @param index where sdists are looked for
-/// @param projects folders that first become an sdist, and then one more package
+/// @param indexOptions the indexes to search for sdists
+/// @param projects local project folders; each is first built into an sdist, and then treated like
+///   any other package
 public record BuildPlan(
     BuildRequest request,
     TargetSystem system,
-    IndexOptions index,
+    IndexOptions indexOptions,
     List<RequirementsInput> inputs,
     List<PackagePlan> packages,
-    List<PublishedWheelPlan> published,
+    List<PublishedWheelPlan> publishedWheels,
     List<ProjectPlan> projects) {
   static BuildPlan withoutPackages(
       BuildRequest request,
       TargetSystem system,
-      IndexOptions index,
+      IndexOptions indexOptions,
       List<RequirementsInput> inputs) {
-    return new BuildPlan(request, system, index, inputs, List.of(), List.of(), List.of());
+    return new BuildPlan(request, system, indexOptions, inputs, List.of(), List.of(), List.of());
   }
 
   public BuildPlan {
     inputs = List.copyOf(inputs);
     packages = List.copyOf(packages);
-    published = List.copyOf(published);
+    publishedWheels = List.copyOf(publishedWheels);
     projects = List.copyOf(projects);
   }
 
-  /// Whether the request names nothing that applies to this Python.
+  /// Returns true if the request has no sdists, no projects and no requirements that apply to this
+  /// Python.
   public boolean isEmpty() {
     return request.sources().isEmpty()
         && request.projects().isEmpty()
         && inputs.stream().allMatch(input -> input.lines().isEmpty());
   }
 
-  /// Whether the lock of a requirements file pins all that is built.
+  /// Returns true if every package to build is pinned by the build lock of a requirements file.
   public boolean isLocked() {
-    return projects.isEmpty() && packages.stream().allMatch(one -> one.locked().isPresent());
+    return projects.isEmpty() && packages.stream().allMatch(packagePlan -> packagePlan.lockedPins().isPresent());
   }
 
   public Interpreter python() {
     return system.python();
   }
 
-  /// Returns the full versions of Python that the settings of a hermetic sync stand for: the newest
-  /// patch release, which a new lock gets, and any that they name. Empty for other runs.
-  public List<String> statedPythons() {
+  /// Returns the full Python versions that the settings of a hermetic sync allow for this plan's
+  /// minor version: the newest patch release, which a new lock gets, and any explicitly configured
+  /// ones. Returns an empty list for other runs.
+  public List<String> configuredPythonVersions() {
     String minor = python().name().minor();
     return request
         .packages()
@@ -73,10 +77,10 @@ public record BuildPlan(
         .map(PackageSelection.Stated::kind)
         .filter(LockOptions::hermetic)
         .stream()
-        .flatMap(kind ->
+        .flatMap(lockOptions ->
             Stream.concat(
                 Stream.of(LockedInterpreter.hermetic(python().target()).version()),
-                kind.pythons().stream()
+                lockOptions.pythons().stream()
                     .filter(name -> !name.equals(minor))
                     .map(PythonName::of)
                     .filter(name -> name.minor().equals(minor))
@@ -84,60 +88,61 @@ public record BuildPlan(
         .toList();
   }
 
-  /// Its Python, as a run with several names it.
-  public String shown() {
+  /// Returns the label that identifies this plan's Python in the output of a run with several
+  /// Pythons.
+  public String pythonDisplayName() {
     return system.toolPython().equals(python())
         ? python().executable().toString()
         : "Python " + python().target();
   }
 
-  /// The settings beside its requirements files.
+  /// Returns the asaman settings of each requirements file.
   public List<Config> configs() {
     return inputs.stream().map(RequirementsInput::config).toList();
   }
 
-  /// The projects that its inputs install for this Python, each with the versions that its line
-  /// allows.
-  public Map<ProjectName, SpecifierSet> projectsOfInputs() {
-    Map<ProjectName, SpecifierSet> all = new HashMap<>();
+  /// Returns the version specifier of each project that the input files require for this Python.
+  public Map<ProjectName, SpecifierSet> specifiersByProject() {
+    Map<ProjectName, SpecifierSet> specifiers = new HashMap<>();
     inputs.stream()
         .flatMap(input -> input.lines().stream())
         .forEach(line ->
             line.project()
                 .ifPresent(name ->
-                    all.put(
+                    specifiers.put(
                         name,
-                        line.target() instanceof RequirementTarget.Named(Requirement named)
-                            ? named.specifier()
+                        line.target() instanceof RequirementTarget.Named(Requirement requirement)
+                            ? requirement.specifier()
                             : SpecifierSet.ANY)));
-    return all;
+    return specifiers;
   }
 
-  /// Whether a pre-release of a project may be chosen.
-  public Prereleases prereleases(ProjectName name) {
+  /// Returns `ALLOW` if any input file allows pre-releases of the project, and `IF_NEEDED`
+  /// otherwise.
+  public Prereleases prereleasePolicy(ProjectName name) {
     return inputs.stream()
             .anyMatch(input -> input.file().options().prereleases(name) == Prereleases.ALLOW)
         ? Prereleases.ALLOW
         : Prereleases.IF_NEEDED;
   }
 
-  public BuildPlan with(BuildSettings other) {
+  public BuildPlan withSettings(BuildSettings settings) {
     return new BuildPlan(
-        request.withRequirementsAndSettings(request.requirements(), other),
+        request.withRequirementsAndSettings(request.requirements(), settings),
         system,
-        index,
+        indexOptions,
         inputs,
         packages,
-        published,
+        publishedWheels,
         projects);
   }
 
-  BuildPlan withSystem(TargetSystem other) {
-    return new BuildPlan(request, other, index, inputs, packages, published, projects);
+  BuildPlan withSystem(TargetSystem newSystem) {
+    return new BuildPlan(request, newSystem, indexOptions, inputs, packages, publishedWheels, projects);
   }
 
   BuildPlan withPackages(
-      List<PackagePlan> built, List<PublishedWheelPlan> taken, List<ProjectPlan> folders) {
-    return new BuildPlan(request, system, index, inputs, built, taken, folders);
+      List<PackagePlan> newPackages, List<PublishedWheelPlan> newPublishedWheels, List<ProjectPlan> newProjects) {
+    return new BuildPlan(request, system, indexOptions, inputs, newPackages, newPublishedWheels, newProjects);
   }
 }

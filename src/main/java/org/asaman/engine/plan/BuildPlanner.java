@@ -24,7 +24,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetLock;
-import org.asaman.engine.plan.ToolchainPlanner.Wanted;
+import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -46,29 +46,30 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 
-/// Turns a request into plans: it chooses the system, selects what applies to its Python, and gives
-/// each package its pins. It builds nothing.
-public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystemFactory systems, ProgressListener listener) {
-  public BuildPlanner(BuildContext host, DependencySelection selection, ProgressListener listener) {
+/// Turns a [BuildRequest] into build plans: chooses the target system, selects the requirements
+/// that apply to its Python, and finds the pins of each package. Planning builds nothing.
+public record BuildPlanner(BuildContext context, InputFileCache inputFiles, TargetSystemFactory systemFactory, ProgressListener listener) {
+  public BuildPlanner(BuildContext context, DependencySelection selection, ProgressListener listener) {
     this(
-        host, new InputFileCache(host.environment(), selection), new TargetSystemFactory(host, listener), listener);
+        context, new InputFileCache(context.environment(), selection), new TargetSystemFactory(context, listener), listener);
   }
 
-  /// For `build`, `bundle` and `stress`: a plan for each Python and platform.
-  public List<BuildPlan> toBuild(BuildRequest request) {
-    return drafts(request).stream().map(this::complete).toList();
+  /// Returns a plan for each Python and platform, for the `build`, `bundle` and `stress` commands.
+  public List<BuildPlan> planBuild(BuildRequest request) {
+    return createDrafts(request).stream().map(this::completeDraft).toList();
   }
 
-  /// The same plans before their locks are read, which is enough to see that nothing has changed.
-  public List<BuildPlan> drafts(BuildRequest request) {
-    List<Wanted> hermetic = toolchains(request).hermetic(files.bundled(request, host.store()));
-    List<TargetSystem> targets =
-        hermetic.isEmpty()
-            ? systems.unpinned(request)
-            : hermetic.stream().map(wanted -> hermetic(request, wanted, CachePolicy.USE)).toList();
+  /// Like [#planBuild], but does not yet match the requirements against their build locks. Such a
+  /// draft is enough to detect that nothing has changed since the last run.
+  public List<BuildPlan> createDrafts(BuildRequest request) {
+    List<ToolchainRequest> hermeticToolchains = toolchainPlanner(request).selectHermetic(inputFiles.loadBundle(request, context.store()));
+    List<TargetSystem> targetSystems =
+        hermeticToolchains.isEmpty()
+            ? systemFactory.openUnpinned(request)
+            : hermeticToolchains.stream().map(toolchain -> openHermeticSystem(request, toolchain, CachePolicy.USE)).toList();
     List<BuildPlan> drafts =
-        targets.stream().map(system -> withSdists(select(request, system))).toList();
-    drafts.forEach(this::nameWhatIsLeftOut);
+        targetSystems.stream().map(system -> withSdists(selectInputs(request, system))).toList();
+    drafts.forEach(this::reportOmissions);
     return drafts;
   }
 
@@ -76,7 +77,7 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
     if (plan.request().sources().isEmpty()) {
       return plan;
     }
-    InstallerConfig installer = installer(plan, Path.of(""));
+    InstallerConfig installer = readInstallerConfig(plan, Path.of(""));
     return plan.withPackages(
         plan.request().sources().stream()
             .map(file ->
@@ -87,158 +88,163 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
         List.of());
   }
 
-  /// Adds the lines and projects to a draft, each with its pins.
-  public BuildPlan complete(BuildPlan plan) {
+  /// Adds the requirements and local projects, each with its pins, to a draft from [#createDrafts].
+  public BuildPlan completeDraft(BuildPlan plan) {
     BuildRequest request = plan.request();
     if (plan.isEmpty()) {
       return plan;
     }
-    Optional<BuildLock> bundled = files.bundled(request, host.store());
+    Optional<BuildLock> bundleLock = inputFiles.loadBundle(request, context.store());
     List<PackagePlan> packages = new ArrayList<>();
-    List<PublishedWheelPlan> published = new ArrayList<>();
+    List<PublishedWheelPlan> publishedWheels = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
     for (RequirementsInput input : plan.inputs()) {
       try {
-        new PackagePlanner(input, files.lockOf(input.path()), plan.python(), request, bundled)
-            .plan(packages, published, listener);
+        new PackagePlanner(input, inputFiles.lockOf(input.path()), plan.python(), request, bundleLock)
+            .plan(packages, publishedWheels, listener);
       } catch (AsamanException e) {
         problems.add(e.problem());
       }
     }
     AsamanException.throwIfAny(problems);
     packages.addAll(plan.packages());
-    BuildPlan whole =
+    BuildPlan completePlan =
         plan.withPackages(
             packages,
-            published,
+            publishedWheels,
             request.projects().stream()
                 .map(folder ->
-                    new ProjectPlanner(plan, files, listener)
-                        .toBuild(folder, installer(plan, folder), request.lockedBy()))
+                    new ProjectPlanner(plan, inputFiles, listener)
+                        .planBuild(folder, readInstallerConfig(plan, folder), request.lockedBy()))
                 .toList());
-    return with(whole, ToolchainPlanner.of(whole), CachePolicy.USE);
+    return withToolchain(completePlan, ToolchainPlanner.selectForPlan(completePlan), CachePolicy.USE);
   }
 
-  /// For `lock`, of one requirements file or project folder: a plan for each Python.
-  public List<LockPlan> toLock(BuildRequest request, LockUpdateOptions choice) {
-    List<Wanted> wanted = toolchains(request).toLock(choice);
+  /// Returns a plan for each target of `asaman lock`. The request must name a single requirements
+  /// file or project folder.
+  public List<LockPlan> planLock(BuildRequest request, LockUpdateOptions updateOptions) {
+    List<ToolchainRequest> toolchains = toolchainPlanner(request).selectForLock(updateOptions);
     List<BuildPlan> plans =
-        wanted.stream().anyMatch(one -> one.spec().isHermetic())
-            ? wanted.stream()
-                .map(one -> select(request, hermetic(request, one, choice.cachePolicy())))
+        toolchains.stream().anyMatch(toolchain -> toolchain.spec().isHermetic())
+            ? toolchains.stream()
+                .map(toolchain -> selectInputs(request, openHermeticSystem(request, toolchain, updateOptions.cachePolicy())))
                 .toList()
             : List.of(
-                with(
-                    withoutPackages(request),
-                    wanted.stream().findFirst(),
-                    request.projects().isEmpty() ? choice.cachePolicy() : CachePolicy.REFRESH));
-    return plans.stream().map(plan -> toLock(plan, choice)).toList();
+                withToolchain(
+                    planWithoutPackages(request),
+                    toolchains.stream().findFirst(),
+                    request.projects().isEmpty() ? updateOptions.cachePolicy() : CachePolicy.REFRESH));
+    return plans.stream().map(plan -> createLockPlan(plan, updateOptions)).toList();
   }
 
-  private LockPlan toLock(BuildPlan plan, LockUpdateOptions choice) {
+  private LockPlan createLockPlan(BuildPlan plan, LockUpdateOptions updateOptions) {
     BuildRequest request = plan.request();
-    InputFileCache.Lock before = files.locks(request).getFirst();
+    InputFileCache.LazyLock oldLock = inputFiles.locks(request).getFirst();
     if (!request.projects().isEmpty()) {
       Path folder = request.projects().getFirst();
-      return LockPlan.ofProject(plan, folder, installer(plan, folder), before, choice);
+      return LockPlan.ofProject(plan, folder, readInstallerConfig(plan, folder), oldLock, updateOptions);
     }
-    nameWhatIsLeftOut(plan);
-    return LockPlan.ofRequirements(plan, before, choice, kindToLock(request, choice).fromSource());
+    reportOmissions(plan);
+    return LockPlan.ofRequirements(plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
   }
 
-  /// For `sync` and `verify wheels`, which have planned the packages of one target themselves.
+  /// Returns the plan of one target for `sync` and `verify wheels`, which plan the individual
+  /// packages themselves.
   ///
-  /// @param lock the target's pins, which choose the system
-  public BuildPlan toSync(
+  /// @param lock the target's build lock, which determines the target system
+  public BuildPlan planSync(
       BuildRequest request,
       RequirementsInput input,
       BuildLock lock,
       List<PackagePlan> packages,
-      List<PublishedWheelPlan> published) {
-    Optional<Wanted> toolchain = lock.toolchain().map(Wanted::exactly);
+      List<PublishedWheelPlan> publishedWheels) {
+    Optional<ToolchainRequest> toolchain = lock.toolchain().map(ToolchainRequest::exactly);
     BuildPlan plan =
         lock.hermeticToolchain().isPresent()
-            ? plan(
+            ? createBasePlan(
                 request,
-                hermetic(request, toolchain.orElseThrow(), CachePolicy.USE),
+                openHermeticSystem(request, toolchain.orElseThrow(), CachePolicy.USE),
                 List.of(input))
-            : with(
-                plan(request, systems.unpinned(request).getFirst(), List.of(input)),
+            : withToolchain(
+                createBasePlan(request, systemFactory.openUnpinned(request).getFirst(), List.of(input)),
                 toolchain,
                 CachePolicy.USE);
-    nameWhatIsLeftOut(plan);
-    return plan.withPackages(packages, published, List.of());
+    reportOmissions(plan);
+    return plan.withPackages(packages, publishedWheels, List.of());
   }
 
-  /// For `verify` of wheels with build records, whose packages are already planned.
+  /// Returns the plan with which `verify` rebuilds wheels that have build records. The caller plans
+  /// the individual packages.
   ///
-  /// @param inputs name the indexes
-  /// @param ofProject their lock, if these are wheels of the user's project. Its folder then stands
-  ///   in for the packages
-  public BuildPlan toRebuild(
+  /// @param inputs the files that configure the indexes
+  /// @param projectLock the project's build lock, if the wheels belong to the user's own project.
+  ///   The project folder is then built instead of `packages`
+  public BuildPlan planRebuild(
       BuildRequest request,
       List<RequirementsInput> inputs,
       List<PackagePlan> packages,
-      Optional<BuildLock> ofProject) {
+      Optional<BuildLock> projectLock) {
     List<Path> folders =
-        Collections.nCopies(ofProject.isPresent() ? packages.size() : 0, Path.of("."));
-    BuildPlan base =
-        plan(
+        Collections.nCopies(projectLock.isPresent() ? packages.size() : 0, Path.of("."));
+    BuildPlan basePlan =
+        createBasePlan(
             request.withOnlyInputs(inputs.stream().map(RequirementsInput::path).toList(), List.of()),
-            systems.unpinned(request).getFirst(),
+            systemFactory.openUnpinned(request).getFirst(),
             inputs);
-    // The Python of a hermetic project must be there before its lock is compared with it.
-    Optional<Wanted> wanted =
+    // Set up the toolchain first: a hermetic project's lock can only be checked against its Python
+    // once that Python is downloaded.
+    Optional<ToolchainRequest> toolchain =
         folders.isEmpty()
-            ? ToolchainPlanner.of(base.withPackages(packages, List.of(), List.of()))
-            : ofProject.flatMap(BuildLock::toolchain).map(Wanted::exactly);
-    TargetSystemFactory.refuseInHermeticBuild(
-        request.root().isPresent() && wanted.filter(one -> one.spec().isHermetic()).isPresent(),
+            ? ToolchainPlanner.selectForPlan(basePlan.withPackages(packages, List.of(), List.of()))
+            : projectLock.flatMap(BuildLock::toolchain).map(ToolchainRequest::exactly);
+    TargetSystemFactory.rejectInHermeticBuild(
+        request.root().isPresent() && toolchain.filter(candidate -> candidate.spec().isHermetic()).isPresent(),
         "--root");
-    BuildPlan plan = with(base, wanted, CachePolicy.USE);
+    BuildPlan plan = withToolchain(basePlan, toolchain, CachePolicy.USE);
     return plan.withPackages(
         folders.isEmpty() ? packages : List.of(),
         List.of(),
         folders.stream()
             .map(folder ->
-                new ProjectPlanner(plan, files, listener)
-                    .toVerify(folder, packages.getFirst().installer()))
+                new ProjectPlanner(plan, inputFiles, listener)
+                    .planVerification(folder, packages.getFirst().installer()))
             .toList());
   }
 
-  /// For `verify` of published wheels: a plan for each Python, without packages. The search for a
-  /// recipe chooses their tools.
-  public List<BuildPlan> toVerify(BuildRequest request, VerificationInterpreters.Scope pythonScope) {
-    return toVerify(request, pythonScope, system -> select(request, system));
+  /// Returns a plan for each Python with which `verify` may rebuild published wheels. The plans
+  /// have no packages, because the recipe search chooses the build tools later.
+  public List<BuildPlan> planVerification(BuildRequest request, VerificationInterpreters.Scope pythonScope) {
+    return planVerification(request, pythonScope, system -> selectInputs(request, system));
   }
 
-  /// The same for an input that is already selected, and names the indexes.
-  public List<BuildPlan> toVerify(
+  /// Returns a verification plan for each Python, with the indexes of an already selected `input`.
+  public List<BuildPlan> planVerification(
       BuildRequest request, RequirementsInput input, VerificationInterpreters.Scope pythonScope) {
-    return toVerify(
+    return planVerification(
         request.withOnlyInputs(List.of(), List.of()),
         pythonScope,
-        system -> plan(request, system, List.of(input)));
+        system -> createBasePlan(request, system, List.of(input)));
   }
 
-  private List<BuildPlan> toVerify(
+  private List<BuildPlan> planVerification(
       BuildRequest request,
       VerificationInterpreters.Scope pythonScope,
-      Function<TargetSystem, BuildPlan> plan) {
-    List<TargetSystem> targets =
-        systems.toVerify(request, pythonScope).stream()
-            .map(python -> TargetSystem.of(python, host, request.sandbox()))
+      Function<TargetSystem, BuildPlan> planFactory) {
+    List<TargetSystem> targetSystems =
+        systemFactory.findVerificationPythons(request, pythonScope).stream()
+            .map(python -> TargetSystem.of(python, context, request.sandbox()))
             .toList();
-    return targets.stream().map(plan.apply(targets.getFirst())::withSystem).toList();
+    return targetSystems.stream().map(planFactory.apply(targetSystems.getFirst())::withSystem).toList();
   }
 
-  /// The inputs and the index of a request, on this machine or its image.
-  public BuildPlan withoutPackages(BuildRequest request) {
-    return select(request, systems.unpinned(request).getFirst());
+  /// Returns a plan with only the request's inputs and indexes, for the host or the `--root` image.
+  public BuildPlan planWithoutPackages(BuildRequest request) {
+    return selectInputs(request, systemFactory.openUnpinned(request).getFirst());
   }
 
-  /// The locks that a hermetic build first writes, as others get the same wheels only with them.
-  public Map<Path, BuildRequest> missingLocks(BuildRequest request) {
+  /// Returns the build locks that a hermetic build must create first, each with the request to
+  /// lock. Other people need these locks to reproduce the wheels.
+  public Map<Path, BuildRequest> findMissingLocks(BuildRequest request) {
     if (!request.settings().toolchain().hermetic() || request.lockedBy().isPresent()) {
       return Map.of();
     }
@@ -259,99 +265,102 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
     return locks;
   }
 
-  /// Names the settings and the words of `--upgrade` that a new lock has no use for.
-  public void warnOfUnusedNames(BuildRequest request, LockUpdateOptions choice, MultiTargetLock lock) {
-    warnOfUnusedSettings(request, lock);
-    choice
-        .unusedUpgradeWarnings(lock, files.locks(request).getFirst().file().path())
+  /// Warns about package settings and `--upgrade` arguments that have no effect on the new lock.
+  public void warnAboutUnusedNames(BuildRequest request, LockUpdateOptions updateOptions, MultiTargetLock lock) {
+    warnAboutUnusedSettings(request, lock);
+    updateOptions
+        .unusedUpgradeWarnings(lock, inputFiles.locks(request).getFirst().file().path())
         .forEach(listener::warn);
   }
 
-  /// An update can leave a setting behind, such as a patch for one version.
-  public void warnOfUnusedSettings(BuildRequest request, MultiTargetLock lock) {
+  /// Warns about package settings that match no locked release, such as a patch for a version that
+  /// has since been upgraded.
+  public void warnAboutUnusedSettings(BuildRequest request, MultiTargetLock lock) {
     for (Path file : request.requirements()) {
-      Config config = files.settings(file);
-      Set<Release> known = new HashSet<>();
-      lock.locks().forEach(target -> known.addAll(target.packages().keySet()));
-      lock.locks().forEach(target -> known.addAll(target.releases()));
-      Set<ProjectName> locked = known.stream().map(Release::name).collect(Collectors.toSet());
+      Config config = inputFiles.readConfig(file);
+      Set<Release> lockedReleases = new HashSet<>();
+      lock.locks().forEach(target -> lockedReleases.addAll(target.packages().keySet()));
+      lock.locks().forEach(target -> lockedReleases.addAll(target.releases()));
+      Set<ProjectName> lockedNames = lockedReleases.stream().map(Release::name).collect(Collectors.toSet());
       // A setting may be for the project itself, or for another group or platform.
-      Set<ProjectName> others =
+      Set<ProjectName> unlockedNames =
           Stream.concat(
                   LocalProjects.readName(file.resolveSibling("")).stream(),
-                  files.parsed(file).allEntries().stream().flatMap(line -> line.project().stream()))
-              .filter(name -> !locked.contains(name))
+                  inputFiles.parse(file).allEntries().stream().flatMap(line -> line.project().stream()))
+              .filter(name -> !lockedNames.contains(name))
               .collect(Collectors.toSet());
       Stream.concat(
               config.entries().stream()
                   .filter(entry ->
-                      !others.contains(entry.name())
-                          && known.stream()
-                              .noneMatch(one -> entry.appliesTo(one.name(), one.version())))
+                      !unlockedNames.contains(entry.name())
+                          && lockedReleases.stream()
+                              .noneMatch(release -> entry.appliesTo(release.name(), release.version())))
                   .map(entry -> entry.name().value() + entry.versions()),
               config.onlyBinary().stream()
-                  .filter(name -> !others.contains(name) && !locked.contains(name))
+                  .filter(name -> !unlockedNames.contains(name) && !lockedNames.contains(name))
                   .map(ProjectName::value))
-          .forEach(what ->
+          .forEach(packageSpec ->
               listener.warn(
                   config.file()
                       + ": the settings for "
-                      + what
+                      + packageSpec
                       + " apply to no locked version; correct or remove them"));
     }
   }
 
-  /// A hermetic run gets an error instead.
-  public static void warnOfNoSandbox(BuildRequest request, ProgressListener listener) {
+  /// Warns about `--sandbox none`. Hermetic builds get no warning, because they reject that option.
+  public static void warnIfUnsandboxed(BuildRequest request, ProgressListener listener) {
     if (request.sandbox() == SandboxKind.NONE && !request.settings().toolchain().hermetic()) {
       listener.warn("without a sandbox, builds can read and change all your files");
     }
   }
 
-  /// The kind of lock that the settings, or else the old lock, and the options ask for. Nothing is
-  /// downloaded.
-  public LockOptions kindToLock(BuildRequest request, LockUpdateOptions choice) {
-    return toolchains(request).kindToLock(choice);
+  /// Returns the options for a new build lock: the command line overrides the settings or, without
+  /// settings, the old lock. Downloads nothing.
+  public LockOptions resolveLockOptions(BuildRequest request, LockUpdateOptions updateOptions) {
+    return toolchainPlanner(request).resolveLockOptions(updateOptions);
   }
 
-  /// The Pythons that may rebuild a wheel, the default first.
-  public List<Interpreter> pythonsToVerify(BuildRequest request) {
-    return systems.toVerify(request.withOnlyInputs(List.of(), List.of()), VerificationInterpreters.Scope.ALL);
+  /// Returns the interpreters that may be used to rebuild a wheel, with the default one first.
+  public List<Interpreter> findVerificationPythons(BuildRequest request) {
+    return systemFactory.findVerificationPythons(request.withOnlyInputs(List.of(), List.of()), VerificationInterpreters.Scope.ALL);
   }
 
-  /// The indexes of these inputs, without the Python that builds them.
-  public IndexClients indexes(BuildRequest request, List<RequirementsInput> inputs) {
-    return IndexClients.of(plan(request, systems.anyOnHost(request), inputs), host, listener);
+  /// Returns the index clients for these inputs, without requiring the target Python.
+  public IndexClients indexClients(BuildRequest request, List<RequirementsInput> inputs) {
+    return IndexClients.of(createBasePlan(request, systemFactory.openHost(request), inputs), context, listener);
   }
 
-  /// The indexes that hermetic builds of these inputs will use, before their Python is there.
-  public IndexClients hermeticIndexes(
+  /// Returns the index clients that hermetic builds of these inputs will use, without waiting for
+  /// their Python to download.
+  public IndexClients hermeticIndexClients(
       BuildRequest request, List<RequirementsInput> inputs, Map<String, String> markers) {
-    return systems.indexes(
-        plan(request, systems.anyOnHost(request), inputs, markers), Optional.empty());
+    return systemFactory.indexClients(
+        createBasePlan(request, systemFactory.openHost(request), inputs, markers), Optional.empty());
   }
 
-  /// The channel that hermetic builds of a request will use.
-  public CondaToolchainProvider channel(BuildRequest request) {
-    return systems.channel(forCondaClient(request));
+  /// Returns the provider of conda packages that the request's hermetic builds will use.
+  public CondaToolchainProvider condaProvider(BuildRequest request) {
+    return systemFactory.condaProvider(planForCondaClient(request));
   }
 
-  /// Returns what resolves the shared packages of a new hermetic lock, for the first target of a
-  /// request. Any thread may call it.
-  public Supplier<PinnedToolchain> toolchainToLock(BuildRequest request, CondaToolchainProvider channel) {
-    Wanted wanted = toolchains(request).toLock(LockUpdateOptions.DEFAULT).getFirst();
-    return () -> wanted.resolve(channel, CachePolicy.USE);
+  /// Returns a supplier that resolves the shared conda packages of a new hermetic lock, for the
+  /// request's first target. The supplier may be called from any thread.
+  public Supplier<PinnedToolchain> toolchainResolver(BuildRequest request, CondaToolchainProvider condaProvider) {
+    ToolchainRequest toolchain = toolchainPlanner(request).selectForLock(LockUpdateOptions.DEFAULT).getFirst();
+    return () -> toolchain.resolve(condaProvider, CachePolicy.USE);
   }
 
-  private ToolchainPlanner toolchains(BuildRequest request) {
-    return new ToolchainPlanner(request, files.locks(request), systems.onHost());
+  private ToolchainPlanner toolchainPlanner(BuildRequest request) {
+    return new ToolchainPlanner(request, inputFiles.locks(request), systemFactory.hostDiscovery());
   }
 
-  /// Lines are selected for conda's Python, so it is downloaded first. That needs only the files'
-  /// index options.
-  private TargetSystem hermetic(BuildRequest request, Wanted wanted, CachePolicy cachePolicy) {
-    BuildPlan client = forCondaClient(request);
-    if (wanted.spec().rules() == HermeticBuildRules.FIRST) {
+  /// Downloads the hermetic toolchain and returns its system. Requirements can only be selected
+  /// afterwards, because markers are evaluated for the toolchain's Python. The download needs only
+  /// the index options of the input files.
+  private TargetSystem openHermeticSystem(BuildRequest request, ToolchainRequest toolchain, CachePolicy cachePolicy) {
+    BuildPlan condaClientPlan = planForCondaClient(request);
+    if (toolchain.spec().rules() == HermeticBuildRules.FIRST) {
       listener.note(
           "this lock keeps its wheels by asaman's older build rules; for hardened wheels with their licences and asaman's defaults, run asaman lock "
               + Stream.concat(request.requirements().stream(), request.projects().stream())
@@ -360,83 +369,87 @@ public record BuildPlanner(BuildContext host, InputFileCache files, TargetSystem
                   .orElse("")
               + "--upgrade");
     }
-    return systems.pinned(client, wanted, cachePolicy);
+    return systemFactory.openPinned(condaClientPlan, toolchain, cachePolicy);
   }
 
-  private BuildPlan forCondaClient(BuildRequest request) {
-    TargetSystem here = systems.forCondaClient(request);
-    List<DependencyFileReader.ParsedFile> parsed = request.requirements().stream().map(files::parsed).toList();
-    files.requireSound(request);
-    IndexOptions index =
-        index(
+  private BuildPlan planForCondaClient(BuildRequest request) {
+    TargetSystem hostSystem = systemFactory.openForCondaClient(request);
+    List<DependencyFileReader.ParsedFile> parsedFiles = request.requirements().stream().map(inputFiles::parse).toList();
+    inputFiles.validate(request);
+    IndexOptions indexOptions =
+        resolveIndexOptions(
             request,
-            here.python().markers(),
-            parsed.stream().flatMap(file -> file.requirements().stream()).toList(),
+            hostSystem.python().markers(),
+            parsedFiles.stream().flatMap(file -> file.requirements().stream()).toList(),
             List.of());
-    return BuildPlan.withoutPackages(request, here, index, List.of());
+    return BuildPlan.withoutPackages(request, hostSystem, indexOptions, List.of());
   }
 
-  private BuildPlan with(BuildPlan plan, Optional<Wanted> toolchain, CachePolicy cachePolicy) {
+  private BuildPlan withToolchain(BuildPlan plan, Optional<ToolchainRequest> toolchain, CachePolicy cachePolicy) {
     return toolchain
-        .map(wanted -> plan.withSystem(systems.pinned(plan, wanted, cachePolicy)))
+        .map(toolchainRequest -> plan.withSystem(systemFactory.openPinned(plan, toolchainRequest, cachePolicy)))
         .orElse(plan);
   }
 
-  private BuildPlan select(BuildRequest request, TargetSystem system) {
-    return plan(
+  private BuildPlan selectInputs(BuildRequest request, TargetSystem system) {
+    return createBasePlan(
         request,
         system,
-        files.select(request.requirements(), request.noHash(), system.python().markers()));
+        inputFiles.select(request.requirements(), request.noHash(), system.python().markers()));
   }
 
-  private BuildPlan plan(
+  private BuildPlan createBasePlan(
       BuildRequest request, TargetSystem system, List<RequirementsInput> inputs) {
-    return plan(request, system, inputs, system.python().markers());
+    return createBasePlan(request, system, inputs, system.python().markers());
   }
 
-  /// @param markers decide which of the project's indexes a package comes from
-  private BuildPlan plan(
+  /// Creates a plan with inputs and index options, but no packages.
+  ///
+  /// @param markers the marker environment, which decides which of the project's indexes a package
+  ///   comes from
+  private BuildPlan createBasePlan(
       BuildRequest request,
       TargetSystem system,
       List<RequirementsInput> inputs,
       Map<String, String> markers) {
-    IndexOptions index =
-        index(
+    IndexOptions indexOptions =
+        resolveIndexOptions(
             request,
             markers,
             inputs.stream().map(RequirementsInput::file).toList(),
             inputs.stream().flatMap(input -> input.lines().stream()).toList());
-    return BuildPlan.withoutPackages(request, system, index, inputs);
+    return BuildPlan.withoutPackages(request, system, indexOptions, inputs);
   }
 
-  private IndexOptions index(
+  private IndexOptions resolveIndexOptions(
       BuildRequest request,
       Map<String, String> markers,
-      List<RequirementsFile> read,
+      List<RequirementsFile> requirementsFiles,
       List<RequirementLine> lines) {
-    IndexOptions index =
-        request.index().forSdists(read, ProjectIndexCollector.read(request, lines, host, markers));
+    IndexOptions indexOptions =
+        request.index().forSdists(requirementsFiles, ProjectIndexCollector.collect(request, lines, context, markers));
     return request
         .packages()
         .stated()
-        .map(stated -> new OutputFolderGuard(stated.output(), lines).limit(index))
-        .orElse(index);
+        .map(syncSettings -> new OutputFolderGuard(syncSettings.output(), lines).restrict(indexOptions))
+        .orElse(indexOptions);
   }
 
-  /// The installer's settings in a project's folder; warns of those that are not applied.
-  private InstallerConfig installer(BuildPlan plan, Path folder) {
+  /// Reads the pip or uv settings of a project folder, and warns about any that asaman ignores.
+  private InstallerConfig readInstallerConfig(BuildPlan plan, Path folder) {
     InstallerConfig installer =
-        InstallerConfigReader.readForProject(folder, host.environment(), plan.python().markers());
+        InstallerConfigReader.readForProject(folder, context.environment(), plan.python().markers());
     installer.warnings().forEach(listener::warn);
     return installer;
   }
 
-  /// Names the packages and settings of the inputs that this run does not use.
-  private void nameWhatIsLeftOut(BuildPlan plan) {
+  /// Reports the packages and settings in the input files that this run ignores.
+  private void reportOmissions(BuildPlan plan) {
     List<RequirementsInput> inputs = plan.inputs();
     inputs.forEach(input -> input.installer().warnings().forEach(listener::warn));
     if (plan.request().packages().isSynced()) {
-      return; // `asaman sync` names them when the choice is made
+      // `asaman sync` reports omitted packages when the user selects what to sync.
+      return;
     }
     inputs.forEach(input -> input.omissions().notesForBuild(input.path()).forEach(listener::note));
     plan.request().packages().onlyBinary().stream()

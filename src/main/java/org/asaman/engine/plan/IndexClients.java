@@ -13,53 +13,56 @@ import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.BuildContext;
 
-/// The clients for the indexes of a run. They read pip's configuration on first use.
+/// The index clients from which a run gets sdists and build tools. They read pip's configuration on
+/// first use.
 ///
-/// @param configuration that of the index for build tools
+/// @param configuration the configuration of `toolIndex`
 public record IndexClients(
-    IndexClient sdists, IndexClient tools, Lazy<IndexConfiguration> configuration, UvRunner uv) {
-  public static IndexClients of(BuildPlan plan, BuildContext host, ProgressListener listener) {
-    return of(plan, hostPython(plan), host, listener);
+    IndexClient sdistIndex, IndexClient toolIndex, Lazy<IndexConfiguration> configuration, UvRunner uv) {
+  public static IndexClients of(BuildPlan plan, BuildContext context, ProgressListener listener) {
+    return of(plan, hostPython(plan), context, listener);
   }
 
-  /// The Python of a plan, if it is one of this machine. Its pip's configuration then applies.
+  /// Returns the plan's Python if it is installed on the host, in which case its pip configuration
+  /// applies.
   static Optional<Interpreter> hostPython(BuildPlan plan) {
     return Optional.of(plan.python()).filter(python -> python.site().isHost());
   }
 
   static IndexClients of(
-      BuildPlan plan, Optional<Interpreter> python, BuildContext host, ProgressListener listener) {
-    Function<IndexOptions, IndexClients> open =
+      BuildPlan plan, Optional<Interpreter> python, BuildContext context, ProgressListener listener) {
+    Function<IndexOptions, IndexClients> clientFactory =
         options -> {
           Lazy<IndexConfiguration> configuration =
-              new Lazy<>(() -> configuration(python, options, host, listener));
+              new Lazy<>(() -> readConfiguration(python, options, context, listener));
           IndexClient index =
               plan.request()
                   .offlineSource()
                   .map(IndexClient::offline)
                   .orElseGet(() ->
-                      new IndexClient(options, configuration, host.environment())
+                      new IndexClient(options, configuration, context.environment())
                           .reportingTo(listener));
           return new IndexClients(
               index,
               index,
               configuration,
-              UvRunner.of(host.uv(), host.store(), configuration, host.environment()));
+              UvRunner.of(context.uv(), context.store(), configuration, context.environment()));
         };
-    IndexOptions forTools = plan.request().index().forBuildRequirements(plan.index());
-    IndexClients tools = open.apply(forTools);
-    return forTools.equals(plan.index())
-        ? tools
-        : new IndexClients(open.apply(plan.index()).sdists, tools.tools, tools.configuration, tools.uv);
+    IndexOptions toolIndexOptions = plan.request().index().forBuildRequirements(plan.indexOptions());
+    IndexClients toolClients = clientFactory.apply(toolIndexOptions);
+    return toolIndexOptions.equals(plan.indexOptions())
+        ? toolClients
+        : new IndexClients(clientFactory.apply(plan.indexOptions()).sdistIndex, toolClients.toolIndex, toolClients.configuration, toolClients.uv);
   }
 
-  /// What pip is configured to use, with the user's options over it. Says what of it is not used.
-  private static IndexConfiguration configuration(
-      Optional<Interpreter> python, IndexOptions options, BuildContext host, ProgressListener listener) {
-    IndexConfiguration found =
-        PipConfiguration.of(python, host.environment(), host.hostFileCache())
-            .resolve(options, new DefaultIndex(host.uv(), host.hostFileCache()));
-    found.ignoredSettingNotes().forEach(listener::note);
-    return found;
+  /// Reads pip's configuration, overrides it with the user's options, and reports the pip settings
+  /// that are ignored.
+  private static IndexConfiguration readConfiguration(
+      Optional<Interpreter> python, IndexOptions options, BuildContext context, ProgressListener listener) {
+    IndexConfiguration configuration =
+        PipConfiguration.of(python, context.environment(), context.hostFileCache())
+            .resolve(options, new DefaultIndex(context.uv(), context.hostFileCache()));
+    configuration.ignoredSettingNotes().forEach(listener::note);
+    return configuration;
   }
 }

@@ -40,13 +40,13 @@ import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// The requirements files, locks and settings of one run. Each is parsed once, however many plans
-/// use it.
+/// Caches the requirements files, locks and settings of one run, so that each is parsed once
+/// however many plans use it.
 public final class InputFileCache {
-  private final OnceMap<Path, DependencyFileReader.ParsedFile> parsed = new OnceMap<>();
-  private final OnceMap<Path, Config> settings = new OnceMap<>();
-  private final OnceMap<Path, BuildLock> bundles = new OnceMap<>();
-  private final Map<Path, Lock> locks = new ConcurrentHashMap<>();
+  private final OnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles = new OnceMap<>();
+  private final OnceMap<Path, Config> configs = new OnceMap<>();
+  private final OnceMap<Path, BuildLock> bundleLocks = new OnceMap<>();
+  private final Map<Path, LazyLock> locks = new ConcurrentHashMap<>();
   private final Map<String, String> environment;
   private final DependencySelection selection;
 
@@ -55,45 +55,47 @@ public final class InputFileCache {
     this.selection = selection;
   }
 
-  /// A lock of asaman, which may be missing or damaged.
+  /// A build lock that is parsed on first use. The file may be missing or corrupt.
   ///
-  /// @param toRenew its content or, after a merge, what still holds of it
-  public record Lock(
+  /// @param contentForUpdate the content or, if a merge has damaged the file, the part that is
+  ///   still valid
+  public record LazyLock(
       PinFile file,
-      Supplier<LockHeader> summary,
+      Supplier<LockHeader> header,
       Supplier<Optional<MultiTargetLock>> content,
-      Supplier<Optional<MultiTargetLock>> toRenew) {
-    /// Its toolchains, if it is hermetic.
-    public List<ToolchainSpec> hermetic() {
-      return summary.get().hermeticSpecs();
+      Supplier<Optional<MultiTargetLock>> contentForUpdate) {
+    /// Returns the lock's toolchains, or an empty list if the lock is not hermetic.
+    public List<ToolchainSpec> hermeticToolchains() {
+      return header.get().hermeticSpecs();
     }
 
-    /// A lock that is replaced need not be sound.
-    public Optional<MultiTargetLock> readable() {
-      return ExceptionTranslator.find(toRenew);
+    /// Returns the content, or empty if the file is missing or corrupt. A lock that is about to be
+    /// replaced need not be valid.
+    public Optional<MultiTargetLock> tryRead() {
+      return ExceptionTranslator.find(contentForUpdate);
     }
 
-    Optional<BuildLock> of(Interpreter python) {
+    Optional<BuildLock> nearestTo(Interpreter python) {
       return content.get().map(lock -> lock.bestMatch(python.target()));
     }
   }
 
-  public Lock lockOf(Path requirements) {
-    return lock(
+  public LazyLock lockOf(Path requirements) {
+    return cachedLock(
         new PinFile(BuildLockFile.pathFor(requirements), PinFile.Kind.REQUIREMENTS_LOCK), requirements);
   }
 
-  Lock lockOfProject(Path folder) {
-    return lock(new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK), folder);
+  LazyLock lockOfProject(Path folder) {
+    return cachedLock(new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK), folder);
   }
 
-  private Lock lock(PinFile pins, Path input) {
+  private LazyLock cachedLock(PinFile pinFile, Path input) {
     return locks.computeIfAbsent(
-        pins.path(),
+        pinFile.path(),
         file -> {
           Lazy<Optional<MultiTargetLock>> content = new Lazy<>(() -> BuildLockFile.read(file, input));
-          return new Lock(
-              pins,
+          return new LazyLock(
+              pinFile,
               new Lazy<>(() -> BuildLockFile.readHeader(file, content)),
               content,
               new Lazy<>(
@@ -101,36 +103,38 @@ public final class InputFileCache {
         });
   }
 
-  /// Writes a lock, which later plans then read.
+  /// Writes a build lock and evicts it from this cache, so that later plans see the new content.
   ///
-  /// @return whether the file changed
-  public boolean write(MultiTargetLock lock, PackageSelection choice, Path file) {
+  /// @return true if the file changed
+  public boolean writeLock(MultiTargetLock lock, PackageSelection packageSelection, Path file) {
     locks.remove(file);
-    return BuildLockFile.write(lock, choice, file);
+    return BuildLockFile.write(lock, packageSelection, file);
   }
 
-  public List<Lock> locks(BuildRequest request) {
+  public List<LazyLock> locks(BuildRequest request) {
     return Stream.concat(
             request.requirements().stream().map(this::lockOf),
             request.projects().stream().map(this::lockOfProject))
         .toList();
   }
 
-  /// The lock of the request's bundle, whose files go into the store.
-  Optional<BuildLock> bundled(BuildRequest request, CacheStore store) {
-    return request.bundle().map(file -> bundles.get(file, () -> OfflineBundle.importIntoCache(file, store)));
+  /// Imports the request's offline bundle, if any, into the cache, and returns the bundle's build
+  /// lock.
+  Optional<BuildLock> loadBundle(BuildRequest request, CacheStore store) {
+    return request.bundle().map(file -> bundleLocks.get(file, () -> OfflineBundle.importIntoCache(file, store)));
   }
 
-  /// Throws with what is wrong for every Python, before one is downloaded.
-  void requireSound(BuildRequest request) {
+  /// Throws if the requirements files have errors that do not depend on the Python version, so that
+  /// the run fails before it downloads a Python.
+  void validate(BuildRequest request) {
     List<Problem> problems = new ArrayList<>();
     for (Path path : request.requirements()) {
-      problems.addAll(parsed(path).problems());
-      parsed(path)
+      problems.addAll(parse(path).problems());
+      parse(path)
           .requirements()
           .ifPresent(file ->
               problems.addAll(
-                  unbuildable(
+                  findUnbuildable(
                       path,
                       file.lines().stream()
                           .filter(line ->
@@ -142,37 +146,38 @@ public final class InputFileCache {
     AsamanException.throwIfAny(problems);
   }
 
-  public DependencyFileReader.ParsedFile parsed(Path file) {
-    return parsed.get(file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
+  public DependencyFileReader.ParsedFile parse(Path file) {
+    return parsedFiles.get(file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
   }
 
-  /// Reads a file as part of the project at `root`, with these settings. Call it before the file is
-  /// used. If its relative paths lead nowhere from the root, they begin at the current folder, as
-  /// with pip.
-  public void open(Path file, Path root, Config config) {
-    Config _ = settings.get(file, () -> config);
+  /// Parses a file as part of the project at `root`, and associates it with `config`. Must be
+  /// called before any other use of the file. Relative paths are resolved against `root` or, if
+  /// that fails, against the current folder, as pip does.
+  public void preload(Path file, Path root, Config config) {
+    Config _ = configs.get(file, () -> config);
     DependencyFileReader reader = new DependencyFileReader(environment, Map::of, selection);
     DependencyFileReader.ParsedFile _ =
-        parsed.get(
+        parsedFiles.get(
             file,
             () -> {
-              DependencyFileReader.ParsedFile read = reader.parse(file, root);
-              boolean sound =
-                  read.lock().isPresent()
-                      || (read.problems().isEmpty()
-                          && read.allEntries().stream()
+              DependencyFileReader.ParsedFile parsedFromRoot = reader.parse(file, root);
+              boolean isValid =
+                  parsedFromRoot.lock().isPresent()
+                      || (parsedFromRoot.problems().isEmpty()
+                          && parsedFromRoot.allEntries().stream()
                               .noneMatch(line ->
                                   line.target() instanceof RequirementTarget.ArchivePath archive
                                       && Files.notExists(archive.path())));
-              return sound ? read : reader.parse(file);
+              return isValid ? parsedFromRoot : reader.parse(file);
             });
   }
 
-  Config settings(Path file) {
-    return settings.get(file, () -> FileOwnership.readConfigBeside(file));
+  Config readConfig(Path file) {
+    return configs.get(file, () -> FileOwnership.readConfigBeside(file));
   }
 
-  /// Selects the lines for an interpreter. They need hashes only if the file itself requires them.
+  /// Selects the requirements that match `markers`. Hashes are optional unless the file has
+  /// `--require-hashes`.
   public RequirementsInput selectAllowingUnhashed(Path path, Map<String, String> markers) {
     return select(path, /* noHash= */ true, markers);
   }
@@ -181,7 +186,8 @@ public final class InputFileCache {
     return select(List.of(path), noHash, markers).getFirst();
   }
 
-  /// What applies to an interpreter. Throws with everything that is wrong in all the files.
+  /// Selects the requirements that match `markers` in each file. The errors of all files are
+  /// collected and thrown together.
   public List<RequirementsInput> select(
       List<Path> paths, boolean noHash, Map<String, String> markers) {
     DependencyFileReader reader = new DependencyFileReader(environment, () -> markers, selection);
@@ -189,22 +195,22 @@ public final class InputFileCache {
     List<RequirementsInput> inputs = new ArrayList<>();
     for (Path path : paths) {
       try {
-        DependencyFileReader.SelectionResult input = reader.selectWithOmissions(parsed(path), problems);
+        DependencyFileReader.SelectionResult input = reader.selectWithOmissions(parse(path), problems);
         RequirementsFile file = input.file();
         List<RequirementLine> lines =
             file.applying(markers).stream()
                 .filter(line -> !(line.target() instanceof RequirementTarget.OwnProject))
                 .toList();
         if (!selection.forInstall()) {
-          problems.addAll(unbuildable(path, lines, !noHash || file.options().requireHashes()));
+          problems.addAll(findUnbuildable(path, lines, !noHash || file.options().requireHashes()));
         }
-        // The build reads these archives later, on other threads.
+        // Track local archives as inputs now, because the build reads them later on other threads.
         lines.forEach(line -> {
           if (line.target() instanceof RequirementTarget.ArchivePath archive) {
             FileSnapshot.track(archive.path());
           }
         });
-        Config config = settings(path);
+        Config config = readConfig(path);
         InstallerConfig installer =
             selection.forInstall()
                 ? InstallerConfig.NONE
@@ -219,20 +225,20 @@ public final class InputFileCache {
     return inputs.stream().map(input -> input.withSourcesOf(inputs)).toList();
   }
 
-  private List<Problem> unbuildable(
+  private List<Problem> findUnbuildable(
       Path path, List<RequirementLine> lines, boolean hashesRequired) {
     List<Problem> problems = new ArrayList<>();
-    boolean lock = parsed(path).lock().isPresent();
-    long bare = lines.stream().filter(RequirementLine::lacksHash).count();
-    boolean all = hashesRequired && bare > (lock ? 0 : 3);
-    if (all) {
-      String name = path.toString().replaceFirst("\\.(in|txt)$", "");
-      String from = Files.exists(Path.of(name + ".in")) ? name + ".in" : path.toString();
+    boolean isLockFile = parse(path).lock().isPresent();
+    long unhashedCount = lines.stream().filter(RequirementLine::lacksHash).count();
+    boolean summarizeMissingHashes = hashesRequired && unhashedCount > (isLockFile ? 0 : 3);
+    if (summarizeMissingHashes) {
+      String stem = path.toString().replaceFirst("\\.(in|txt)$", "");
+      String sourceFile = Files.exists(Path.of(stem + ".in")) ? stem + ".in" : path.toString();
       problems.add(
           new Problem.BadFile(
               path.toString(),
-              bare
-                  + (bare == 1 ? " line has" : " lines have")
+              unhashedCount
+                  + (unhashedCount == 1 ? " line has" : " lines have")
                   + " no hash ("
                   + ProblemFormatter.some(
                       lines.stream()
@@ -241,31 +247,32 @@ public final class InputFileCache {
                           .toList(),
                       3)
                   + ")",
-              (lock
+              (isLockFile
                       ? "lock from an index that states hashes"
                       : "run uv pip compile --universal --generate-hashes %s -o %s.txt"
-                          .formatted(from, name))
+                          .formatted(sourceFile, stem))
                   + ", or pass --no-hash to trust the index"));
     }
-    lines.forEach(line -> line.unbuildable(hashesRequired && !all).ifPresent(problems::add));
-    // Groups, extras and members that exclude each other may need different versions.
-    if (!lock || !(selection.hasAllGroupsOrExtras() || parsed(path).hasConflicts())) {
-      problems.addAll(twice(lines));
+    lines.forEach(line -> line.unbuildable(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
+    // Mutually exclusive groups, extras and workspace members may need different versions.
+    if (!isLockFile || !(selection.hasAllGroupsOrExtras() || parse(path).hasConflicts())) {
+      problems.addAll(findVersionConflicts(lines));
     } else {
-      problems.addAll(fromTwoIndexes(lines));
+      problems.addAll(findIndexConflicts(lines));
     }
     return problems;
   }
 
-  /// One version with different files, whose wheels would have one name.
-  private static List<Problem> fromTwoIndexes(List<RequirementLine> lines) {
-    Map<String, RequirementLine> first = new HashMap<>();
+  /// Finds releases that come from two indexes with different files. Their wheels would have the
+  /// same file name.
+  private static List<Problem> findIndexConflicts(List<RequirementLine> lines) {
+    Map<String, RequirementLine> firstByTarget = new HashMap<>();
     List<Problem> problems = new ArrayList<>();
     for (RequirementLine line : lines) {
-      RequirementLine other = first.putIfAbsent(line.target().toString(), line);
-      if (other != null
-          && !other.index().equals(line.index())
-          && !other.hashes().equals(line.hashes())) {
+      RequirementLine earlierLine = firstByTarget.putIfAbsent(line.target().toString(), line);
+      if (earlierLine != null
+          && !earlierLine.index().equals(line.index())
+          && !earlierLine.hashes().equals(line.hashes())) {
         problems.add(
             line.origin()
                 .problem(
@@ -277,27 +284,27 @@ public final class InputFileCache {
     return problems;
   }
 
-  /// Two versions of one project, which pip refuses too.
-  private static List<Problem> twice(List<RequirementLine> lines) {
-    Map<ProjectName, RequirementLine> first = new HashMap<>();
+  /// Finds projects that are pinned to two different versions, which pip rejects too.
+  private static List<Problem> findVersionConflicts(List<RequirementLine> lines) {
+    Map<ProjectName, RequirementLine> firstByName = new HashMap<>();
     List<Problem> problems = new ArrayList<>();
     for (RequirementLine line : lines) {
-      if (line.target() instanceof RequirementTarget.Named(Requirement named)) {
-        RequirementLine other = first.putIfAbsent(named.name(), line);
-        if (other != null
-            && other.target() instanceof RequirementTarget.Named(Requirement before)
-            && before.specifier().pin().isPresent()
-            && named
+      if (line.target() instanceof RequirementTarget.Named(Requirement requirement)) {
+        RequirementLine earlierLine = firstByName.putIfAbsent(requirement.name(), line);
+        if (earlierLine != null
+            && earlierLine.target() instanceof RequirementTarget.Named(Requirement earlierRequirement)
+            && earlierRequirement.specifier().pin().isPresent()
+            && requirement
                 .specifier()
                 .pin()
-                .filter(pin -> !before.specifier().contains(pin))
+                .filter(pin -> !earlierRequirement.specifier().contains(pin))
                 .isPresent()) {
           problems.add(
               new Problem.BadPlace(
                   line.origin().file(),
                   line.origin().line(),
                   0,
-                  named + " contradicts " + before + " in line " + other.origin().line(),
+                  requirement + " contradicts " + earlierRequirement + " in line " + earlierLine.origin().line(),
                   "keep one of them"));
         }
       }

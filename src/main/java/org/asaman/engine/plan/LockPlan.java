@@ -26,46 +26,50 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// What `asaman lock` has to find out, and what it keeps of the old lock.
+/// The packages that `asaman lock` must resolve for one target, and the entries that it keeps from
+/// the old build lock.
 ///
-/// @param unlocked the packages that the old lock does not cover, or the project with its old lock
-/// @param fromSource whether build tools are to be built from source
-/// @param requested the other lines, each with its entry of the old lock
-/// @param kept all entries of the old lock that still hold
-/// @param old the files of their build tools
-/// @param cachePolicy whether indexes are asked again for what the cache has resolved
-/// @param upgrade what `--upgrade` changes in the kept entries; empty unless the lock is hermetic
+/// @param unlockedPlan the packages that the old lock does not cover, or the local project with its
+///   old lock
+/// @param fromSource true if build tools are built from source
+/// @param lockedPackages the remaining requirements, each with its entry in the old lock
+/// @param retainedEntries all entries of the old lock that are still valid
+/// @param oldBuildRequirements the build tools of the old lock, with their files
+/// @param cachePolicy controls whether cached resolutions are reused
+/// @param upgradeScope the conda pins that `--upgrade` changes in the retained entries; empty
+///   unless the lock is hermetic
 public record LockPlan(
-    BuildPlan unlocked,
+    BuildPlan unlockedPlan,
     PinFile file,
     boolean fromSource,
     Config config,
-    List<PackagePlan> requested,
-    SortedMap<Release, LockedPackage> kept,
-    SortedMap<Release, LockedRequirement> old,
+    List<PackagePlan> lockedPackages,
+    SortedMap<Release, LockedPackage> retainedEntries,
+    SortedMap<Release, LockedRequirement> oldBuildRequirements,
     CachePolicy cachePolicy,
-    Optional<CondaUpgradeScope> upgrade) {
-  /// The wheels of the `wanted` lines that can be built while the lock is made.
+    Optional<CondaUpgradeScope> upgradeScope) {
+  /// Returns a plan for the requirements that match the filter and can be built while locking is
+  /// still in progress.
   ///
-  /// A package waits for the new lock if it gets a newer library, or has a build tool that is built
-  /// from source and may get new pins.
-  public BuildPlan wheels(Predicate<RequirementLine> wanted) {
-    Stream<PackagePlan> ready =
-        requested.stream()
+  /// A package must wait for the new lock if one of its libraries is upgraded, or if one of its
+  /// build tools is built from source and may get new pins.
+  public BuildPlan planEarlyBuilds(Predicate<RequirementLine> requirementFilter) {
+    Stream<PackagePlan> readyPackages =
+        lockedPackages.stream()
             .filter(plan -> {
-              PinSource.Locked pins = plan.locked().orElseThrow();
-              return upgrade.filter(libraries -> libraries.mayChange(pins.entry())).isEmpty()
+              PinSource.Locked pins = plan.lockedPins().orElseThrow();
+              return upgradeScope.filter(scope -> scope.mayChange(pins.entry())).isEmpty()
                   && pins.entry().buildRequirements().stream()
                       .noneMatch(tool -> pins.lock().requirement(tool).isSourceOnly());
             });
-    return unlocked.withPackages(
-        Stream.concat(unlocked.packages().stream(), ready)
+    return unlockedPlan.withPackages(
+        Stream.concat(unlockedPlan.packages().stream(), readyPackages)
             .filter(plan ->
                 !fromSource
-                    && plan.wanted() instanceof SdistRequest.Line source
-                    && wanted.test(source.line()))
+                    && plan.sdistRequest() instanceof SdistRequest.Line source
+                    && requirementFilter.test(source.line()))
             .toList(),
-        unlocked.published().stream().filter(wheel -> wanted.test(wheel.line())).toList(),
+        unlockedPlan.publishedWheels().stream().filter(wheel -> requirementFilter.test(wheel.line())).toList(),
         List.of());
   }
 
@@ -73,95 +77,95 @@ public record LockPlan(
       BuildPlan plan,
       Path folder,
       InstallerConfig installer,
-      InputFileCache.Lock before,
-      LockUpdateOptions choice) {
+      InputFileCache.LazyLock lockFile,
+      LockUpdateOptions updateOptions) {
     refuseIf(
-        choice.buildDeps().equals(Optional.of(BuildDepsMode.SOURCE)),
+        updateOptions.buildDeps().equals(Optional.of(BuildDepsMode.SOURCE)),
         "--build-deps=source is for requirements files",
         "leave it out for a project");
-    Optional<BuildLock> old =
-        choice.isUpgrade()
+    Optional<BuildLock> oldLock =
+        updateOptions.isUpgrade()
             ? Optional.empty()
-            : before
-                .toRenew()
+            : lockFile
+                .contentForUpdate()
                 .get()
                 .map(lock -> lock.bestMatch(plan.python().target()))
                 .filter(lock -> !lock.packages().isEmpty());
-    ProjectPlan project = ProjectPlan.toLock(folder, installer, old);
+    ProjectPlan project = ProjectPlan.forLocking(folder, installer, oldLock);
     return new LockPlan(
         plan.withPackages(List.of(), List.of(), List.of(project)),
-        before.file(),
+        lockFile.file(),
         /* fromSource= */ false,
         Config.NONE,
-        /* requested= */ List.of(),
-        /* kept= */ new TreeMap<>(),
-        /* old= */ new TreeMap<>(),
+        /* lockedPackages= */ List.of(),
+        /* retainedEntries= */ new TreeMap<>(),
+        /* oldBuildRequirements= */ new TreeMap<>(),
         CachePolicy.REFRESH,
-        /* upgrade= */ Optional.empty());
+        /* upgradeScope= */ Optional.empty());
   }
 
   static LockPlan ofRequirements(
-      BuildPlan plan, InputFileCache.Lock beside, LockUpdateOptions choice, boolean fromSource) {
+      BuildPlan plan, InputFileCache.LazyLock lockFile, LockUpdateOptions updateOptions, boolean fromSource) {
     RequirementsInput input = plan.inputs().getFirst();
     Optional<LockStatus> status =
-        (choice.upgradeAll() ? Optional.<MultiTargetLock>empty() : beside.toRenew().get())
+        (updateOptions.upgradeAll() ? Optional.<MultiTargetLock>empty() : lockFile.contentForUpdate().get())
             .map(lock ->
                 LockStatus.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
-    Optional<BuildLock> old = status.map(LockStatus::lock);
-    Optional<LockStatus> usable =
-        status.filter(one ->
-            !one.has(LockStatus.Reason.PYTHON) && one.lock().isValidWith(plan.system().toolchain()));
+    Optional<BuildLock> oldLock = status.map(LockStatus::lock);
+    Optional<LockStatus> reusableStatus =
+        status.filter(lockStatus ->
+            !lockStatus.has(LockStatus.Reason.PYTHON) && lockStatus.lock().isValidWith(plan.system().toolchain()));
     Config config =
-        old.map(input::configWithBinariesOf)
+        oldLock.map(input::configWithBinariesOf)
             .orElse(input.config())
-            .withSeedsAndAllowBinary(choice.seeds(), choice.allowBinary());
+            .withSeedsAndAllowBinary(updateOptions.seeds(), updateOptions.allowBinary());
 
-    // Only a build tells the version of a tool from a folder or a commit, so its users are asked
-    // again.
-    SortedMap<Release, LockedPackage> kept = new TreeMap<>();
-    usable.stream()
-        .flatMap(one -> one.held().stream())
-        .filter(entry -> !entry.isOrNeedsAnyOf(choice.upgrades()))
+    // The version of a build tool from a folder or a Git commit is only known after building it, so
+    // packages that use such a tool are always resolved again.
+    SortedMap<Release, LockedPackage> retainedEntries = new TreeMap<>();
+    reusableStatus.stream()
+        .flatMap(lockStatus -> lockStatus.upToDateEntries().stream())
+        .filter(entry -> !entry.isOrNeedsAnyOf(updateOptions.upgrades()))
         .filter(entry ->
             entry.buildRequirements().stream()
                 .map(Release::name)
                 .noneMatch(input.installer().nonIndexSources().keySet()::contains))
-        .forEach(entry -> kept.put(entry.release(), entry.withRequested(false)));
+        .forEach(entry -> retainedEntries.put(entry.release(), entry.withRequested(false)));
 
-    List<PackagePlan> lines = new ArrayList<>();
-    List<PackagePlan> requested = new ArrayList<>();
-    List<PublishedWheelPlan> published = new ArrayList<>();
+    List<PackagePlan> unlockedPackages = new ArrayList<>();
+    List<PackagePlan> lockedPackages = new ArrayList<>();
+    List<PublishedWheelPlan> publishedWheels = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
-      Optional<LockedPackage> before =
-          usable.map(one -> one.entries().get(line)).map(entry -> kept.get(entry.release()));
-      if (input.takesPublished(line, plan.request().packages(), plan.python().target())) {
-        boolean renewed = choice.upgrades().contains(line.project().orElseThrow());
-        published.add(
+      Optional<LockedPackage> oldEntry =
+          reusableStatus.map(lockStatus -> lockStatus.entries().get(line)).map(entry -> retainedEntries.get(entry.release()));
+      if (input.usesPublishedWheel(line, plan.request().packages(), plan.python().target())) {
+        boolean isUpgraded = updateOptions.upgrades().contains(line.project().orElseThrow());
+        publishedWheels.add(
             new PublishedWheelPlan(
                 line,
-                renewed ? Optional.empty() : usable.map(one -> one.published().get(line)),
-                Optional.of(beside.file())));
+                isUpgraded ? Optional.empty() : reusableStatus.map(lockStatus -> lockStatus.publishedWheels().get(line)),
+                Optional.of(lockFile.file())));
       } else {
         Optional<PinSource.Locked> pins =
-            before.map(entry -> new PinSource.Locked(beside.file(), old.orElseThrow(), entry));
-        List<PackagePlan> plans = pins.isPresent() ? requested : lines;
+            oldEntry.map(entry -> new PinSource.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
+        List<PackagePlan> plans = pins.isPresent() ? lockedPackages : unlockedPackages;
         plans.add(PackagePlan.of(line, config, pins, input.installer()));
       }
     }
     return new LockPlan(
-        plan.withPackages(lines, published, List.of()),
-        beside.file(),
+        plan.withPackages(unlockedPackages, publishedWheels, List.of()),
+        lockFile.file(),
         fromSource,
         config,
-        requested,
-        kept,
-        old.filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
+        lockedPackages,
+        retainedEntries,
+        oldLock.filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
             .map(BuildLock::requirements)
             .orElseGet(TreeMap::new),
-        choice.cachePolicy(),
+        updateOptions.cachePolicy(),
         plan.system()
             .toolchain()
-            .filter(shared -> shared.spec().isHermetic() && choice.isUpgrade())
-            .map(shared -> new CondaUpgradeScope(choice.upgrades(), choice.bundledLibraries(), shared)));
+            .filter(toolchain -> toolchain.spec().isHermetic() && updateOptions.isUpgrade())
+            .map(toolchain -> new CondaUpgradeScope(updateOptions.upgrades(), updateOptions.bundledLibraries(), toolchain)));
   }
 }

@@ -40,277 +40,283 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// The one answer to "what is outdated in this lock?", for one Python. It downloads nothing and
-/// starts no program.
+/// Lists what is outdated in a build lock, for one Python. All commands share this check, which
+/// downloads nothing and starts no process.
 ///
-/// @param entries the entry of each line that is built, if the lock has its sdist
-/// @param published the wheel of each line that is taken as published, if the lock has one that the
-///   line permits
+/// @param entries the lock entry of each requirement that is built, if the lock has its sdist
+/// @param publishedWheels the locked wheel of each `only-binary` requirement, if the lock has one
+///   that the requirement permits
 public record LockStatus(
     BuildLock lock,
     Map<RequirementLine, LockedPackage> entries,
-    Map<RequirementLine, DistributionFile> published,
+    Map<RequirementLine, DistributionFile> publishedWheels,
     List<Difference> differences) {
 
-  /// Why a lock is outdated.
+  /// The reasons why a build lock can be outdated.
   public enum Reason {
-    /// It is missing, or cannot be read.
+    /// The lock is missing or cannot be read.
     UNREADABLE,
-    /// It has other Pythons, platforms, build rules, groups or extras than the settings choose.
+    /// The lock's Pythons, platforms, build rules, groups or extras differ from the settings.
     CHOICES,
     PYTHON,
     TOOLCHAIN,
-    /// It lacks a line, or has a package that the input lacks.
+    /// The lock lacks a requirement, or has a package that is not in the input file.
     PACKAGES,
-    /// It has a package of the input that this run does not build.
+    /// The lock has a package that is in the input file, but that this run does not build.
     UNSELECTED,
+    /// The lock's published wheels do not match the `only-binary` requirements.
     PUBLISHED,
     SETTINGS,
     INSTALLER_SETTINGS,
-    /// The date of the build tools.
+    /// The build tools were resolved with a different cutoff date.
     DATE,
-    /// The project takes a build tool from elsewhere, or builds it from source.
+    /// The project now gets a build tool from another location, or builds it from source.
     TOOL_SOURCE
   }
 
-  /// One way in which a lock is outdated.
+  /// One way in which a build lock is outdated.
   ///
-  /// @param entry the package that must be locked again, if it is one alone
-  public record Difference(Reason reason, Optional<Release> entry, String text) {
-    public Difference(Reason reason, String text) {
-      this(reason, Optional.empty(), text);
+  /// @param release the package to lock again, if the difference affects only one
+  public record Difference(Reason reason, Optional<Release> release, String message) {
+    public Difference(Reason reason, String message) {
+      this(reason, Optional.empty(), message);
     }
 
-    /// Whether another machine may find the same lock up to date, as it has another Python or other
-    /// settings of pip and uv. A rebuild detects any effect of this on a wheel.
-    public boolean mayDependOnMachine(LockOptions kind) {
+    /// Returns true if the lock may be up to date on another machine, with a different Python or
+    /// different pip and uv settings. A rebuild detects any effect that this has on a wheel.
+    public boolean mayDependOnMachine(LockOptions lockOptions) {
       return reason == Reason.INSTALLER_SETTINGS
           || reason == Reason.DATE
-          || (reason == Reason.PYTHON && !kind.hermetic());
+          || (reason == Reason.PYTHON && !lockOptions.hermetic());
     }
   }
 
-  /// Compares the lock of a requirements file with the lines that apply to `python`.
+  /// Compares the build lock of a requirements file with the requirements that apply to `python`.
   public static LockStatus of(
-      MultiTargetLock all, LockedInterpreter python, RequirementsInput input, BuildRequest request) {
-    LockStatus status = start(all.bestMatch(python.target()), python, request.settings());
-    LockOptions kind = LockOptions.of(all);
+      MultiTargetLock multiTargetLock, LockedInterpreter python, RequirementsInput input, BuildRequest request) {
+    LockStatus status = comparePythonAndToolchain(multiTargetLock.bestMatch(python.target()), python, request.settings());
+    LockOptions lockOptions = LockOptions.of(multiTargetLock);
     request
         .packages()
         .stated()
         .map(PackageSelection.Stated::kind)
-        .filter(wanted ->
+        .filter(configuredOptions ->
             request.bundle().isEmpty()
-                && !(wanted.withPythons(wanted.minorVersions()).equals(kind)
-                    && (!kind.hermetic() || kind.targets().equals(all.targets()))))
+                && !(configuredOptions.withPythons(configuredOptions.minorVersions()).equals(lockOptions)
+                    && (!lockOptions.hermetic() || lockOptions.targets().equals(multiTargetLock.targets()))))
         .ifPresent(
-            wanted -> status.add(Reason.CHOICES, "it is for " + kind + "; you chose " + wanted));
+            configuredOptions -> status.addDifference(Reason.CHOICES, "it is for " + lockOptions + "; you chose " + configuredOptions));
     if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
-      status.compareToolchain(input.config());
+      status.compareConfiguredToolchain(input.config());
     }
-    status.compareLines(input, request.packages(), python.target());
+    status.compareRequirements(input, request.packages(), python.target());
     status.entries.forEach(
-        (line, entry) -> status.compare(entry, Optional.of(line), input, request.settings()));
+        (line, entry) -> status.compareEntry(entry, Optional.of(line), input, request.settings()));
     status.lock.packages().values().stream()
         .filter(entry -> !entry.requested())
-        .forEach(tool -> status.compare(tool, Optional.empty(), input, request.settings()));
+        .forEach(tool -> status.compareEntry(tool, Optional.empty(), input, request.settings()));
     return status;
   }
 
-  /// The same for the lock of a project's own build tools.
+  /// Compares the build lock of a local project with the current Python and settings.
   public static LockStatus of(ProjectPlan project, Interpreter python, BuildSettings settings) {
-    LockStatus status = start(project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
-    status.compareTools(
-        status.lock.projectEntry(), project.installer(), project.currentSettings(), settings);
+    LockStatus status = comparePythonAndToolchain(project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
+    status.compareBuildTools(
+        status.lock.projectEntry(), project.installer(), project.currentInstallerSettings(), settings);
     return status;
   }
 
   public boolean has(Reason reason) {
-    return differences.stream().anyMatch(one -> one.reason() == reason);
+    return differences.stream().anyMatch(difference -> difference.reason() == reason);
   }
 
-  /// Whether an entry needs no new pins.
-  public boolean holds(LockedPackage entry) {
+  /// Returns true if the entry does not need to be locked again.
+  public boolean isUpToDate(LockedPackage entry) {
     return !has(Reason.PYTHON)
         && (!entry.requested() || entries.containsValue(entry))
-        && differences.stream().noneMatch(one -> one.entry().equals(Optional.of(entry.release())));
+        && differences.stream().noneMatch(difference -> difference.release().equals(Optional.of(entry.release())));
   }
 
-  /// The entries that need no new pins.
-  List<LockedPackage> held() {
-    return lock.packages().values().stream().filter(this::holds).toList();
+  List<LockedPackage> upToDateEntries() {
+    return lock.packages().values().stream().filter(this::isUpToDate).toList();
   }
 
-  /// Throws unless wheels may come from this lock as it is. That allows a part of its packages, and
-  /// other settings of the installer.
+  /// Throws if the lock must be updated before wheels are built from it. Building only some of its
+  /// packages is allowed, and so are differences in published wheels, installer settings and cutoff
+  /// date.
   public void requireUsable(PinFile file) {
-    Set<Reason> tolerated =
+    Set<Reason> toleratedReasons =
         EnumSet.of(Reason.UNSELECTED, Reason.PUBLISHED, Reason.INSTALLER_SETTINGS, Reason.DATE);
     AsamanException.throwIfAny(
         differences.stream()
-            .filter(one -> !tolerated.contains(one.reason()))
-            .<Problem>map(one -> new Problem.StaleLock(file, one.text(), ""))
+            .filter(difference -> !toleratedReasons.contains(difference.reason()))
+            .<Problem>map(difference -> new Problem.StaleLock(file, difference.message(), ""))
             .distinct()
             .toList());
   }
 
-  private static LockStatus start(BuildLock lock, LockedInterpreter python, BuildSettings settings) {
+  private static LockStatus comparePythonAndToolchain(BuildLock lock, LockedInterpreter python, BuildSettings settings) {
     LockStatus status =
         new LockStatus(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     if (!lock.isFor(python)) {
-      status.add(Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
+      status.addDifference(Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
     }
     if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
-      status.add(Reason.TOOLCHAIN, "it has another toolchain");
+      status.addDifference(Reason.TOOLCHAIN, "it has another toolchain");
     }
     return status;
   }
 
-  /// Applies the setting `toolchain` in commands that have no such option, such as `verify wheels`.
-  private void compareToolchain(Config config) {
-    Optional<ToolchainSpec> stated =
+  /// Checks the lock against the `toolchain` setting, for commands without a `--toolchain` option,
+  /// such as `verify wheels`.
+  private void compareConfiguredToolchain(Config config) {
+    Optional<ToolchainSpec> configuredSpec =
         ExceptionTranslator.parse(
             () -> config.option("--toolchain").map(ToolchainSpec::parse),
             reason ->
                 AsamanException.badFile(config.file(), reason, "correct the setting 'toolchain'"));
-    if (!ToolchainOptions.ofCompilers(stated).isSatisfiedBy(lock.toolchain())) {
-      add(Reason.TOOLCHAIN, "it has another toolchain than your settings name");
+    if (!ToolchainOptions.ofCompilers(configuredSpec).isSatisfiedBy(lock.toolchain())) {
+      addDifference(Reason.TOOLCHAIN, "it has another toolchain than your settings name");
     }
   }
 
-  private void compareLines(RequirementsInput input, PackageSelection choice, PythonTarget target) {
-    List<LockedPackage> requested = lock.requestedPackages();
-    Set<LockedPackage> ofBuilt = Collections.newSetFromMap(new IdentityHashMap<>());
+  private void compareRequirements(RequirementsInput input, PackageSelection selection, PythonTarget target) {
+    List<LockedPackage> requestedEntries = lock.requestedPackages();
+    Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
-      if (input.takesPublished(line, choice, target)) {
+      if (input.usesPublishedWheel(line, selection, target)) {
         lock.findPublishedWheel(line)
             .filter(wheel -> new PublishedWheelCheck(lock, line, wheel).isPlausible())
             .ifPresentOrElse(
-                wheel -> published.put(line, wheel),
-                () -> add(Reason.PUBLISHED, "it lacks the published wheel of " + line.target()));
+                wheel -> publishedWheels.put(line, wheel),
+                () -> addDifference(Reason.PUBLISHED, "it lacks the published wheel of " + line.target()));
         continue;
       }
-      List<LockedPackage> named = requested.stream().filter(entry -> entry.matchesName(line)).toList();
-      ofBuilt.addAll(named);
-      named.stream()
+      List<LockedPackage> candidates = requestedEntries.stream().filter(entry -> entry.matchesName(line)).toList();
+      candidateEntries.addAll(candidates);
+      candidates.stream()
           .filter(entry -> entry.satisfies(line))
           .findFirst()
           .ifPresentOrElse(
-              entry -> entries.put(line, entry), () -> add(Reason.PACKAGES, whyNot(named, line)));
+              entry -> entries.put(line, entry), () -> addDifference(Reason.PACKAGES, describeMismatch(candidates, line)));
     }
-    Set<Release> used =
+    Set<Release> usedReleases =
         entries.values().stream().map(LockedPackage::release).collect(Collectors.toSet());
-    for (LockedPackage entry : requested) {
-      boolean replaced = ofBuilt.contains(entry) && has(Reason.PACKAGES);
-      if (!used.contains(entry.release()) && !replaced) {
-        boolean ofInput =
+    for (LockedPackage entry : requestedEntries) {
+      boolean isReplaced = candidateEntries.contains(entry) && has(Reason.PACKAGES);
+      if (!usedReleases.contains(entry.release()) && !isReplaced) {
+        boolean isInInput =
             input.omissions().isOmittedByGroupOrExtra(entry.release())
                 || input.lines().stream().anyMatch(entry::matchesName);
-        add(
-            ofInput ? Reason.UNSELECTED : Reason.PACKAGES,
+        addDifference(
+            isInInput ? Reason.UNSELECTED : Reason.PACKAGES,
             entry.release().subject() + " is locked, and no line asks for it");
       }
     }
     lock.publishedWheels().stream()
-        .filter(wheel -> !published.containsValue(wheel))
+        .filter(wheel -> !publishedWheels.containsValue(wheel))
         .forEach(wheel ->
-            add(
+            addDifference(
                 Reason.PUBLISHED,
                 "it takes the published " + wheel.filename() + ", and you did not choose that"));
   }
 
-  private static String whyNot(List<LockedPackage> others, RequirementLine line) {
-    if (others.isEmpty()) {
+  private static String describeMismatch(List<LockedPackage> candidates, RequirementLine line) {
+    if (candidates.isEmpty()) {
       return line.target() + " is not locked";
     }
-    Release release = others.getFirst().release();
+    Release release = candidates.getFirst().release();
     return line.target().allows(release.version())
         ? release.subject() + " is locked with another sdist than the requirements name"
         : release.subject() + " is locked, and " + line.target() + " is asked for";
   }
 
-  /// @param line it may add to the settings file
-  private void compare(
+  /// Compares an entry's locked settings and build tools with the current configuration.
+  ///
+  /// @param line the entry's requirement, whose options may add to the settings file
+  private void compareEntry(
       LockedPackage entry,
       Optional<RequirementLine> line,
       RequirementsInput input,
       BuildSettings settings) {
     Release release = entry.release();
 
-    List<String> now =
+    List<String> currentSettings =
         new LockOrderSorter(entry.settings())
             .applyTo(
                 lock.defaults().mergeWithUserConfig(input.config().forDependency(release, line), entry.installer(), release))
             .lockLines();
-    if (!entry.settings().equals(now)) {
-      add(
+    if (!entry.settings().equals(currentSettings)) {
+      addDifference(
           Reason.SETTINGS,
           entry,
           release.subject()
               + " has different settings: "
-              + LockedSettingsCheck.describeChanges(entry.settings(), now));
+              + LockedSettingsCheck.describeChanges(entry.settings(), currentSettings));
     }
-    compareTools(entry, input.installer(), input.installer().forPackage(release.name()), settings);
+    compareBuildTools(entry, input.installer(), input.installer().forPackage(release.name()), settings);
     entry.buildRequirements().stream()
         .map(lock::requirement)
         .filter(tool -> tool.binaryOrigin().isPresent())
-        .forEach(tool -> compareBinary(entry, tool, input.configWithBinariesOf(lock)));
+        .forEach(tool -> checkBinaryAllowed(entry, tool, input.configWithBinariesOf(lock)));
   }
 
-  /// With `build-deps = "source"`, only the settings can let a build tool be a published wheel.
-  private void compareBinary(LockedPackage entry, LockedRequirement tool, Config config) {
-    boolean seed = tool.binaryOrigin().equals(Optional.of(BuildToolWheel.Origin.SEED));
-    if (!(seed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
-      add(
+  /// Adds a difference unless the settings allow the published wheel of this build tool. With
+  /// `build-deps = "source"`, the lock alone cannot allow it.
+  private void checkBinaryAllowed(LockedPackage entry, LockedRequirement tool, Config config) {
+    boolean isSeed = tool.binaryOrigin().equals(Optional.of(BuildToolWheel.Origin.SEED));
+    if (!(isSeed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
+      addDifference(
           Reason.TOOL_SOURCE,
           entry,
           "it takes the wheel of the build tool %s, which '%s' in your settings does not name"
-              .formatted(tool.release().subject(), seed ? "seed" : "allow-binary"));
+              .formatted(tool.release().subject(), isSeed ? "seed" : "allow-binary"));
     }
   }
 
-  private void compareTools(
-      LockedPackage entry, InstallerConfig installer, InstallerSettings now, BuildSettings settings) {
-    if (!entry.installer().isEquivalentTo(now)) {
-      add(
+  private void compareBuildTools(
+      LockedPackage entry, InstallerConfig installer, InstallerSettings currentSettings, BuildSettings settings) {
+    if (!entry.installer().isEquivalentTo(currentSettings)) {
+      addDifference(
           Reason.INSTALLER_SETTINGS,
           entry,
           "the settings of your installer changed ("
-              + LockedSettingsCheck.describeChanges(entry.installer().lockLines(), now.lockLines())
+              + LockedSettingsCheck.describeChanges(entry.installer().lockLines(), currentSettings.lockLines())
               + ")");
     }
     if (settings.asOf().isPresent()
         && entry.cutoff().isPresent()
         && !settings.asOf().equals(entry.cutoff())) {
-      add(Reason.DATE, entry, "its build tools are of another date");
+      addDifference(Reason.DATE, entry, "its build tools are of another date");
     }
     entry.buildRequirements().stream()
         .filter(tool ->
             !lock.requirement(tool).isSourceOnly()
                 && installer.needsSourceBuild(tool, entry.installer(), lock.fromSource()))
         .forEach(tool ->
-            add(
+            addDifference(
                 Reason.TOOL_SOURCE,
                 entry,
                 "it takes the wheel of the build tool "
                     + tool.subject()
                     + ", which your settings build from source"));
     entry.buildRequirements().stream()
-        .filter(tool -> hasMoved(lock.requirement(tool), installer))
+        .filter(tool -> hasSourceChanged(lock.requirement(tool), installer))
         .forEach(tool ->
-            add(
+            addDifference(
                 Reason.TOOL_SOURCE,
                 entry,
                 "its build tool " + tool.subject() + " is not the one that your project names"));
   }
 
-  /// An archive has an upload time if the index has it too. Then the index's wheels may stand for
-  /// it.
-  private boolean hasMoved(LockedRequirement tool, InstallerConfig installer) {
+  /// Returns true if a locked build tool does not come from the location that the project now
+  /// configures. Wheels from the index may replace a configured archive only if the index has that
+  /// archive too, which is the case if it has an upload time.
+  private boolean hasSourceChanged(LockedRequirement tool, InstallerConfig installer) {
     ProjectName name = tool.release().name();
-    InstallerConfig.Place place = installer.nonIndexSources().get(name);
-    if (place == null || place.folder().isPresent()) {
-      return tool.isFromProject() != (place != null);
+    InstallerConfig.Place location = installer.nonIndexSources().get(name);
+    if (location == null || location.folder().isPresent()) {
+      return tool.isFromProject() != (location != null);
     }
     return !tool.isSourceOnly()
         && installer
@@ -320,19 +326,19 @@ public record LockStatus(
             .isEmpty();
   }
 
-  private void add(Reason reason, String text) {
-    differences.add(new Difference(reason, text));
+  private void addDifference(Reason reason, String message) {
+    differences.add(new Difference(reason, message));
   }
 
-  private void add(Reason reason, LockedPackage entry, String text) {
-    differences.add(new Difference(reason, Optional.of(entry.release()), text));
+  private void addDifference(Reason reason, LockedPackage entry, String message) {
+    differences.add(new Difference(reason, Optional.of(entry.release()), message));
   }
 
-  /// What a build says if it keeps the installer's settings of the lock.
+  /// Returns warnings that the locked installer settings override the user's changed ones.
   Stream<String> warnings(Path file) {
     return differences.stream()
-        .filter(one -> one.reason() == Reason.INSTALLER_SETTINGS)
-        .map(one -> file + " decides, though " + one.text() + "; to apply them, run asaman lock")
+        .filter(difference -> difference.reason() == Reason.INSTALLER_SETTINGS)
+        .map(difference -> file + " decides, though " + difference.message() + "; to apply them, run asaman lock")
         .distinct();
   }
 }

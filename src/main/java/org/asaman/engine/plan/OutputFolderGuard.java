@@ -19,92 +19,94 @@ import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Keeps the output folder of a synced project from supplying inputs. Nobody reviews that folder,
-/// so a file there counts only if a line pins it by its hash.
-public record OutputFolderGuard(Path output, List<RequirementLine> lines) {
+/// Prevents the output folder of a synced project from supplying build inputs. Nobody reviews that
+/// folder, so a file in it is used only if a requirement pins its hash.
+public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) {
 
-  /// Replaces each place inside the folder with its pinned files.
-  IndexOptions limit(IndexOptions index) {
-    List<URI> inside =
+  /// Replaces each extra index or `--find-links` location inside the output folder with its
+  /// hash-pinned files. Throws if the main index is inside the folder.
+  IndexOptions restrict(IndexOptions options) {
+    List<URI> outputLocations =
         Stream.concat(
-                index.findLinks().stream(),
+                options.findLinks().stream(),
                 Stream.of(
-                        index.index().stream(),
-                        index.extraIndexes().stream(),
-                        index.configuredIndexes().stream().flatMap(source -> source.index().stream()))
-                    .flatMap(all -> all)
+                        options.index().stream(),
+                        options.extraIndexes().stream(),
+                        options.configuredIndexes().stream().flatMap(source -> source.index().stream()))
+                    .flatMap(urls -> urls)
                     .map(IndexUrl::url))
-            .filter(this::holds)
+            .filter(this::contains)
             .toList();
-    if (inside.isEmpty()) {
-      return index;
+    if (outputLocations.isEmpty()) {
+      return options;
     }
     refuseIf(
-        index.index().filter(main -> holds(main.url())).isPresent(),
-        "the index lies in " + output + ", which must supply no input",
+        options.index().filter(mainIndex -> contains(mainIndex.url())).isPresent(),
+        "the index lies in " + outputFolder + ", which must supply no input",
         "move it to another folder");
     return new IndexOptions(
-        index.index(),
-        index.extraIndexes().stream().filter(extra -> !holds(extra.url())).toList(),
-        index.trustedHosts(),
-        index.noIndex(),
+        options.index(),
+        options.extraIndexes().stream().filter(extraIndex -> !contains(extraIndex.url())).toList(),
+        options.trustedHosts(),
+        options.noIndex(),
         Stream.concat(
-                index.findLinks().stream().filter(link -> !holds(link)),
-                inside.stream()
-                    .flatMap(place -> IndexOptions.localFolder(place).stream())
+                options.findLinks().stream().filter(link -> !contains(link)),
+                outputLocations.stream()
+                    .flatMap(location -> IndexOptions.localFolder(location).stream())
                     .flatMap(folder -> ProjectFiles.glob(folder, "*").stream())
-                    .filter(file -> pinning(file).isPresent())
+                    .filter(file -> findPinningRequirement(file).isPresent())
                     .map(Path::toUri))
             .distinct()
             .toList(),
-        index.configuredIndexes().stream()
-            .filter(source -> source.index().filter(one -> holds(one.url())).isEmpty())
+        options.configuredIndexes().stream()
+            .filter(source -> source.index().filter(index -> contains(index.url())).isEmpty())
             .toList());
   }
 
-  /// The line that has the hash of a file.
-  public Optional<RequirementLine> pinning(Path file) {
-    DistributionFile named = DistributionFile.of(file.toUri());
+  /// Returns the requirement that pins the hash of `file`, if any.
+  public Optional<RequirementLine> findPinningRequirement(Path file) {
+    DistributionFile distribution = DistributionFile.of(file.toUri());
     return lines.stream()
         .filter(line ->
-            line.project().flatMap(named::version).filter(line.target()::allows).isPresent()
-                || line.target().fileName().equals(Optional.of(named.filename())))
+            line.project().flatMap(distribution::version).filter(line.target()::allows).isPresent()
+                || line.target().fileName().equals(Optional.of(distribution.filename())))
         .filter(
             line -> FileHasher.matchesAny(file, line.hashes()) || FileHasher.matchesAny(file, line.wheelHashes()))
         .findFirst();
   }
 
-  /// Whether a line names a place in the folder as its source.
-  public boolean supplies(RequirementLine line) {
+  /// Returns true if the requirement's path, URL or index is inside the output folder.
+  public boolean isSourceOf(RequirementLine line) {
     return switch (line.target()) {
-      case RequirementTarget.ArchivePath archive -> holds(archive.path());
-      case RequirementTarget.Url url -> holds(url.uri());
+      case RequirementTarget.ArchivePath archive -> contains(archive.path());
+      case RequirementTarget.Url url -> contains(url.uri());
       case RequirementTarget.Named _ ->
           line.index()
               .flatMap(LockedIndex::address)
-              .filter(address -> holds(address, Path.of(line.origin().file()).resolveSibling("")))
+              .filter(indexUrl -> contains(indexUrl, Path.of(line.origin().file()).resolveSibling("")))
               .isPresent();
       case RequirementTarget.Git _, RequirementTarget.NoArchive _ -> false;
     };
   }
 
-  /// Whether an address, or a path that begins at `base`, lies in the folder.
-  public boolean holds(String place, Path base) {
-    // It leads nowhere.
+  /// Returns true if `location`, a URL or a path relative to `base`, is inside the output folder.
+  public boolean contains(String location, Path base) {
+    // A malformed location cannot refer to the output folder.
     return ExceptionTranslator.parse(() ->
-            (place.contains("://") || place.startsWith("file:"))
-                ? holds(IndexOptions.parseLocation(place))
-                : holds(base.resolve(place)))
+            (location.contains("://") || location.startsWith("file:"))
+                ? contains(IndexOptions.parseLocation(location))
+                : contains(base.resolve(location)))
         .orElse(false);
   }
 
-  public boolean holds(URI place) {
-    return IndexOptions.localPath(place).filter(this::holds).isPresent();
+  public boolean contains(URI location) {
+    return IndexOptions.localPath(location).filter(this::contains).isPresent();
   }
 
-  /// A link in the folder may lead out of it, and one outside may lead in.
-  public boolean holds(Path path) {
+  /// Returns true if the path or any ancestor resolves into the output folder. This covers both
+  /// symlinks that point into the folder and symlinks that point out of it.
+  public boolean contains(Path path) {
     return Stream.iterate(path.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
-        .anyMatch(one -> RealPath.of(one).startsWith(RealPath.of(output)));
+        .anyMatch(ancestor -> RealPath.of(ancestor).startsWith(RealPath.of(outputFolder)));
   }
 }

@@ -13,49 +13,50 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// One package to build.
-public record PackagePlan(SdistRequest wanted, PinSource pins, InstallerConfig installer) {
-  public PackagePlan(SdistRequest wanted, Optional<PinSource.Locked> locked, InstallerConfig installer) {
-    this(wanted, locked.map(PinSource.class::cast).orElseGet(PinSource.None::new), installer);
+/// One package to build: where its sdist comes from, and what pins its build environment.
+public record PackagePlan(SdistRequest sdistRequest, PinSource pins, InstallerConfig installer) {
+  public PackagePlan(SdistRequest sdistRequest, Optional<PinSource.Locked> lockedPins, InstallerConfig installer) {
+    this(sdistRequest, lockedPins.map(PinSource.class::cast).orElseGet(PinSource.None::new), installer);
   }
 
-  /// The plan for a line of a requirements file, with its entry of asaman's lock if it has one.
+  /// Creates the plan for a requirement, with its entry in the build lock if it has one.
   public static PackagePlan of(
       RequirementLine line,
       Config config,
-      Optional<PinSource.Locked> locked,
+      Optional<PinSource.Locked> lockedPins,
       InstallerConfig installer) {
-    SdistRequest wanted =
-        new SdistRequest.Line(line, config, locked.map(pins -> pins.entry().sdist()));
-    return new PackagePlan(wanted, locked, installer);
+    SdistRequest sdistRequest =
+        new SdistRequest.Line(line, config, lockedPins.map(pins -> pins.entry().sdist()));
+    return new PackagePlan(sdistRequest, lockedPins, installer);
   }
 
-  public Optional<PinSource.Locked> locked() {
-    return pins instanceof PinSource.Locked entry ? Optional.of(entry) : Optional.empty();
+  public Optional<PinSource.Locked> lockedPins() {
+    return pins instanceof PinSource.Locked lockedPins ? Optional.of(lockedPins) : Optional.empty();
   }
 
-  /// The plan for another package of its lock, which it needs as a build tool.
-  public PackagePlan ofTool(Release release) {
-    PinSource.Locked user = locked().orElseThrow();
-    LockedPackage entry = Objects.requireNonNull(user.lock().packages().get(release));
+  /// Returns the plan for one of this package's build tools, which must be in the same build lock.
+  public PackagePlan planBuildTool(Release release) {
+    PinSource.Locked dependentPins = lockedPins().orElseThrow();
+    LockedPackage entry = Objects.requireNonNull(dependentPins.lock().packages().get(release));
     return new PackagePlan(
         new SdistRequest.ForBuild(release, List.of(), installer.config(), entry.source()),
-        new PinSource.Locked(user.pinFile(), user.lock(), entry),
+        new PinSource.Locked(dependentPins.pinFile(), dependentPins.lock(), entry),
         installer);
   }
 
-  /// The toolchain that its lock or record names.
+  /// Returns the toolchain pinned by this package's build lock or build record.
   public Optional<PinnedToolchain> toolchain() {
-    return pins instanceof PinSource.Recorded record
-        ? record.toolchain()
-        : locked().flatMap(entry -> entry.lock().toolchain());
+    return pins instanceof PinSource.Recorded recordedPins
+        ? recordedPins.toolchain()
+        : lockedPins().flatMap(lockedPins -> lockedPins.lock().toolchain());
   }
 
-  /// The installer's settings for its package. A lock decides, if there is one.
-  public InstallerSettings settings(ProjectName name) {
+  /// Returns the pip or uv settings for this package. Locked settings take precedence over the
+  /// current ones.
+  public InstallerSettings installerSettings(ProjectName name) {
     return switch (pins) {
-      case PinSource.Locked locked -> locked.entry().installer();
-      case PinSource.Project project -> project.plan().settings();
+      case PinSource.Locked lockedPins -> lockedPins.entry().installer();
+      case PinSource.Project project -> project.plan().installerSettings();
       case PinSource.None _, PinSource.Recorded _ -> installer.forPackage(name);
     };
   }

@@ -29,39 +29,41 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Finds the lock of a requirements file and gives every line its place in it.
+/// Finds the build lock of a requirements file, and matches each requirement to its lock entry.
 ///
-/// @param bundled the lock of the request's bundle, if there is one
+/// @param lockFile the build lock next to the requirements file
+/// @param bundleLock the build lock in the request's offline bundle, if any
 record PackagePlanner(
     RequirementsInput input,
-    InputFileCache.Lock beside,
+    InputFileCache.LazyLock lockFile,
     Interpreter interpreter,
     BuildRequest request,
-    Optional<BuildLock> bundled) {
+    Optional<BuildLock> bundleLock) {
 
-  /// Adds a plan for each line to one of the two lists, and says which lock is used.
-  void plan(List<PackagePlan> built, List<PublishedWheelPlan> taken, ProgressListener listener) {
+  /// Adds a plan for each requirement to `packages` or `publishedWheels`, and reports which build
+  /// lock is used.
+  void plan(List<PackagePlan> packages, List<PublishedWheelPlan> publishedWheels, ProgressListener listener) {
     Path file = BuildLockFile.pathFor(input.path());
-    boolean ignored = !request.settings().isolation();
-    Optional<BuildLock> lock = ignored ? Optional.empty() : lock(file);
-    if (ignored && Files.exists(file)) {
+    boolean isLockIgnored = !request.settings().isolation();
+    Optional<BuildLock> lock = isLockIgnored ? Optional.empty() : selectLock(file);
+    if (isLockIgnored && Files.exists(file)) {
       listener.note(file + " is not used: --no-isolation installs nothing");
     }
     if (!request.packages().isSynced()) {
-      nameIdle(lock, listener);
+      reportUnusedSettings(lock, listener);
     }
-    // Without a table in the settings, the lock may choose published wheels.
-    PackageSelection choice =
+    // Without a `[tool.asaman.sync]` table, the lock may select published wheels too.
+    PackageSelection selection =
         request.packages().stated().isPresent()
             ? request.packages()
             : request.packages().withOnlyBinaryFrom(lock.stream().toList(), input.lines());
-    List<RequirementLine> lines = new ArrayList<>();
+    List<RequirementLine> linesToBuild = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
-      Optional<DistributionFile> wheel = lock.flatMap(one -> one.findPublishedWheel(line));
-      if (input.takesPublished(line, choice, interpreter.target())) {
-        taken.add(new PublishedWheelPlan(line, wheel, Optional.of(pinFile())));
+      Optional<DistributionFile> wheel = lock.flatMap(buildLock -> buildLock.findPublishedWheel(line));
+      if (input.usesPublishedWheel(line, selection, interpreter.target())) {
+        publishedWheels.add(new PublishedWheelPlan(line, wheel, Optional.of(pinFile())));
       } else {
-        lines.add(line);
+        linesToBuild.add(line);
       }
     }
     if (lock.isEmpty()) {
@@ -69,73 +71,74 @@ record PackagePlanner(
         throw AsamanException.badFile(
             file,
             "not found, and " + request.lockedBy().get() + " needs it",
-            "make it with " + command());
+            "make it with " + lockCommand());
       }
-      lines.forEach(line ->
-          built.add(PackagePlan.of(line, input.config(), Optional.empty(), input.installer())));
+      linesToBuild.forEach(line ->
+          packages.add(PackagePlan.of(line, input.config(), Optional.empty(), input.installer())));
       return;
     }
-    Path shown = pinFile().path();
+    Path lockPath = pinFile().path();
     if (request.bundle().isPresent()) {
       requireNoNetwork(lock.get());
     }
     if (request.settings().buildsToolsFromSource() && !lock.get().fromSource()) {
       throw AsamanException.badFile(
-          shown,
+          lockPath,
           "does not say how to build the build tools from source",
-          "make it with " + command());
+          "make it with " + lockCommand());
     }
     refuseIf(
-        request.settings().asOf().filter(asked -> !isAsOf(lock.get(), asked)).isPresent(),
-        "--exclude-newer has no effect with the lock file " + shown,
+        request.settings().asOf().filter(cutoff -> !wasLockedWithCutoff(lock.get(), cutoff)).isPresent(),
+        "--exclude-newer has no effect with the lock file " + lockPath,
         "use it with asaman lock");
     LockStatus status =
         LockStatus.of(
-            bundled.map(one -> new MultiTargetLock(List.of(one))).or(beside.content()).orElseThrow(),
+            bundleLock.map(buildLock -> new MultiTargetLock(List.of(buildLock))).or(lockFile.content()).orElseThrow(),
             LockedInterpreter.of(interpreter),
             input,
-            request.withPackages(choice));
+            request.withPackages(selection));
     if (status.has(LockStatus.Reason.TOOLCHAIN)) {
-      throw otherToolchain(shown, lock.get());
+      throw toolchainMismatchError(lockPath, lock.get());
     }
     status.requireUsable(pinFile());
     if (!request.packages().isSynced()) {
-      listener.note("using the build tools pinned in " + shown);
+      listener.note("using the build tools pinned in " + lockPath);
     }
-    lock.get().pythonMismatchWarning(interpreter).ifPresent(text -> listener.warn(shown + " " + text));
-    status.warnings(shown).forEach(listener::warn);
-    for (RequirementLine line : lines) {
+    lock.get().pythonMismatchWarning(interpreter).ifPresent(message -> listener.warn(lockPath + " " + message));
+    status.warnings(lockPath).forEach(listener::warn);
+    for (RequirementLine line : linesToBuild) {
       PinSource.Locked pins =
           new PinSource.Locked(
               pinFile(), lock.get(), Objects.requireNonNull(status.entries().get(line)));
-      built.add(PackagePlan.of(line, input.config(), Optional.of(pins), input.installer()));
+      packages.add(PackagePlan.of(line, input.config(), Optional.of(pins), input.installer()));
     }
   }
 
-  private AsamanException otherToolchain(Path shown, BuildLock lock) {
-    ToolchainOptions asked = request.settings().toolchain();
+  private AsamanException toolchainMismatchError(Path lockPath, BuildLock lock) {
+    ToolchainOptions toolchainOptions = request.settings().toolchain();
     return AsamanException.badFile(
-        shown,
-        asked.hermetic() && lock.hermeticToolchain().isEmpty()
+        lockPath,
+        toolchainOptions.hermetic() && lock.hermeticToolchain().isEmpty()
             ? "is not hermetic"
-            : "does not pin the toolchain " + asked.spec().orElseThrow(),
-        "run " + command() + " " + asked.toCommandLine());
+            : "does not pin the toolchain " + toolchainOptions.spec().orElseThrow(),
+        "run " + lockCommand() + " " + toolchainOptions.toCommandLine());
   }
 
-  private Optional<BuildLock> lock(Path file) {
-    Optional<BuildLock> own = beside.of(interpreter);
-    if (bundled.isEmpty()) {
-      return own;
+  private Optional<BuildLock> selectLock(Path file) {
+    Optional<BuildLock> localLock = lockFile.nearestTo(interpreter);
+    if (bundleLock.isEmpty()) {
+      return localLock;
     }
-    if (own.isPresent()
-        && !BuildLockWriter.renderPortable(own.get().restrictTo(bundled.get().packages().keySet()))
-            .equals(BuildLockWriter.renderPortable(bundled.get()))) {
+    if (localLock.isPresent()
+        && !BuildLockWriter.renderPortable(localLock.get().restrictTo(bundleLock.get().packages().keySet()))
+            .equals(BuildLockWriter.renderPortable(bundleLock.get()))) {
       throw AsamanException.staleLock(pinFile(), "it was made with a different " + file);
     }
-    return bundled;
+    return bundleLock;
   }
 
-  /// A bundle stands for a build that reaches nothing else.
+  /// Throws if a locked package has `allow-network`, because a build from a bundle must stay
+  /// offline.
   private void requireNoNetwork(BuildLock lock) {
     for (Release release : lock.packages().keySet()) {
       if (input.config().forPackage(release.name(), release.version()).allowsNetwork()) {
@@ -147,20 +150,20 @@ record PackagePlanner(
     }
   }
 
-  /// Says which settings are for nothing here: the name may be misspelt.
-  private void nameIdle(Optional<BuildLock> lock, ProgressListener listener) {
-    Set<ProjectName> known = new HashSet<>();
-    input.file().lines().forEach(line -> line.target().name().ifPresent(known::add));
-    lock.ifPresent(l -> l.packages().keySet().forEach(release -> known.add(release.name())));
+  /// Reports package settings that match no package, as the name may be misspelled.
+  private void reportUnusedSettings(Optional<BuildLock> lock, ProgressListener listener) {
+    Set<ProjectName> knownNames = new HashSet<>();
+    input.file().lines().forEach(line -> line.target().name().ifPresent(knownNames::add));
+    lock.ifPresent(buildLock -> buildLock.packages().keySet().forEach(release -> knownNames.add(release.name())));
     input.config().entries().stream()
         .map(Config.PackageEntry::name)
-        .filter(name -> !known.contains(name))
+        .filter(name -> !knownNames.contains(name))
         .distinct()
         .map(name -> ": no package here is " + name + ", so its settings change nothing")
-        .forEach(text -> listener.note(input.config().file() + text));
+        .forEach(message -> listener.note(input.config().file() + message));
   }
 
-  private String command() {
+  private String lockCommand() {
     return "asaman lock "
         + (request.settings().buildsToolsFromSource() ? "--build-deps=source " : "")
         + input.path();
@@ -170,14 +173,15 @@ record PackagePlanner(
     return request
         .bundle()
         .map(bundle -> new PinFile(bundle, PinFile.Kind.BUNDLE))
-        .orElse(beside.file());
+        .orElse(lockFile.file());
   }
 
-  /// A sync and a hermetic build write their lock with the same options as they build with.
-  private boolean isAsOf(BuildLock lock, ResolutionCutoff asked) {
+  /// Returns true if a sync or a hermetic build created the lock with this cutoff date. Both lock
+  /// and build with the same options, so their `--exclude-newer` must not be rejected.
+  private boolean wasLockedWithCutoff(BuildLock lock, ResolutionCutoff cutoff) {
     return (lock.hermeticToolchain().isPresent() || request.packages().isSynced())
         && lock.packages().values().stream()
-            .flatMap(one -> one.cutoff().stream())
-            .allMatch(date -> date.instant().equals(asked.instant()));
+            .flatMap(entry -> entry.cutoff().stream())
+            .allMatch(date -> date.instant().equals(cutoff.instant()));
   }
 }

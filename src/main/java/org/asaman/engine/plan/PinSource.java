@@ -14,12 +14,12 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.problem.PinFile;
 
-/// What decides the build tools, compilers and libraries of one package.
+/// The source of the pins for one package's build tools, compilers and libraries.
 public sealed interface PinSource {
-  /// They are chosen as of a date.
+  /// Nothing is pinned, so versions are resolved as of a cutoff date.
   record None() implements PinSource {}
 
-  /// An entry of asaman's lock.
+  /// Pins from an entry of the build lock.
   record Locked(PinFile pinFile, BuildLock lock, LockedPackage entry) implements PinSource {
     public Path file() {
       return pinFile.path();
@@ -29,12 +29,13 @@ public sealed interface PinSource {
       return lock.hermeticToolchain().isPresent();
     }
 
-    /// Markers are evaluated for the Python among the shared packages of a hermetic lock. Throws
-    /// unless the lock names that Python, and this build gets no other.
-    public void requirePython(Interpreter shared) {
-      LockedInterpreter actual = LockedInterpreter.of(shared);
-      if (pinsPython() && !actual.equals(lock.interpreter())) {
-        throw pinFile.refuse("it names " + lock.interpreter() + ", but pins " + actual);
+    /// Throws if a hermetic lock declares a different Python than its shared toolchain contains, or
+    /// if this entry pins its own Python. Markers are evaluated for the shared Python, so the build
+    /// must use that one.
+    public void requireLockedPython(Interpreter sharedPython) {
+      LockedInterpreter actualPython = LockedInterpreter.of(sharedPython);
+      if (pinsPython() && !actualPython.equals(lock.interpreter())) {
+        throw pinFile.refuse("it names " + lock.interpreter() + ", but pins " + actualPython);
       }
       if (entry.pins().packages().stream().anyMatch(pin -> pin.name().equals("python"))) {
         throw pinFile.refuse(
@@ -43,21 +44,21 @@ public sealed interface PinSource {
     }
   }
 
-  /// What a build record claims.
+  /// Pins from a build record, which is an unverified claim.
   ///
-  /// @param tools empty if asaman chooses them, as a build does
+  /// @param tools empty if asaman must resolve the build tools, as in a normal build
   record Recorded(
       PinFile file,
       Optional<List<PinnedBuildRequirement>> tools,
-      List<String> dynamic,
+      List<String> dynamicRequires,
       LockedCrates crates,
       Optional<PinnedToolchain> toolchain,
-      PackagePins own)
+      PackagePins packagePins)
       implements PinSource {}
 
-  /// The sdist and the wheel of a project folder share their tools: those of its lock, or else of
-  /// one date.
+  /// Pins for a local project, whose sdist and wheel use the same build tools: either locked, or
+  /// resolved with the same cutoff date.
   ///
-  /// @param own what the build of its sdist got
-  record Project(ProjectPlan plan, ResolutionCutoff date, PackagePins own) implements PinSource {}
+  /// @param packagePins the pins that the project's sdist was built with
+  record Project(ProjectPlan plan, ResolutionCutoff cutoff, PackagePins packagePins) implements PinSource {}
 }

@@ -23,15 +23,15 @@ import org.asaman.formats.requirements.RequirementLine;
 final class ProjectIndexCollector {
   private ProjectIndexCollector() {}
 
-  static List<ConfiguredIndex> read(
+  static List<ConfiguredIndex> collect(
       BuildRequest request,
       List<RequirementLine> lines,
-      BuildContext host,
+      BuildContext context,
       Map<String, String> markers) {
     if (request.index().noIndex() || request.bundle().isPresent()) {
       return List.of();
     }
-    DefaultIndex publicIndex = new DefaultIndex(host.uv(), host.hostFileCache());
+    DefaultIndex defaultIndex = new DefaultIndex(context.uv(), context.hostFileCache());
     List<Path> files = new ArrayList<>();
     request.requirements().stream().map(DependencyFileReader::withStandardLockName).forEach(files::add);
     request.projects().forEach(folder -> files.add(folder.resolve("pyproject.toml")));
@@ -41,32 +41,32 @@ final class ProjectIndexCollector {
     return LockedIndexPins.apply(
         files.stream()
             .flatMap(file ->
-                PackageManagerSettings.readIndexes(file, host.environment(), markers, publicIndex).stream())
-            .map(source ->
-                isThisServer(source, request.index().ownPort()) ? source.withoutUrl() : source)
+                PackageManagerSettings.readIndexes(file, context.environment(), markers, defaultIndex).stream())
+            .map(configuredIndex ->
+                isThisServer(configuredIndex, request.index().ownPort()) ? configuredIndex.withoutUrl() : configuredIndex)
             .distinct()
             .toList(),
         lines);
   }
 
-  /// A project that installs from `asaman serve` names it as its index. The server must not ask
-  /// itself.
-  private static boolean isThisServer(ConfiguredIndex source, OptionalInt port) {
-    return source
+  /// Returns true if the index is this `asaman serve` process. A project that installs from the
+  /// server configures it as an index, and the server must not query itself.
+  private static boolean isThisServer(ConfiguredIndex configuredIndex, OptionalInt serverPort) {
+    return configuredIndex
         .index()
         .map(IndexUrl::url)
         .filter(url ->
             url.getHost() != null
-                && port.equals(OptionalInt.of(port(url)))
-                && isThisMachine(url.getHost()))
+                && serverPort.equals(OptionalInt.of(effectivePort(url)))
+                && isLocalHost(url.getHost()))
         .isPresent();
   }
 
-  private static int port(URI url) {
+  private static int effectivePort(URI url) {
     return url.getPort() >= 0 ? url.getPort() : "https".equals(url.getScheme()) ? 443 : 80;
   }
 
-  private static boolean isThisMachine(String host) {
+  private static boolean isLocalHost(String host) {
     try {
       for (InetAddress address : InetAddress.getAllByName(host)) {
         if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {

@@ -11,23 +11,23 @@ import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.project.LocalProjects;
 
-/// A project folder to build.
+/// A local project folder to build.
 ///
-/// @param lock its lock, if that is for this Python
-/// @param date that of its lock's build tools, also if the lock is for another Python
-/// @param strict as in [PinFile]
+/// @param lock the project's build lock, if it is for this Python
+/// @param cutoff the cutoff date of the locked build tools, even if the lock is for another Python
+/// @param strict true if a pin that cannot be checked is an error instead of a warning
 public record ProjectPlan(
     Path folder,
     InstallerConfig installer,
     Optional<BuildLock> lock,
-    Optional<ResolutionCutoff> date,
+    Optional<ResolutionCutoff> cutoff,
     boolean strict) {
   public static ProjectPlan unlocked(Path folder, InstallerConfig installer) {
-    return toLock(folder, installer, Optional.empty());
+    return forLocking(folder, installer, Optional.empty());
   }
 
   /// Plans a project that gets a new lock, which may keep the pins of `oldLock`.
-  static ProjectPlan toLock(Path folder, InstallerConfig installer, Optional<BuildLock> oldLock) {
+  static ProjectPlan forLocking(Path folder, InstallerConfig installer, Optional<BuildLock> oldLock) {
     return new ProjectPlan(folder, installer, oldLock, Optional.empty(), /* strict= */ false);
   }
 
@@ -35,12 +35,13 @@ public record ProjectPlan(
     return new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK, strict);
   }
 
-  /// The installer's settings for the project. Its lock decides, if there is one.
-  public InstallerSettings settings() {
-    return lock.map(pinned -> pinned.projectEntry().installer()).orElseGet(this::currentSettings);
+  /// Returns the pip or uv settings for the project. Locked settings take precedence over the
+  /// current ones.
+  public InstallerSettings installerSettings() {
+    return lock.map(buildLock -> buildLock.projectEntry().installer()).orElseGet(this::currentInstallerSettings);
   }
 
-  public InstallerSettings currentSettings() {
+  public InstallerSettings currentInstallerSettings() {
     return installer.forPackage(LocalProjects.readName(folder).orElse(SourcePackage.FOLDER.name()));
   }
 }

@@ -13,40 +13,42 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
 
-/// Decides what the lock of a project folder means for a run.
-record ProjectPlanner(BuildPlan run, InputFileCache files, ProgressListener listener) {
-  /// @param lockedBy the option or command that needs the lock
-  ProjectPlan toBuild(Path folder, InstallerConfig installer, Optional<String> lockedBy) {
-    return plan(folder, installer, lockedBy, /* strict= */ false);
+/// Plans the build of a local project folder, and checks whether its build lock applies to the run.
+record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressListener listener) {
+  /// Plans a build, using the project's build lock if it has one.
+  ///
+  /// @param lockRequiredBy the option or command that makes the lock mandatory, if any
+  ProjectPlan planBuild(Path folder, InstallerConfig installer, Optional<String> lockRequiredBy) {
+    return plan(folder, installer, lockRequiredBy, /* strict= */ false);
   }
 
   /// Plans a rebuild, which requires the project's lock and checks its pins strictly.
-  ProjectPlan toVerify(Path folder, InstallerConfig installer) {
+  ProjectPlan planVerification(Path folder, InstallerConfig installer) {
     return plan(folder, installer, Optional.of("asaman verify"), /* strict= */ true);
   }
 
   private ProjectPlan plan(
-      Path folder, InstallerConfig installer, Optional<String> lockedBy, boolean strict) {
-    BuildSettings settings = run.request().settings();
-    Interpreter python = run.python();
-    InputFileCache.Lock found = files.lockOfProject(folder);
-    Path file = found.file().path();
-    BuildLock lock = settings.isolation() ? found.of(python).orElse(null) : null;
+      Path folder, InstallerConfig installer, Optional<String> lockRequiredBy, boolean strict) {
+    BuildSettings settings = buildPlan.request().settings();
+    Interpreter python = buildPlan.python();
+    InputFileCache.LazyLock lockFile = inputFiles.lockOfProject(folder);
+    Path file = lockFile.file().path();
+    BuildLock lock = settings.isolation() ? lockFile.nearestTo(python).orElse(null) : null;
     if (lock == null) {
-      if (lockedBy.isPresent()) {
+      if (lockRequiredBy.isPresent()) {
         throw AsamanException.badFile(
             file,
-            "not found, and " + lockedBy.get() + " needs it",
+            "not found, and " + lockRequiredBy.get() + " needs it",
             "make it with asaman lock " + folder);
       }
       return ProjectPlan.unlocked(folder, installer);
     }
-    Optional<ResolutionCutoff> date = lock.projectEntry().cutoff();
+    Optional<ResolutionCutoff> lockedCutoff = lock.projectEntry().cutoff();
     refuseIf(
-        date.isPresent()
+        lockedCutoff.isPresent()
             && settings
                 .asOf()
-                .filter(asked -> !asked.instant().equals(date.get().instant()))
+                .filter(cutoff -> !cutoff.instant().equals(lockedCutoff.get().instant()))
                 .isPresent(),
         "--exclude-newer has no effect with the lock file " + file,
         "use it with asaman lock " + folder);
@@ -60,17 +62,17 @@ record ProjectPlanner(BuildPlan run, InputFileCache files, ProgressListener list
         new ProjectPlan(
             folder,
             installer,
-            Optional.of(lock).filter(one -> one.isFor(python)),
-            Optional.of(date.orElse(ResolutionCutoff.today(Instant.now()))),
+            Optional.of(lock).filter(buildLock -> buildLock.isFor(python)),
+            Optional.of(lockedCutoff.orElse(ResolutionCutoff.today(Instant.now()))),
             strict);
     if (plan.lock().isPresent()) {
       listener.note("using the build tools pinned in " + file);
-      lock.pythonMismatchWarning(python).ifPresent(text -> listener.warn(file + " " + text));
+      lock.pythonMismatchWarning(python).ifPresent(message -> listener.warn(file + " " + message));
       LockStatus status = LockStatus.of(plan, python, settings);
-      status.requireUsable(found.file());
+      status.requireUsable(lockFile.file());
       status.warnings(file).forEach(listener::warn);
-    } else if (lockedBy.isPresent() || lock.toolchain().isPresent()) {
-      throw AsamanException.staleLock(found.file(), "it is for " + lock.interpreter());
+    } else if (lockRequiredBy.isPresent() || lock.toolchain().isPresent()) {
+      throw AsamanException.staleLock(lockFile.file(), "it is for " + lock.interpreter());
     } else {
       listener.warn(
           file

@@ -23,13 +23,13 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 
-/// Finds the Python that a project installs for, and runs no program of the project or of a virtual
-/// environment.
+/// Finds the Python that a project uses, without running any executable from the project or from a
+/// virtual environment.
 ///
-/// @param inputs lock and requirements files; the first one decides
+/// @param inputs lock and requirements files; the first takes precedence
 public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environment) {
-  /// The environment to look for interpreters in. Its PATH has no virtual environment and no folder
-  /// of the checkout.
+  /// Returns the environment variables for interpreter discovery, with virtual environments and the
+  /// checkout's folders removed from `PATH`.
   Map<String, String> trustedEnvironment() {
     return TrackedEnvironment.of(environment)
         .with(
@@ -40,44 +40,46 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 .collect(Collectors.joining(File.pathSeparator)));
   }
 
-  /// The default interpreter: for an activated environment, the installation that it links to.
-  String defaultProgram() {
-    return activated()
+  /// Returns the base interpreter that the active virtual environment links to, if it is trusted,
+  /// and `python3` otherwise.
+  String defaultExecutable() {
+    return findActiveVenvPython()
         .map(RealPath::of)
-        .filter(program ->
-            isTrusted(program.resolveSibling(""))
-                && String.valueOf(program.getFileName()).matches("(python|pypy)[0-9.]*t?"))
+        .filter(executable ->
+            isTrusted(executable.resolveSibling(""))
+                && String.valueOf(executable.getFileName()).matches("(python|pypy)[0-9.]*t?"))
         .map(Path::toString)
         .orElse(BuildRequest.DEFAULT_PYTHON);
   }
 
-  /// The project's interpreter among those found; empty if it asks for none.
+  /// Returns the candidate that matches the project's Python version, or empty if the project
+  /// requests no version.
   ///
-  /// @param onHost false in a root, where an activated environment has no say
-  Optional<Interpreter> choose(List<Interpreter> found, boolean onHost, ProgressListener listener) {
+  /// @param onHost false inside a root file system, where the active virtual environment is ignored
+  Optional<Interpreter> choose(List<Interpreter> candidates, boolean onHost, ProgressListener listener) {
     List<PythonRequest> requests =
-        inputs.stream().flatMap(input -> requests(input, listener).stream()).distinct().toList();
-    Optional<Interpreter> chosen =
+        inputs.stream().flatMap(input -> readRequests(input, listener).stream()).distinct().toList();
+    Optional<Interpreter> selectedPython =
         requests.stream()
             .findFirst()
             .or(() ->
-                activated()
+                findActiveVenvPython()
                     .filter(_ -> onHost)
-                    .flatMap(program ->
-                        PythonRequest.ofEnvironment(program.resolveSibling("").resolveSibling(""))))
-            .map(request -> best(request, found));
-    chosen.ifPresent(python ->
+                    .flatMap(executable ->
+                        PythonRequest.ofEnvironment(executable.resolveSibling("").resolveSibling(""))))
+            .map(request -> findBestMatch(request, candidates));
+    selectedPython.ifPresent(python ->
         requests.stream()
-            .filter(other -> !other.accepts(python))
-            .forEach(other ->
+            .filter(request -> !request.accepts(python))
+            .forEach(request ->
                 listener.warn(
                     "%s asks for %s, and this run is for Python %s; choose with --python"
-                        .formatted(other.file(), other.name(), python.name().minor()))));
-    return chosen;
+                        .formatted(request.file(), request.name(), python.name().minor()))));
+    return selectedPython;
   }
 
-  private static Interpreter best(PythonRequest request, List<Interpreter> found) {
-    return found.stream()
+  private static Interpreter findBestMatch(PythonRequest request, List<Interpreter> candidates) {
+    return candidates.stream()
         .filter(request::accepts)
         .min(Comparator.comparing(python -> !python.version().equals(request.version())))
         .orElseThrow(() ->
@@ -87,18 +89,19 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 "install it, or name an interpreter with --python"));
   }
 
-  /// The one that counts comes first: uv replaces an environment that contradicts
-  /// `.python-version`.
-  public List<PythonRequest> requests(Path input, ProgressListener listener) {
+  /// Returns the Python versions requested by the virtual environment, the input file and
+  /// `.python-version`, in order of precedence. The order is reversed for `uv.lock`, because uv
+  /// recreates an environment that contradicts `.python-version`.
+  public List<PythonRequest> readRequests(Path input, ProgressListener listener) {
     List<Path> folders = projectFolders(input);
     List<PythonRequest> requests = new ArrayList<>();
-    String name =
+    String venvName =
         Optional.ofNullable(environment.get("UV_PROJECT_ENVIRONMENT"))
             .filter(value -> !value.isEmpty())
             .orElse(".venv");
     folders.stream()
         .limit(DependencyFileReader.isLock(input) ? 1 : folders.size())
-        .flatMap(folder -> PythonRequest.ofEnvironment(folder.resolve(name)).stream())
+        .flatMap(folder -> PythonRequest.ofEnvironment(folder.resolve(venvName)).stream())
         .findFirst()
         .ifPresent(requests::add);
     DependencyFileReader.preferredPython(input)
@@ -119,7 +122,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return PackageManager.UV.isProjectLock(input) ? requests.reversed() : requests;
   }
 
-  /// From the file's folder up to the top of its repository, or else to the current folder.
+  /// Returns the file's folder and its ancestors, up to the repository root or, outside a
+  /// repository, up to the current folder.
   public static List<Path> projectFolders(Path file) {
     List<Path> folders = new ArrayList<>();
     for (Path folder = file.toAbsolutePath().normalize().getParent();
@@ -135,21 +139,23 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .toList();
   }
 
-  private Optional<Path> activated() {
+  private Optional<Path> findActiveVenvPython() {
     return ExecutableSearchPath.of(environment)
         .find(BuildRequest.DEFAULT_PYTHON)
-        .filter(program -> isInEnvironment(program.resolveSibling("")));
+        .filter(executable -> isInVenv(executable.resolveSibling("")));
   }
 
   private boolean isTrusted(Path folder) {
     return folder.isAbsolute()
-        && !isInEnvironment(folder)
-        && !isInEnvironment(RealPath.of(folder))
-        && checkouts().noneMatch(RealPath.of(folder)::startsWith);
+        && !isInVenv(folder)
+        && !isInVenv(RealPath.of(folder))
+        && findCheckouts().noneMatch(RealPath.of(folder)::startsWith);
   }
 
-  /// The home folder and those above it hold the user's own Pythons, and are no checkout.
-  private Stream<Path> checkouts() {
+  /// Returns the project and repository roots around the inputs and the current folder. The home
+  /// folder and its ancestors are excluded, because they contain the user's own Python
+  /// installations.
+  private Stream<Path> findCheckouts() {
     Path home = RealPath.of(OperatingSystem.current().home(environment).orElse(Path.of("/")));
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
         .flatMap(file -> projectFolders(file).stream())
@@ -159,12 +165,13 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .filter(folder -> !home.startsWith(folder));
   }
 
-  /// An environment may hold a whole Python, at any depth. One in the root folder hides no Python
-  /// of the system.
-  private static boolean isInEnvironment(Path folder) {
+  /// Returns true if the folder is at any depth inside a virtual environment, which may contain a
+  /// whole Python installation. An environment at `/` does not count for deeper folders such as
+  /// `/usr/bin`, so that it cannot hide the system Python.
+  private static boolean isInVenv(Path folder) {
     return FileSnapshot.exists(folder.resolveSibling("pyvenv.cfg"))
         || Stream.iterate(
-                folder, above -> above != null && above.getNameCount() > 0, Path::getParent)
-            .anyMatch(above -> FileSnapshot.exists(above.resolve("pyvenv.cfg")));
+                folder, ancestor -> ancestor != null && ancestor.getNameCount() > 0, Path::getParent)
+            .anyMatch(ancestor -> FileSnapshot.exists(ancestor.resolve("pyvenv.cfg")));
   }
 }

@@ -20,11 +20,12 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 
-/// Checks that asaman's lock pins the published wheel that a sync would choose for an `only-binary`
-/// package. The application's lock permits the wheels of all platforms, so its hashes cannot tell.
+/// Checks that the build lock pins the published wheel that a sync would choose for an
+/// `only-binary` package. The hashes in the application's lock are not enough, because they permit
+/// the wheels of all platforms.
 public record PublishedWheelCheck(BuildLock lock, RequirementLine line, DistributionFile wheel) {
-  /// Checks what needs neither an index nor a Python: the name belongs to the hash, and has the
-  /// lock's system and ABI.
+  /// Returns true if the wheel's file name matches its hash and the lock's platform and ABI. Needs
+  /// neither an index nor a Python.
   boolean isPlausible() {
     // A 32-bit Python on Linux reports the platform of its 64-bit kernel.
     boolean mayBe32Bit =
@@ -36,21 +37,21 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
             .isPresent();
   }
 
-  /// Throws unless the wheel fits its target, and the index has no permitted wheel that fits
-  /// better.
+  /// Throws if the wheel is incompatible with the lock's target, or if the index has a permitted
+  /// wheel whose tags match better.
   ///
-  /// @param pythons those of this machine, the default first
-  public void requireBest(
+  /// @param pythons the host's interpreters, with the default one first
+  public void requireBestMatch(
       PinFile file, Supplier<List<Interpreter>> pythons, Supplier<IndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
-    List<BestWheelSelector> systems = systems(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
-    if (systems.stream().noneMatch(system -> system.isCompatible(wheel))) {
+    List<BestWheelSelector> selectors = candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
+    if (selectors.stream().noneMatch(selector -> selector.isCompatible(wheel))) {
       throw file.refuse(
           "the published " + wheel.filename() + " does not fit Python " + lock.target(),
           lock.hermeticToolchain().isPresent() ? "" : "verify on the kind of system that made this lock");
     }
     if (line.target() instanceof RequirementTarget.Named && line.files().isEmpty()) {
-      requireListedName(file, release, index.get());
+      requireFilenameMatchesIndex(file, release, index.get());
     }
     if (!hasAlternatives()) {
       return;
@@ -60,60 +61,62 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
                 Stream.of(wheel),
                 index.get().listFiles(release.name()).stream().filter(this::isAlternative))
             .toList();
-    Function<BestWheelSelector, Stream<String>> best =
-        system -> system.select(release, candidates).map(DistributionFile::filename).stream();
-    if (systems.stream().flatMap(best).noneMatch(wheel.filename()::equals)) {
+    Function<BestWheelSelector, Stream<String>> bestFilename =
+        selector -> selector.select(release, candidates).map(DistributionFile::filename).stream();
+    if (selectors.stream().flatMap(bestFilename).noneMatch(wheel.filename()::equals)) {
       throw new AsamanException(
           new Problem.StaleLock(
               file,
               "it takes the published %s, but %s fits better"
                   .formatted(
-                      wheel.filename(), systems.stream().flatMap(best).findFirst().orElseThrow()),
+                      wheel.filename(), selectors.stream().flatMap(bestFilename).findFirst().orElseThrow()),
               release.name().value()));
     }
   }
 
-  /// A requirements file has hashes without names. Only the index can tell which name a hash has,
-  /// as `--find-links` may offer the renamed wheel from the output folder.
-  private void requireListedName(PinFile file, Release release, IndexClient index) {
-    List<String> names =
+  /// Throws if the index lists the wheel's hash under a different file name. A requirements file
+  /// has hashes without file names, and `--find-links` may offer a renamed wheel from the output
+  /// folder, so only the index knows the real name.
+  private void requireFilenameMatchesIndex(PinFile file, Release release, IndexClient index) {
+    List<String> filenames =
         index.findProjectOnIndex(release.name()).stream()
             .flatMap(project -> project.files().stream())
-            .filter(listed -> listed.hasAnyHash(wheel.hashes()))
+            .filter(indexFile -> indexFile.hasAnyHash(wheel.hashes()))
             .map(DistributionFile::filename)
             .toList();
-    if (!names.isEmpty() && !names.contains(wheel.filename())) {
+    if (!filenames.isEmpty() && !filenames.contains(wheel.filename())) {
       throw file.refuse(
           wheel.filename()
               + " is not a wheel of your index, which has this hash for "
-              + names.getFirst());
+              + filenames.getFirst());
     }
   }
 
-  /// Without hashes, a better wheel may have been uploaded after the lock was made.
+  /// Returns true if the requirement pins the hashes of several wheels. Without hashes no
+  /// alternatives are considered, because a better wheel may have been uploaded after locking.
   private boolean hasAlternatives() {
     return line.target() instanceof RequirementTarget.Named && line.wheelHashes().size() > 1;
   }
 
-  private boolean isAlternative(DistributionFile other) {
-    return other.isPermittedBy(line) && (!line.files().isEmpty() || other.hasAnyHash(line.hashes()));
+  private boolean isAlternative(DistributionFile candidate) {
+    return candidate.isPermittedBy(line) && (!line.files().isEmpty() || candidate.hasAnyHash(line.hashes()));
   }
 
-  /// Returns the systems that the wheel may have been chosen for. A hermetic lock pins one. Any
-  /// other lock is for a system like this machine, where a colleague may have another release of
-  /// glibc or macOS.
-  private Stream<SupportedTags> systems(Supplier<List<Interpreter>> pythons) {
-    LockedInterpreter locked = lock.interpreter();
+  /// Returns the supported tags of each system that the wheel may have been chosen for. A hermetic
+  /// lock pins one system. Any other lock comes from a machine like this one, but possibly with
+  /// another version of glibc or macOS.
+  private Stream<SupportedTags> candidateTagSets(Supplier<List<Interpreter>> pythons) {
+    LockedInterpreter lockedPython = lock.interpreter();
     if (lock.hermeticToolchain().isPresent()) {
       return Stream.of(
-          SupportedTags.ofCPython(locked.name(), locked.platform(), lock.hermeticToolchain().get().glibcVersion()));
+          SupportedTags.ofCPython(lockedPython.name(), lockedPython.platform(), lock.hermeticToolchain().get().glibcVersion()));
     }
-    SupportedTags machine =
+    SupportedTags hostTags =
         pythons.get().stream()
             .filter(lock::isFor)
-            .min(Comparator.comparing(python -> python.isFreeThreaded() != locked.freeThreaded()))
+            .min(Comparator.comparing(python -> python.isFreeThreaded() != lockedPython.freeThreaded()))
             .map(SupportedTags::of)
-            .orElseGet(() -> SupportedTags.of(pythons.get().getFirst()).with(locked.name()));
-    return Stream.concat(Stream.of(machine), machine.onEachRelease());
+            .orElseGet(() -> SupportedTags.of(pythons.get().getFirst()).with(lockedPython.name()));
+    return Stream.concat(Stream.of(hostTags), hostTags.onEachRelease());
   }
 }

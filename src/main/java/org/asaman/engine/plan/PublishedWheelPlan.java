@@ -7,16 +7,16 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// A line whose published wheel is taken, because of `only-binary`.
+/// A requirement whose published wheel is downloaded instead of built, because of `only-binary`.
 ///
-/// @param locked the wheel, if asaman's `lock` names it
+/// @param lockedWheel the wheel that the build lock pins, if any
 public record PublishedWheelPlan(
-    RequirementLine line, Optional<DistributionFile> locked, Optional<PinFile> lock) {
-  public SdistRequest asSource() {
+    RequirementLine line, Optional<DistributionFile> lockedWheel, Optional<PinFile> lockFile) {
+  public SdistRequest toSdistRequest() {
     return new SdistRequest.Line(line, Config.NONE, Optional.empty());
   }
 
   public String subject() {
-    return asSource().subject();
+    return toSdistRequest().subject();
   }
 }

@@ -24,20 +24,22 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// The interpreters of a system beside the one that was named: of this machine those on PATH, and
-/// those of pyenv, uv and GitHub; of a root those that images for building wheels have.
+/// Discovers Python interpreters. On the host it searches `PATH` and the installations of pyenv, uv
+/// and GitHub Actions. In a root file system it searches `/opt/python`, as used by manylinux
+/// images.
 ///
-/// @param files gives the digests of the interpreters' own files
-record PythonDiscovery(Map<String, String> environment, HostFileCache files, Optional<RootfsExecutionContext> root) {
+/// @param fileCache provides the digests of the interpreters' files
+record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache, Optional<RootfsExecutionContext> rootfs) {
 
-  /// One for each minor version; what cannot be used as an interpreter is left out.
-  List<Interpreter> find() {
-    return onePerMinor(all());
+  /// Returns one working interpreter for each minor version.
+  List<Interpreter> findOnePerMinor() {
+    return onePerMinor(findAll());
   }
 
-  /// The interpreter that a path, a name or a version means. On Windows no program is named after
-  /// its version, and often none is on PATH.
-  Interpreter named(String python) {
+  /// Returns the interpreter for a path, an executable name or a version. On Windows, a version is
+  /// also matched against all installations, because executables there have no versioned names and
+  /// are often not on `PATH`.
+  Interpreter resolve(String python) {
     try {
       return probe(python);
     } catch (AsamanException e) {
@@ -45,105 +47,110 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache files, Opt
           .filter(version -> OperatingSystem.isWindows() && version.matches("3(\\.\\d+t?)?"))
           .flatMap(version -> PythonRequest.parse(Path.of(""), version))
           .flatMap(request ->
-              all().stream()
+              findAll().stream()
                   .filter(request::accepts)
-                  .max(Comparator.comparing(found -> Version.parse(found.minorVersion()))))
+                  .max(Comparator.comparing(interpreter -> Version.parse(interpreter.minorVersion()))))
           .orElseThrow(() -> e);
     }
   }
 
   private Interpreter probe(String python) {
     return Interpreter.probe(
-        python, environment, root.<ExecutionContext>map(system -> system).orElse(ExecutionContext.HOST), files);
+        python, environment, rootfs.<ExecutionContext>map(context -> context).orElse(ExecutionContext.HOST), fileCache);
   }
 
   static Optional<Interpreter> newestStable(List<Interpreter> pythons) {
     return pythons.stream()
         .filter(python -> python.isStable() && !python.isFreeThreaded())
-        .max(Comparator.comparing(found -> Version.parse(found.minorVersion())));
+        .max(Comparator.comparing(interpreter -> Version.parse(interpreter.minorVersion())));
   }
 
-  static List<Interpreter> onePerMinor(List<Interpreter> all) {
-    Set<String> seen = new HashSet<>();
-    return all.stream().filter(one -> seen.add(one.name().minor())).toList();
+  static List<Interpreter> onePerMinor(List<Interpreter> pythons) {
+    Set<String> seenVersions = new HashSet<>();
+    return pythons.stream().filter(python -> seenVersions.add(python.name().minor())).toList();
   }
 
-  List<Interpreter> all() {
-    // A program is left out if it is too old, or a shim without a version behind it.
-    return root.map(PythonDiscovery::programs)
-        .orElseGet(this::programs)
-        .flatMap(program -> ExceptionTranslator.get(() -> probe(program.toString())).stream())
+  List<Interpreter> findAll() {
+    // Skip executables that cannot be probed, such as a Python that is too old or a shim without an
+    // installed version.
+    return rootfs.map(PythonDiscovery::rootfsExecutables)
+        .orElseGet(this::hostExecutables)
+        .flatMap(executable -> ExceptionTranslator.get(() -> probe(executable.toString())).stream())
         .toList();
   }
 
-  private static Stream<Path> programs(RootfsExecutionContext system) {
-    RootfsDirectory root = system.root();
-    return in(root.at("/opt/python"), "cp3*", "")
-        .map(found -> Path.of("/opt/python", String.valueOf(found.getFileName()), "bin/python"))
-        .filter(program -> Files.isRegularFile(root.at(program.toString())));
+  private static Stream<Path> rootfsExecutables(RootfsExecutionContext context) {
+    RootfsDirectory root = context.root();
+    return listMatching(root.at("/opt/python"), "cp3*", "")
+        .map(installation -> Path.of("/opt/python", String.valueOf(installation.getFileName()), "bin/python"))
+        .filter(executable -> Files.isRegularFile(root.at(executable.toString())));
   }
 
-  /// Where the installers of python.org, uv, pyenv-win and GitHub put them.
-  private Stream<Path> programsOnWindows() {
+  /// Returns the Python executables on `PATH` and in the install locations of python.org, uv,
+  /// pyenv-win and GitHub Actions.
+  private Stream<Path> windowsExecutables() {
     return Stream.of(
             ExecutableSearchPath.of(environment).folders().stream()
                 .map(folder -> folder.resolve("python.exe"))
                 .filter(ExecutableSearchPath::isExecutableFile),
-            installed(folder("LOCALAPPDATA"), "Programs/Python", "Python3*"),
-            installed(folder("LOCALAPPDATA"), "Python", "pythoncore-3*"),
-            installed(folder("PROGRAMFILES"), "", "Python3*"),
-            installed(folder("UV_PYTHON_INSTALL_DIR"), "", "cpython-3.*"),
-            installed(folder("APPDATA"), "uv/python", "cpython-3.*"),
-            installed(folder("USERPROFILE"), ".pyenv/pyenv-win/versions", "3.*"),
-            toolCache("python.exe"))
-        .flatMap(found -> found);
+            findWindowsInstalls(folderFromEnv("LOCALAPPDATA"), "Programs/Python", "Python3*"),
+            findWindowsInstalls(folderFromEnv("LOCALAPPDATA"), "Python", "pythoncore-3*"),
+            findWindowsInstalls(folderFromEnv("PROGRAMFILES"), "", "Python3*"),
+            findWindowsInstalls(folderFromEnv("UV_PYTHON_INSTALL_DIR"), "", "cpython-3.*"),
+            findWindowsInstalls(folderFromEnv("APPDATA"), "uv/python", "cpython-3.*"),
+            findWindowsInstalls(folderFromEnv("USERPROFILE"), ".pyenv/pyenv-win/versions", "3.*"),
+            findInToolCache("python.exe"))
+        .flatMap(paths -> paths);
   }
 
-  private static Stream<Path> installed(Optional<Path> folder, String below, String pattern) {
-    return folder.stream().flatMap(found -> in(found.resolve(below), pattern, "python.exe"));
+  private static Stream<Path> findWindowsInstalls(Optional<Path> folder, String relativePath, String glob) {
+    return folder.stream().flatMap(base -> listMatching(base.resolve(relativePath), glob, "python.exe"));
   }
 
-  private Stream<Path> toolCache(String program) {
+  private Stream<Path> findInToolCache(String executable) {
     return Stream.of("RUNNER_TOOL_CACHE", "AGENT_TOOLSDIRECTORY")
-        .flatMap(variable -> folder(variable).stream())
-        .flatMap(cache -> in(cache.resolve("Python"), "3.*", ""))
-        .flatMap(version -> in(version, "{x64,arm64}", program));
+        .flatMap(variable -> folderFromEnv(variable).stream())
+        .flatMap(cache -> listMatching(cache.resolve("Python"), "3.*", ""))
+        .flatMap(versionFolder -> listMatching(versionFolder, "{x64,arm64}", executable));
   }
 
-  private Stream<Path> programs() {
-    return (OperatingSystem.isWindows() ? programsOnWindows() : programsOnUnix())
-        .filter(program -> Files.notExists(program.resolveSibling("../pyvenv.cfg")));
+  private Stream<Path> hostExecutables() {
+    return (OperatingSystem.isWindows() ? windowsExecutables() : unixExecutables())
+        .filter(executable -> Files.notExists(executable.resolveSibling("../pyvenv.cfg")));
   }
 
-  private Stream<Path> programsOnUnix() {
+  private Stream<Path> unixExecutables() {
     Path home = Path.of(environment.getOrDefault("HOME", ""));
-    Path data = folder("XDG_DATA_HOME").orElse(home.resolve(".local/share"));
+    Path data = folderFromEnv("XDG_DATA_HOME").orElse(home.resolve(".local/share"));
     Path pyenv = Path.of(environment.getOrDefault("PYENV_ROOT", home + "/.pyenv"));
     return Stream.of(
             ExecutableSearchPath.of(environment).folders().stream()
                 .filter(folder -> !folder.endsWith("shims"))
-                .flatMap(folder -> in(folder, "python3.{[0-9],[0-9][0-9],[0-9][0-9]t}", "")),
-            in(pyenv.resolve("versions"), "3.*", "bin/python3"),
-            in(
-                folder("UV_PYTHON_INSTALL_DIR").orElse(data.resolve("uv/python")),
+                .flatMap(folder -> listMatching(folder, "python3.{[0-9],[0-9][0-9],[0-9][0-9]t}", "")),
+            listMatching(pyenv.resolve("versions"), "3.*", "bin/python3"),
+            listMatching(
+                folderFromEnv("UV_PYTHON_INSTALL_DIR").orElse(data.resolve("uv/python")),
                 "cpython-3.*",
                 "bin/python3"),
-            toolCache("bin/python3"))
-        .flatMap(found -> found);
+            findInToolCache("bin/python3"))
+        .flatMap(paths -> paths);
   }
 
-  private Optional<Path> folder(String variable) {
+  private Optional<Path> folderFromEnv(String variable) {
     return Optional.ofNullable(environment.get(variable))
         .filter(value -> !value.isEmpty())
         .map(Path::of);
   }
 
-  private static Stream<Path> in(Path folder, String pattern, String below) {
-    try (var found =
-        Files.newDirectoryStream(FileSnapshot.trackListing(folder, pattern), pattern)) {
+  /// Resolves `relativePath` against each entry of `folder` that matches `glob`, and returns the
+  /// results that are executable or symlinks.
+  private static Stream<Path> listMatching(Path folder, String glob, String relativePath) {
+    try (var entries =
+        Files.newDirectoryStream(FileSnapshot.trackListing(folder, glob), glob)) {
       List<Path> paths = new ArrayList<>();
-      found.forEach(path -> paths.add(path.resolve(below)));
-      // An absolute link of a root leads nowhere on this machine.
+      entries.forEach(path -> paths.add(path.resolve(relativePath)));
+      // Keep all symlinks, because an absolute one in a root file system looks broken from the
+      // host.
       paths.removeIf(path -> !Files.isSymbolicLink(path) && !Files.isExecutable(path));
       paths.sort(Comparator.naturalOrder());
       return paths.stream();

@@ -17,10 +17,10 @@ import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// A requirements file, or the lock file of another program, as far as it applies to an
-/// interpreter, and the settings beside it.
+/// The requirements that apply to one interpreter, from a requirements file or an application's
+/// lock, together with that file's settings.
 ///
-/// @param installer is read only for builds
+/// @param installer the pip or uv settings, which are loaded only for builds
 public record RequirementsInput(
     Path path,
     RequirementsFile file,
@@ -29,8 +29,9 @@ public record RequirementsInput(
     OmittedPackages omissions,
     InstallerConfig installer) {
 
-  /// Returns the settings, with all build tools that may be published wheels. A project without
-  /// `[tool.asaman.sync]` keeps the names of `--seed` and `--allow-binary` in its lock.
+  /// Returns the settings, including all build tools that may be used as published wheels. A
+  /// project without `[tool.asaman.sync]` stores its `--seed` and `--allow-binary` names in the
+  /// build lock.
   Config configWithBinariesOf(BuildLock lock) {
     return config.findSyncTable(path).isPresent()
         ? config
@@ -38,9 +39,10 @@ public record RequirementsInput(
             lock.binaryTools(BuildToolWheel.Origin.SEED), lock.binaryTools(BuildToolWheel.Origin.ALLOWED));
   }
 
-  /// Whether the published wheel of a line is taken. No patch can apply to that.
-  public boolean takesPublished(RequirementLine line, PackageSelection choice, PythonTarget target) {
-    if (!choice.usesPublishedWheel(line, config, target)) {
+  /// Returns true if the requirement's published wheel is used instead of a build. Throws if such a
+  /// requirement has a patch, which could not be applied.
+  public boolean usesPublishedWheel(RequirementLine line, PackageSelection selection, PythonTarget target) {
+    if (!selection.usesPublishedWheel(line, config, target)) {
       return false;
     }
     if (isPatched(line)) {
@@ -52,11 +54,11 @@ public record RequirementsInput(
     return true;
   }
 
-  /// Whether the settings have a patch that may be for this line.
+  /// Returns true if the settings have a patch that may apply to this requirement.
   public boolean isPatched(RequirementLine line) {
     Optional<Version> version =
-        line.target() instanceof RequirementTarget.Named(Requirement named)
-            ? named.specifier().pin()
+        line.target() instanceof RequirementTarget.Named(Requirement requirement)
+            ? requirement.specifier().pin()
             : Optional.empty();
     return config.entries().stream()
         .anyMatch(entry ->
@@ -65,14 +67,14 @@ public record RequirementsInput(
                 && version.map(entry.versions()::contains).orElse(true));
   }
 
-  RequirementsInput withSourcesOf(List<RequirementsInput> all) {
+  RequirementsInput withSourcesOf(List<RequirementsInput> inputs) {
     return new RequirementsInput(
         path,
         file,
         lines,
         config,
         omissions,
-        all.stream()
+        inputs.stream()
             .map(RequirementsInput::installer)
             .reduce(installer, InstallerConfig::withSourcesOf));
   }

@@ -40,153 +40,157 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 
-/// Finds the interpreters of a run, and opens its systems.
+/// Finds the interpreters of a run, and creates the [TargetSystem] for each.
 public final class TargetSystemFactory {
-  private final OnceMap<List<?>, CondaToolchainProvider> channels = new OnceMap<>();
-  private final OnceMap<PinnedToolchain, TargetSystem> hermetic = new OnceMap<>();
-  private final OnceMap<List<?>, IndexClients> clients = new OnceMap<>();
-  private final BuildContext host;
+  private final OnceMap<List<?>, CondaToolchainProvider> condaProviders = new OnceMap<>();
+  private final OnceMap<PinnedToolchain, TargetSystem> hermeticSystems = new OnceMap<>();
+  private final OnceMap<List<?>, IndexClients> indexClients = new OnceMap<>();
+  private final BuildContext context;
   private final ProgressListener listener;
 
-  public TargetSystemFactory(BuildContext host, ProgressListener listener) {
-    this.host = host;
+  public TargetSystemFactory(BuildContext context, ProgressListener listener) {
+    this.context = context;
     this.listener = listener;
   }
 
-  /// This machine or the image, once for each interpreter that is named.
-  List<TargetSystem> unpinned(BuildRequest request) {
-    Optional<RootfsExecutionContext> root = root(request);
-    try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
-      if (root.isEmpty()) {
-        // The compilers are asked at the same time, and the cache keeps their answer for the
-        // builds.
-        Future<?> _ = beside.submit(() -> SystemToolchain.find(host.environment(), host.hostFileCache()));
+  /// Returns a system without a pinned toolchain for each requested interpreter, on the host or in
+  /// the `--root` image.
+  List<TargetSystem> openUnpinned(BuildRequest request) {
+    Optional<RootfsExecutionContext> rootfs = openRootfs(request);
+    try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
+      if (rootfs.isEmpty()) {
+        // Probe the compilers concurrently, so that the result is already cached for the builds.
+        Future<?> _ = executor.submit(() -> SystemToolchain.find(context.environment(), context.hostFileCache()));
       }
-      return interpreters(request, root).stream()
-          .map(python -> TargetSystem.of(python, host, request.sandbox()))
+      return resolveInterpreters(request, rootfs).stream()
+          .map(python -> TargetSystem.of(python, context, request.sandbox()))
           .toList();
     }
   }
 
-  /// Like [#anyOnHost], and fails if this machine cannot run a hermetic build.
-  TargetSystem forCondaClient(BuildRequest request) {
-    refuseInHermeticBuild(request.root().isPresent(), "--root");
+  /// Like [#openHost], but throws if this machine cannot run a hermetic build.
+  TargetSystem openForCondaClient(BuildRequest request) {
+    rejectInHermeticBuild(request.root().isPresent(), "--root");
     refuseIf(!Platform.BUILD_HOST.isCurrent(), Platform.UNSUPPORTED_HOST_MESSAGE, Platform.BUILD_IN_CI_HINT);
     try {
       requireSandbox(request);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.NoSandbox(String what, String hint, _)
+      throw e.problem() instanceof Problem.NoSandbox(String message, String hint, _)
           ? new AsamanException(
               new Problem.NoSandbox(
-                  what,
+                  message,
                   (hint.isEmpty() ? "" : hint + "; ")
                       + "an emulated processor, as in Docker on an Arm Mac, may have none: then "
                       + Platform.BUILD_IN_CI_HINT),
               e)
           : e;
     }
-    return anyOnHost(request);
+    return openHost(request);
   }
 
-  /// This machine with any Python, which builds nothing.
-  TargetSystem anyOnHost(BuildRequest request) {
+  /// Returns the host system with any available Python, for tasks that build nothing.
+  TargetSystem openHost(BuildRequest request) {
     return TargetSystem.of(
-        onHost()
-            .named(Interpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON)),
-        host,
+        hostDiscovery()
+            .resolve(Interpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON)),
+        context,
         request.sandbox());
   }
 
-  /// The first such Python among [#installedPythons]. It tries those on PATH before it starts the
-  /// others.
-  public Optional<Interpreter> installed(String minor, Predicate<Interpreter> wanted) {
-    ProjectPythonFinder project = new ProjectPythonFinder(List.of(), host.environment());
-    PythonDiscovery pythons =
-        new PythonDiscovery(project.trustedEnvironment(), host.hostFileCache(), Optional.empty());
-    Predicate<Interpreter> fits = wanted.and(python -> python.name().minor().equals(minor));
-    for (String program : List.of(project.defaultProgram(), minor)) {
-      Optional<Interpreter> onPath = ExceptionTranslator.get(() -> pythons.named(program)).filter(fits);
-      if (onPath.isPresent()) {
-        return onPath;
+  /// Returns the first of [#findInstalledPythons] that has this minor version and matches the
+  /// filter. Tries `PATH` first, to avoid probing every installation.
+  public Optional<Interpreter> findInstalledPython(String minor, Predicate<Interpreter> filter) {
+    ProjectPythonFinder projectFinder = new ProjectPythonFinder(List.of(), context.environment());
+    PythonDiscovery discovery =
+        new PythonDiscovery(projectFinder.trustedEnvironment(), context.hostFileCache(), Optional.empty());
+    Predicate<Interpreter> matches = filter.and(python -> python.name().minor().equals(minor));
+    for (String executable : List.of(projectFinder.defaultExecutable(), minor)) {
+      Optional<Interpreter> pythonOnPath = ExceptionTranslator.get(() -> discovery.resolve(executable)).filter(matches);
+      if (pythonOnPath.isPresent()) {
+        return pythonOnPath;
       }
     }
-    return pythons.all().stream().filter(fits).findFirst();
+    return discovery.findAll().stream().filter(matches).findFirst();
   }
 
-  /// The system of a plan with a toolchain.
+  /// Resolves a toolchain, and returns the plan's system with that toolchain.
   ///
-  /// @param cachePolicy whether earlier answers of conda-forge are ignored
-  TargetSystem pinned(BuildPlan plan, ToolchainPlanner.Wanted wanted, CachePolicy cachePolicy) {
+  /// @param cachePolicy controls whether cached conda-forge resolutions are reused
+  TargetSystem openPinned(BuildPlan plan, ToolchainPlanner.ToolchainRequest toolchainRequest, CachePolicy cachePolicy) {
     BuildRequest request = plan.request();
-    boolean whole = wanted.spec().isHermetic();
-    refuseInHermeticBuild(whole && request.sandbox() == SandboxKind.NONE, "--sandbox none");
-    refuseInHermeticBuild(whole && !request.settings().isolation(), "--no-isolation");
-    refuseInHermeticBuild(whole && request.settings().raw(), "--raw");
-    PinnedToolchain packages = wanted.resolve(channel(plan), cachePolicy);
-    Supplier<TargetSystem> open =
-        () -> plan.system().withToolchain(packages, channel(plan), host, request.sandbox());
-    return whole ? hermetic.get(packages, open::get) : open.get();
+    boolean isHermetic = toolchainRequest.spec().isHermetic();
+    rejectInHermeticBuild(isHermetic && request.sandbox() == SandboxKind.NONE, "--sandbox none");
+    rejectInHermeticBuild(isHermetic && !request.settings().isolation(), "--no-isolation");
+    rejectInHermeticBuild(isHermetic && request.settings().raw(), "--raw");
+    PinnedToolchain toolchain = toolchainRequest.resolve(condaProvider(plan), cachePolicy);
+    Supplier<TargetSystem> systemSupplier =
+        () -> plan.system().withToolchain(toolchain, condaProvider(plan), context, request.sandbox());
+    return isHermetic ? hermeticSystems.get(toolchain, systemSupplier::get) : systemSupplier.get();
   }
 
-  /// The plan of a recipe that names these packages.
-  public BuildPlan pin(BuildPlan plan, PinnedToolchain packages) {
+  /// Returns a copy of the plan that uses exactly this toolchain, such as the one in a rebuild
+  /// recipe.
+  public BuildPlan pinToolchain(BuildPlan plan, PinnedToolchain toolchain) {
     return plan.withSystem(
-        pinned(plan, ToolchainPlanner.Wanted.exactly(packages), CachePolicy.USE));
+        openPinned(plan, ToolchainPlanner.ToolchainRequest.exactly(toolchain), CachePolicy.USE));
   }
 
-  static void refuseInHermeticBuild(boolean given, String option) {
-    refuseIf(given, option + " cannot give the bytes of a hermetic build", "leave it out");
+  static void rejectInHermeticBuild(boolean isOptionSet, String option) {
+    refuseIf(isOptionSet, option + " cannot give the bytes of a hermetic build", "leave it out");
   }
 
-  /// The indexes of a plan. Plans with equal options share their pages and connections.
-  public IndexClients indexes(BuildPlan plan) {
-    return indexes(plan, IndexClients.hostPython(plan));
+  /// Returns the index clients of a plan. Plans with equal index options share cached pages and
+  /// connections.
+  public IndexClients indexClients(BuildPlan plan) {
+    return indexClients(plan, IndexClients.hostPython(plan));
   }
 
-  IndexClients indexes(BuildPlan plan, Optional<Interpreter> python) {
-    return clients.get(
+  IndexClients indexClients(BuildPlan plan, Optional<Interpreter> python) {
+    return indexClients.get(
         List.of(
-            plan.index(),
+            plan.indexOptions(),
             plan.request().index(),
             plan.request().offlineSource(),
             python.map(Interpreter::prefix)),
-        () -> IndexClients.of(plan, python, host, listener));
+        () -> IndexClients.of(plan, python, context, listener));
   }
 
-  /// conda-forge or its mirror. Its client comes from the plan's index.
-  public CondaToolchainProvider channel(BuildPlan plan) {
-    return channels.get(
-        List.of(plan.index(), plan.request().requirements(), plan.request().projects()),
+  /// Returns the provider of packages from conda-forge or its mirror. The conda client, py-rattler,
+  /// is downloaded from the plan's index.
+  public CondaToolchainProvider condaProvider(BuildPlan plan) {
+    return condaProviders.get(
+        List.of(plan.indexOptions(), plan.request().requirements(), plan.request().projects()),
         () -> {
           Optional<String> mirror = plan.request().settings().toolchain().mirror();
-          IndexClients indexes = IndexClients.of(plan, host, listener);
+          IndexClients indexes = IndexClients.of(plan, context, listener);
           RattlerClient client =
               new RattlerClient(
-                  host.store(),
-                  indexes.tools(),
+                  context.store(),
+                  indexes.toolIndex(),
                   plan.python(),
                   indexes.uv()::networkVariables,
                   mirror,
-                  address ->
+                  url ->
                       new CondaChannelClient(
-                          address,
+                          url,
                           mirror.isPresent(),
                           indexes.configuration().get(),
-                          host.environment(),
-                          host.store(),
+                          context.environment(),
+                          context.store(),
                           listener));
           return new CondaToolchainProvider(
-              host.store(),
+              context.store(),
               client,
               plan.request().offlineSource(),
-              new Lazy<>(() -> cutoff(plan)),
+              new Lazy<>(() -> condaCutoff(plan)),
               listener);
         });
   }
 
-  /// `--exclude-newer`, or else the installer's cooldown. The date of a source does not count, as
-  /// libraries need their security fixes.
-  private Optional<Instant> cutoff(BuildPlan plan) {
+  /// Returns the cutoff date for conda packages: `--exclude-newer`, or else the installer's
+  /// cooldown. The upload date of an sdist is not used, because libraries need their security
+  /// fixes.
+  private Optional<Instant> condaCutoff(BuildPlan plan) {
     BuildRequest request = plan.request();
     Map<String, String> markers = plan.python().markers();
     return request
@@ -197,12 +201,12 @@ public final class TargetSystemFactory {
         .or(() ->
             Stream.concat(
                     request.requirements().stream()
-                        .map(file -> InstallerConfigReader.readForInput(file, host.environment(), markers)),
+                        .map(file -> InstallerConfigReader.readForInput(file, context.environment(), markers)),
                     (request.requirements().isEmpty() && request.projects().isEmpty()
                             ? Stream.of(Path.of(""))
                             : request.projects().stream())
                         .map(folder ->
-                            InstallerConfigReader.readForProject(folder, host.environment(), markers)))
+                            InstallerConfigReader.readForProject(folder, context.environment(), markers)))
                 .map(installer ->
                     new InstallerSettings(installer.globalSettings())
                         .cooldown()
@@ -211,67 +215,69 @@ public final class TargetSystemFactory {
                 .min(Comparator.naturalOrder()));
   }
 
-  /// The interpreters that a verification may run, first the one that the wheels are for.
-  public List<Interpreter> toVerify(BuildRequest request, VerificationInterpreters.Scope scope) {
-    VerificationInterpreters pythons =
-        new VerificationInterpreters(request, host.environment(), host.hostFileCache(), root(request));
+  /// Returns the interpreters that a verification may run, starting with the one that the wheels
+  /// target.
+  public List<Interpreter> findVerificationPythons(BuildRequest request, VerificationInterpreters.Scope scope) {
+    VerificationInterpreters interpreters =
+        new VerificationInterpreters(request, context.environment(), context.hostFileCache(), openRootfs(request));
     return scope == VerificationInterpreters.Scope.ALL
-        ? pythons.find(listener)
-        : List.of(pythons.target(listener));
+        ? interpreters.findAll(listener)
+        : List.of(interpreters.findTarget(listener));
   }
 
-  PythonDiscovery onHost() {
-    return new PythonDiscovery(host.environment(), host.hostFileCache(), Optional.empty());
+  PythonDiscovery hostDiscovery() {
+    return new PythonDiscovery(context.environment(), context.hostFileCache(), Optional.empty());
   }
 
   private void requireSandbox(BuildRequest request) {
-    host.sandboxCheck().require(request.sandbox(), request.root().isPresent());
+    context.sandboxCheck().require(request.sandbox(), request.root().isPresent());
   }
 
-  private Optional<RootfsExecutionContext> root(BuildRequest request) {
+  private Optional<RootfsExecutionContext> openRootfs(BuildRequest request) {
     if (request.root().isPresent()) {
-      requireSandbox(request); // before an image is downloaded
+      requireSandbox(request); // Fail before downloading an image.
     }
     return request
         .root()
-        .map(where ->
+        .map(location ->
             RootfsExecutionContext.start(
-                host.store(),
-                new RootfsCache(host.store()).open(where, host.environment()),
-                where,
+                context.store(),
+                new RootfsCache(context.store()).open(location, context.environment()),
+                location,
                 request.sandbox(),
-                host.environment()));
+                context.environment()));
   }
 
-  /// All that are named, each once.
-  private List<Interpreter> interpreters(BuildRequest request, Optional<RootfsExecutionContext> root) {
-    Map<Path, Interpreter> byPath = new LinkedHashMap<>();
+  /// Returns the requested interpreters, without duplicates.
+  private List<Interpreter> resolveInterpreters(BuildRequest request, Optional<RootfsExecutionContext> rootfs) {
+    Map<Path, Interpreter> interpretersByPath = new LinkedHashMap<>();
     for (String python : request.pythonsOrDefault()) {
-      Interpreter interpreter = interpreter(python, root);
-      byPath.putIfAbsent(interpreter.executable(), interpreter);
+      Interpreter interpreter = resolveInterpreter(python, rootfs);
+      interpretersByPath.putIfAbsent(interpreter.executable(), interpreter);
     }
-    return List.copyOf(byPath.values());
+    return List.copyOf(interpretersByPath.values());
   }
 
-  /// Images for building wheels have no `python3` on their PATH, but one of each version elsewhere.
-  private Interpreter interpreter(String python, Optional<RootfsExecutionContext> root) {
-    PythonDiscovery pythons = new PythonDiscovery(host.environment(), host.hostFileCache(), root);
+  /// Resolves an interpreter by name. In a root file system, `python3` falls back to the newest
+  /// stable Python, because manylinux images have no `python3` on `PATH`.
+  private Interpreter resolveInterpreter(String python, Optional<RootfsExecutionContext> rootfs) {
+    PythonDiscovery discovery = new PythonDiscovery(context.environment(), context.hostFileCache(), rootfs);
     try {
-      return pythons.named(python);
+      return discovery.resolve(python);
     } catch (AsamanException e) {
-      return root.filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON))
-          .flatMap(_ -> PythonDiscovery.newestStable(pythons.find()))
+      return rootfs.filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON))
+          .flatMap(_ -> PythonDiscovery.newestStable(discovery.findOnePerMinor()))
           .orElseThrow(() -> e);
     }
   }
 
-  /// Every Python of this machine that lies outside virtual environments and the checkout.
-  public List<Interpreter> installedPythons() {
-    Map<String, String> trusted =
-        new ProjectPythonFinder(List.of(), host.environment()).trustedEnvironment();
-    PythonDiscovery pythons = new PythonDiscovery(trusted, host.hostFileCache(), Optional.empty());
-    List<Interpreter> all = new ArrayList<>(pythons.all());
-    ExceptionTranslator.get(() -> pythons.named(BuildRequest.DEFAULT_PYTHON)).ifPresent(all::add);
-    return all;
+  /// Returns every Python on the host that is outside virtual environments and the checkout.
+  public List<Interpreter> findInstalledPythons() {
+    Map<String, String> trustedEnvironment =
+        new ProjectPythonFinder(List.of(), context.environment()).trustedEnvironment();
+    PythonDiscovery discovery = new PythonDiscovery(trustedEnvironment, context.hostFileCache(), Optional.empty());
+    List<Interpreter> interpreters = new ArrayList<>(discovery.findAll());
+    ExceptionTranslator.get(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON)).ifPresent(interpreters::add);
+    return interpreters;
   }
 }

@@ -28,229 +28,229 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 
-/// Decides which packages of conda-forge a run pins: its locks do, or else its options. It
-/// downloads nothing.
-///
-/// @param host the interpreters of this machine
-record ToolchainPlanner(BuildRequest request, List<InputFileCache.Lock> locks, PythonDiscovery host) {
-  /// The tools that repair wheels need it.
-  private static final String OLDEST_PYTHON = "3.10";
+/// Decides which conda-forge toolchain a run uses: the one in its build locks, or else the one that
+/// its options request. Downloads nothing.
+record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> locks, PythonDiscovery pythonDiscovery) {
+  /// The oldest Python that the wheel repair tools support.
+  private static final String MIN_PYTHON = "3.10";
 
-  private static final String OLDEST_FREE_THREADED = "3.13t";
+  private static final String MIN_FREE_THREADED_PYTHON = "3.13t";
 
-  /// A toolchain, with its packages if they are already chosen.
-  record Wanted(ToolchainSpec spec, Optional<PinnedToolchain> pinned) {
-    static Wanted of(ToolchainSpec spec) {
-      return new Wanted(spec, Optional.empty());
+  /// A toolchain spec, with its conda packages if they are already pinned.
+  record ToolchainRequest(ToolchainSpec spec, Optional<PinnedToolchain> pinnedToolchain) {
+    static ToolchainRequest of(ToolchainSpec spec) {
+      return new ToolchainRequest(spec, Optional.empty());
     }
 
-    static Wanted exactly(PinnedToolchain pinned) {
-      return new Wanted(pinned.spec(), Optional.of(pinned));
+    static ToolchainRequest exactly(PinnedToolchain toolchain) {
+      return new ToolchainRequest(toolchain.spec(), Optional.of(toolchain));
     }
 
-    PinnedToolchain resolve(CondaToolchainProvider channel, CachePolicy cachePolicy) {
-      return pinned.orElseGet(() -> channel.resolve(spec, cachePolicy));
+    PinnedToolchain resolve(CondaToolchainProvider condaProvider, CachePolicy cachePolicy) {
+      return pinnedToolchain.orElseGet(() -> condaProvider.resolve(spec, cachePolicy));
     }
   }
 
-  /// One toolchain for each Python and platform of a hermetic build; none for another build.
-  List<Wanted> hermetic(Optional<BuildLock> bundled) {
-    ToolchainOptions asked = request.settings().toolchain();
-    List<InputFileCache.Lock> hermetic =
-        locks.stream().filter(lock -> !lock.hermetic().isEmpty()).toList();
-    List<PinnedToolchain> locked =
-        bundled
+  /// Returns a toolchain for each Python and platform of a hermetic build, or an empty list if the
+  /// build is not hermetic.
+  List<ToolchainRequest> selectHermetic(Optional<BuildLock> bundleLock) {
+    ToolchainOptions options = request.settings().toolchain();
+    List<InputFileCache.LazyLock> hermeticLocks =
+        locks.stream().filter(lock -> !lock.hermeticToolchains().isEmpty()).toList();
+    List<PinnedToolchain> lockedToolchains =
+        bundleLock
             .map(List::of)
             .or(() ->
-                hermetic.stream()
+                hermeticLocks.stream()
                     .findFirst()
                     .flatMap(lock -> lock.content().get())
                     .map(MultiTargetLock::locks))
             .orElse(List.of())
             .stream()
-            .flatMap(one -> one.hermeticToolchain().stream())
+            .flatMap(lock -> lock.hermeticToolchain().stream())
             .toList();
-    if (locked.isEmpty()) {
-      List<Path> plain =
+    if (lockedToolchains.isEmpty()) {
+      List<Path> nonHermeticLocks =
           Stream.concat(request.bundle().stream(), locks.stream().map(lock -> lock.file().path()))
               .filter(Files::exists)
               .toList();
-      if (asked.hermetic() && !plain.isEmpty()) {
+      if (options.hermetic() && !nonHermeticLocks.isEmpty()) {
         throw AsamanException.badFile(
-            plain.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
+            nonHermeticLocks.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
       }
-      return asked.hermetic()
-          ? LockOptions.newHermetic(pythons(), asked.platforms()).targets().stream()
-              .map(target -> Wanted.of(spec(asked.spec(), target)))
+      return options.hermetic()
+          ? LockOptions.newHermetic(requestedMinorVersions(), options.platforms()).targets().stream()
+              .map(target -> ToolchainRequest.of(hermeticSpec(options.spec(), target)))
               .toList()
           : List.of();
     }
     refuseIf(
-        !asked.hermetic()
-            && bundled.isEmpty()
-            && hermetic.size() < locks.size() + request.sources().size(),
+        !options.hermetic()
+            && bundleLock.isEmpty()
+            && hermeticLocks.size() < locks.size() + request.sources().size(),
         "only some of what is named has a hermetic lock",
         "add --hermetic, or build the rest in another run");
-    List<String> has = locked.stream().map(one -> one.spec().python()).distinct().toList();
-    List<String> wanted = request.pythons().isEmpty() ? has : pythons();
-    String relock =
+    List<String> lockedPythons = lockedToolchains.stream().map(toolchain -> toolchain.spec().python()).distinct().toList();
+    List<String> requestedPythons = request.pythons().isEmpty() ? lockedPythons : requestedMinorVersions();
+    String relockHint =
         "run asaman lock "
-            + hermetic.stream().findFirst().map(lock -> lock.file().input() + " ").orElse("");
-    for (String python : wanted) {
+            + hermeticLocks.stream().findFirst().map(lock -> lock.file().input() + " ").orElse("");
+    for (String python : requestedPythons) {
       refuseIf(
-          !has.contains(python),
+          !lockedPythons.contains(python),
           "the hermetic lock is for Python "
-              + String.join(" and ", has)
+              + String.join(" and ", lockedPythons)
               + ", and "
               + python
               + " is asked for",
-          "leave --python out, or " + relock + options("--python", has, wanted));
+          "leave --python out, or " + relockHint + formatRepeatedOption("--python", lockedPythons, requestedPythons));
     }
-    List<Platform> pinned = locked.stream().map(one -> one.spec().platform()).distinct().toList();
-    List<Platform> platforms = asked.platforms().isEmpty() ? pinned : asked.platforms();
+    List<Platform> lockedPlatforms = lockedToolchains.stream().map(toolchain -> toolchain.spec().platform()).distinct().toList();
+    List<Platform> platforms = options.platforms().isEmpty() ? lockedPlatforms : options.platforms();
     for (Platform platform : platforms) {
       refuseIf(
-          !pinned.contains(platform),
+          !lockedPlatforms.contains(platform),
           "the hermetic lock has no pins for " + platform,
-          "leave --platform out, or " + relock + options("--platform", pinned, platforms));
+          "leave --platform out, or " + relockHint + formatRepeatedOption("--platform", lockedPlatforms, platforms));
     }
     refuseIf(
-        asked.spec().isPresent() && !asked.isSatisfiedBy(locked.stream().findFirst()),
+        options.spec().isPresent() && !options.isSatisfiedBy(lockedToolchains.stream().findFirst()),
         "the hermetic lock does not pin the toolchain "
-            + asked.spec().map(Object::toString).orElse(""),
-        "run asaman lock " + asked.toCommandLine());
-    return locked.stream()
-        .filter(one ->
-            wanted.contains(one.spec().python()) && platforms.contains(one.spec().platform()))
-        .map(Wanted::exactly)
+            + options.spec().map(Object::toString).orElse(""),
+        "run asaman lock " + options.toCommandLine());
+    return lockedToolchains.stream()
+        .filter(toolchain ->
+            requestedPythons.contains(toolchain.spec().python()) && platforms.contains(toolchain.spec().platform()))
+        .map(ToolchainRequest::exactly)
         .toList();
   }
 
-  private static String options(String option, List<?> locked, List<?> wanted) {
-    return Stream.concat(locked.stream(), wanted.stream())
+  private static String formatRepeatedOption(String option, List<?> lockedValues, List<?> requestedValues) {
+    return Stream.concat(lockedValues.stream(), requestedValues.stream())
         .distinct()
         .map(value -> option + " " + value)
         .collect(Collectors.joining(" "));
   }
 
-  /// The one toolchain that the locks or records of a plan name, or else its options.
-  static Optional<Wanted> of(BuildPlan plan) {
-    Optional<Wanted> asked =
+  /// Returns the toolchain pinned by the plan's build locks or build records, or else the one that
+  /// its options request. Throws if the pinned toolchains differ.
+  static Optional<ToolchainRequest> selectForPlan(BuildPlan plan) {
+    Optional<ToolchainRequest> fallback =
         plan.system()
             .toolchain()
-            .map(Wanted::exactly)
-            .or(() -> plan.request().settings().toolchain().spec().map(Wanted::of));
-    List<Optional<PinnedToolchain>> named =
+            .map(ToolchainRequest::exactly)
+            .or(() -> plan.request().settings().toolchain().spec().map(ToolchainRequest::of));
+    List<Optional<PinnedToolchain>> pinnedToolchains =
         Stream.concat(
                 plan.packages().stream().map(PackagePlan::toolchain),
-                plan.projects().stream().map(one -> one.lock().flatMap(BuildLock::toolchain)))
-            .filter(pinned -> pinned.isPresent() || asked.isEmpty())
+                plan.projects().stream().map(project -> project.lock().flatMap(BuildLock::toolchain)))
+            .filter(toolchain -> toolchain.isPresent() || fallback.isEmpty())
             .distinct()
             .toList();
     refuseIf(
-        named.size() > 1,
+        pinnedToolchains.size() > 1,
         "these targets are pinned to different toolchains",
         "run the command for each of them");
-    return named.stream()
+    return pinnedToolchains.stream()
         .flatMap(Optional::stream)
         .findFirst()
-        .map(Wanted::exactly)
-        .or(() -> asked);
+        .map(ToolchainRequest::exactly)
+        .or(() -> fallback);
   }
 
-  /// The toolchains of a new lock, one for each hermetic target. It keeps those of the old one,
-  /// unless others are asked for. An upgrade keeps only their specs, and a full one takes the
-  /// newest build rules.
-  List<Wanted> toLock(LockUpdateOptions choice) {
-    ToolchainOptions asked = request.settings().toolchain();
-    InputFileCache.Lock before = locks.getFirst();
-    Optional<MultiTargetLock> there = before.readable();
-    LockOptions kind = kindToLock(choice);
-    if (!kind.hermetic()) {
-      return there
+  /// Returns the toolchains for a new build lock, one per hermetic target. The old lock's
+  /// toolchains are kept unless others are requested. Upgrading a toolchain keeps only its spec,
+  /// and a full upgrade also moves to the newest build rules.
+  List<ToolchainRequest> selectForLock(LockUpdateOptions updateOptions) {
+    ToolchainOptions options = request.settings().toolchain();
+    InputFileCache.LazyLock lockFile = locks.getFirst();
+    Optional<MultiTargetLock> oldLock = lockFile.tryRead();
+    LockOptions lockOptions = resolveLockOptions(updateOptions);
+    if (!lockOptions.hermetic()) {
+      return oldLock
           .flatMap(lock -> lock.first().toolchain())
-          .filter(old -> !old.spec().isHermetic() && asked.isSatisfiedBy(Optional.of(old)))
-          .map(old -> choice.upgradeAll() ? Wanted.of(old.spec()) : Wanted.exactly(old))
-          .or(() -> asked.spec().map(Wanted::of))
+          .filter(oldToolchain -> !oldToolchain.spec().isHermetic() && options.isSatisfiedBy(Optional.of(oldToolchain)))
+          .map(oldToolchain -> updateOptions.upgradeAll() ? ToolchainRequest.of(oldToolchain.spec()) : ToolchainRequest.exactly(oldToolchain))
+          .or(() -> options.spec().map(ToolchainRequest::of))
           .stream()
           .toList();
     }
-    Optional<ToolchainSpec> stated = before.hermetic().stream().findFirst();
-    HermeticBuildRules rules = kind.rules();
-    List<String> pythons = kind.minorVersions();
+    Optional<ToolchainSpec> headerSpec = lockFile.hermeticToolchains().stream().findFirst();
+    HermeticBuildRules rules = lockOptions.rules();
+    List<String> pythons = lockOptions.minorVersions();
     refuseIf(
-        (pythons.size() > 1 || !kind.platforms().equals(List.of(Platform.BUILD_HOST)))
+        (pythons.size() > 1 || !lockOptions.platforms().equals(List.of(Platform.BUILD_HOST)))
             && !rules.hasLockTargets(),
         "a lock with the first build rules holds one Python, on " + Platform.BUILD_HOST,
-        "run asaman lock " + before.file().input() + " --upgrade first, which changes your wheels");
+        "run asaman lock " + lockFile.file().input() + " --upgrade first, which changes your wheels");
     refuseIf(
         pythons.size() > MultiTargetLock.MAX_PYTHONS,
         "a lock holds at most " + MultiTargetLock.MAX_PYTHONS + " Pythons",
         "name fewer");
-    return kind.targets().stream()
+    return lockOptions.targets().stream()
         .map(target -> {
-          Optional<PinnedToolchain> old =
-              choice.findReusableToolchain(there.map(lock -> lock.bestMatch(target)));
+          Optional<PinnedToolchain> oldToolchain =
+              updateOptions.findReusableToolchain(oldLock.map(lock -> lock.bestMatch(target)));
           ToolchainSpec spec =
-              spec(asked.spec().or(() -> stated).or(() -> old.map(PinnedToolchain::spec)), target)
+              hermeticSpec(options.spec().or(() -> headerSpec).or(() -> oldToolchain.map(PinnedToolchain::spec)), target)
                   .with(rules);
-          return new Wanted(spec, old.filter(pinned -> pinned.spec().equals(spec)));
+          return new ToolchainRequest(spec, oldToolchain.filter(toolchain -> toolchain.spec().equals(spec)));
         })
         .toList();
   }
 
-  /// The options, over what the settings or else the old lock say. A full upgrade takes the newest
-  /// build rules.
-  LockOptions kindToLock(LockUpdateOptions choice) {
-    LockOptions had =
+  /// Returns the options for a new build lock: the command line overrides the settings or, without
+  /// settings, the old lock. A full upgrade moves to the newest build rules.
+  LockOptions resolveLockOptions(LockUpdateOptions updateOptions) {
+    LockOptions baseOptions =
         request
             .packages()
             .stated()
             .map(PackageSelection.Stated::kind)
-            .or(() -> locks.getFirst().summary().get().options())
+            .or(() -> locks.getFirst().header().get().options())
             .orElse(LockOptions.DEFAULT);
-    boolean hermetic = had.hermetic() || request.settings().toolchain().hermetic();
+    boolean hermetic = baseOptions.hermetic() || request.settings().toolchain().hermetic();
     refuseIf(
-        !hermetic && Math.max(request.pythons().size(), had.pythons().size()) > 1,
+        !hermetic && Math.max(request.pythons().size(), baseOptions.pythons().size()) > 1,
         "only a hermetic lock holds several Pythons",
         "add --hermetic, or name one");
-    List<Platform> named = request.settings().toolchain().platforms();
-    LockOptions kind =
+    List<Platform> requestedPlatforms = request.settings().toolchain().platforms();
+    LockOptions lockOptions =
         new LockOptions(
-            had.pythons().stream().filter(PythonName::isValid).toList(),
-            named.isEmpty() ? had.platforms() : named,
+            baseOptions.pythons().stream().filter(PythonName::isValid).toList(),
+            requestedPlatforms.isEmpty() ? baseOptions.platforms() : requestedPlatforms,
             hermetic,
-            hermetic && (!had.hermetic() || choice.upgradeAll()) ? HermeticBuildRules.NEWEST : had.rules(),
-            choice.buildDeps().map(BuildDepsMode.SOURCE::equals).orElse(had.fromSource()));
-    return !hermetic || (request.pythons().isEmpty() && !kind.pythons().isEmpty())
-        ? kind
-        : kind.withMinorVersions(pythons());
+            hermetic && (!baseOptions.hermetic() || updateOptions.upgradeAll()) ? HermeticBuildRules.NEWEST : baseOptions.rules(),
+            updateOptions.buildDeps().map(BuildDepsMode.SOURCE::equals).orElse(baseOptions.fromSource()));
+    return !hermetic || (request.pythons().isEmpty() && !lockOptions.pythons().isEmpty())
+        ? lockOptions
+        : lockOptions.withMinorVersions(requestedMinorVersions());
   }
 
-  /// The minor versions that the request names. They need not be installed.
-  private List<String> pythons() {
+  /// Returns the requested minor versions of Python, which need not be installed.
+  private List<String> requestedMinorVersions() {
     return request.pythonsOrDefault().stream()
-        .map(python -> PythonName.parseMinorVersion(python).orElseGet(() -> minor(python)))
+        .map(python -> PythonName.parseMinorVersion(python).orElseGet(() -> probeMinorVersion(python)))
         .distinct()
         .toList();
   }
 
-  private String minor(String python) {
-    Interpreter found = host.named(python);
+  private String probeMinorVersion(String python) {
+    Interpreter interpreter = pythonDiscovery.resolve(python);
     refuseIf(
-        !found.implementation().equals("cpython"),
+        !interpreter.implementation().equals("cpython"),
         python + " is not CPython, and hermetic builds support nothing else",
         "name a version, such as --python 3.13");
-    return found.name().minor();
+    return interpreter.name().minor();
   }
 
-  private static ToolchainSpec spec(Optional<ToolchainSpec> asked, PythonTarget target) {
+  private static ToolchainSpec hermeticSpec(Optional<ToolchainSpec> requestedSpec, PythonTarget target) {
     String python = target.python();
-    ToolchainSpec compilers = asked.orElse(ToolchainSpec.DEFAULT);
-    String oldest = PythonName.of(python).freeThreaded() ? OLDEST_FREE_THREADED : OLDEST_PYTHON;
+    ToolchainSpec compilers = requestedSpec.orElse(ToolchainSpec.DEFAULT);
+    String minVersion = PythonName.of(python).freeThreaded() ? MIN_FREE_THREADED_PYTHON : MIN_PYTHON;
     refuseIf(
-        PythonName.OLDEST_FIRST.compare(python, oldest) < 0,
-        "hermetic builds need Python " + oldest + " or newer, not " + python,
+        PythonName.OLDEST_FIRST.compare(python, minVersion) < 0,
+        "hermetic builds need Python " + minVersion + " or newer, not " + python,
         "name one with --python");
     refuseIf(
         compilers.versions().containsKey(Component.CLANG),

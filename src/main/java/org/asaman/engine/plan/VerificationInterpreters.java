@@ -17,13 +17,13 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
-/// The interpreters of a verification.
+/// Finds the Python interpreters that a verification uses.
 public record VerificationInterpreters(
     BuildRequest request,
     Map<String, String> environment,
-    HostFileCache files,
-    Optional<RootfsExecutionContext> root) {
-  /// Which interpreters to find.
+    HostFileCache fileCache,
+    Optional<RootfsExecutionContext> rootfs) {
+  /// Selects which interpreters to find.
   public enum Scope {
     /// Only the interpreter that the wheels are for.
     TARGET,
@@ -35,99 +35,101 @@ public record VerificationInterpreters(
     }
   }
 
-  /// First the one that the wheels are for, then others that may have built them.
-  List<Interpreter> find(ProgressListener listener) {
+  /// Returns the interpreter that the wheels target, followed by others that may have built them.
+  List<Interpreter> findAll(ProgressListener listener) {
     return find(Scope.ALL, listener);
   }
 
-  /// The one that the wheels are for. Looks for others only if the project rules out the default
-  /// one.
-  Interpreter target(ProgressListener listener) {
+  /// Returns the interpreter that the wheels target. Searches other installations only if the
+  /// project cannot use the default one.
+  Interpreter findTarget(ProgressListener listener) {
     try {
       List<ProgressEvent> events = new ArrayList<>();
-      Interpreter usual = find(Scope.TARGET, events::add).getFirst();
+      Interpreter python = find(Scope.TARGET, events::add).getFirst();
       events.forEach(listener::onEvent);
-      return usual;
+      return python;
     } catch (AsamanException _) {
-      return find(listener).getFirst();
+      return findAll(listener).getFirst();
     }
   }
 
   private List<Interpreter> find(Scope scope, ProgressListener listener) {
-    ProjectPythonFinder project = new ProjectPythonFinder(request.requirements(), environment);
-    Map<String, String> trusted = project.trustedEnvironment();
-    List<Interpreter> all =
+    ProjectPythonFinder projectFinder = new ProjectPythonFinder(request.requirements(), environment);
+    Map<String, String> trustedEnvironment = projectFinder.trustedEnvironment();
+    List<Interpreter> interpreters =
         new ArrayList<>(
             request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
-                ? discovered(project, trusted, scope, listener)
-                : request.pythons().stream().map(name -> probe(name, trusted)).distinct().toList());
-    Interpreter chosen = fitting(request.requirements(), all);
-    if (!chosen.equals(all.getFirst())) {
+                ? discover(projectFinder, trustedEnvironment, scope, listener)
+                : request.pythons().stream().map(name -> probe(name, trustedEnvironment)).distinct().toList());
+    Interpreter compatiblePython = firstCompatible(request.requirements(), interpreters);
+    if (!compatiblePython.equals(interpreters.getFirst())) {
       listener.note(
           "using Python %s, because %s does not support %s"
               .formatted(
-                  chosen.minorVersion(),
+                  compatiblePython.minorVersion(),
                   request.requirements().getFirst(),
-                  all.getFirst().minorVersion()));
-      all.remove(chosen);
-      all.addFirst(chosen);
+                  interpreters.getFirst().minorVersion()));
+      interpreters.remove(compatiblePython);
+      interpreters.addFirst(compatiblePython);
     }
-    return all;
+    return interpreters;
   }
 
-  private List<Interpreter> discovered(
-      ProjectPythonFinder project, Map<String, String> trusted, Scope scope, ProgressListener listener) {
-    List<Interpreter> others =
-        scope == Scope.ALL ? new PythonDiscovery(trusted, files, root).all() : List.of();
-    Interpreter usual =
-        usual(
-            root.isPresent() ? BuildRequest.DEFAULT_PYTHON : project.defaultProgram(),
-            trusted,
-            others);
-    // With an explicit python3, the files of the project have no say.
-    ProjectPythonFinder deciding =
-        request.pythons().isEmpty() ? project : new ProjectPythonFinder(List.of(), environment);
-    Interpreter first =
-        deciding
+  private List<Interpreter> discover(
+      ProjectPythonFinder projectFinder, Map<String, String> trustedEnvironment, Scope scope, ProgressListener listener) {
+    List<Interpreter> installedPythons =
+        scope == Scope.ALL ? new PythonDiscovery(trustedEnvironment, fileCache, rootfs).findAll() : List.of();
+    Interpreter defaultPython =
+        probeOrNewest(
+            rootfs.isPresent() ? BuildRequest.DEFAULT_PYTHON : projectFinder.defaultExecutable(),
+            trustedEnvironment,
+            installedPythons);
+    // An explicit `--python python3` overrides the version that the project's files request.
+    ProjectPythonFinder effectiveFinder =
+        request.pythons().isEmpty() ? projectFinder : new ProjectPythonFinder(List.of(), environment);
+    Interpreter targetPython =
+        effectiveFinder
             .choose(
-                Stream.concat(Stream.of(usual), others.stream()).toList(), root.isEmpty(), listener)
-            .orElse(usual);
+                Stream.concat(Stream.of(defaultPython), installedPythons.stream()).toList(), rootfs.isEmpty(), listener)
+            .orElse(defaultPython);
     return Stream.concat(
-            Stream.of(first, usual).distinct(), PythonDiscovery.onePerMinor(others).stream())
+            Stream.of(targetPython, defaultPython).distinct(), PythonDiscovery.onePerMinor(installedPythons).stream())
         .toList();
   }
 
-  /// The newest stands in where PATH has no working `python3`, as in images for building wheels.
-  private Interpreter usual(String program, Map<String, String> trusted, List<Interpreter> others) {
+  /// Probes `executable`, and falls back to the newest stable Python if that fails. For example,
+  /// manylinux images have no `python3` on `PATH`.
+  private Interpreter probeOrNewest(String executable, Map<String, String> trustedEnvironment, List<Interpreter> installedPythons) {
     try {
-      return probe(program, trusted);
+      return probe(executable, trustedEnvironment);
     } catch (AsamanException e) {
-      return PythonDiscovery.newestStable(others).orElseThrow(() -> e);
+      return PythonDiscovery.newestStable(installedPythons).orElseThrow(() -> e);
     }
   }
 
-  private Interpreter probe(String program, Map<String, String> trusted) {
-    return new PythonDiscovery(trusted, files, root).named(program);
+  private Interpreter probe(String executable, Map<String, String> trustedEnvironment) {
+    return new PythonDiscovery(trustedEnvironment, fileCache, rootfs).resolve(executable);
   }
 
-  /// The first interpreter that all lock files are for.
-  public static Interpreter fitting(List<Path> files, List<Interpreter> all) {
-    List<Interpreter> left = all;
+  /// Returns the first interpreter that satisfies the `requires-python` of every lock file, or
+  /// throws if there is none.
+  public static Interpreter firstCompatible(List<Path> files, List<Interpreter> interpreters) {
+    List<Interpreter> candidates = interpreters;
     for (Path file : files) {
-      Optional<SpecifierSet> versions = DependencyFileReader.requiresPython(file);
-      if (versions.isPresent()) {
-        left =
-            left.stream()
-                .filter(one -> versions.get().contains(Version.parse(one.version())))
+      Optional<SpecifierSet> requiresPython = DependencyFileReader.requiresPython(file);
+      if (requiresPython.isPresent()) {
+        candidates =
+            candidates.stream()
+                .filter(python -> requiresPython.get().contains(Version.parse(python.version())))
                 .toList();
-        if (left.isEmpty()) {
+        if (candidates.isEmpty()) {
           throw AsamanException.badFile(
               file,
-              "needs Python " + versions.get() + ", which was not found",
+              "needs Python " + requiresPython.get() + ", which was not found",
               "pass its path with --python");
         }
       }
     }
-    return left.getFirst();
+    return candidates.getFirst();
   }
 }

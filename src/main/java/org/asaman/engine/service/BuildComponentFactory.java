@@ -36,7 +36,7 @@ import org.asaman.engine.build.frontend.BuildToolPinCheck;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.PinnedFileCheck;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.build.loadtest.LoadTestAction;
+import org.asaman.engine.build.loadtest.LoadTestActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadTester;
 import org.asaman.engine.build.loadtest.CompletedWheels;
 import org.asaman.engine.lock.BundleCreator;
@@ -130,13 +130,13 @@ final class BuildComponentFactory {
     Optional<String> offlineSource = plan.request().offlineSource();
 
     sourceFetcher =
-        new SourceFetcher(store, indexes.sdists(), plan::prereleases, Version.parse(python.version()));
-    toolDownloader = new BuildToolDownloader(store, indexes.tools(), python);
-    PinnedFileCheck sdistPinCheck = new PinnedFileCheck(store, indexes.sdists(), listener);
+        new SourceFetcher(store, indexes.sdistIndex(), plan::prereleasePolicy, Version.parse(python.version()));
+    toolDownloader = new BuildToolDownloader(store, indexes.toolIndex(), python);
+    PinnedFileCheck sdistPinCheck = new PinnedFileCheck(store, indexes.sdistIndex(), listener);
     PinnedFileCheck toolPinCheck =
-        indexes.tools().equals(indexes.sdists())
+        indexes.toolIndex().equals(indexes.sdistIndex())
             ? sdistPinCheck
-            : new PinnedFileCheck(store, indexes.tools(), listener);
+            : new PinnedFileCheck(store, indexes.toolIndex(), listener);
     wheelDownloader = new PublishedWheelDownloader(sourceFetcher, sdistPinCheck, plan.python(), listener);
 
     BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
@@ -147,7 +147,7 @@ final class BuildComponentFactory {
             store,
             new Lazy<>(system::packageNames),
             settings.isolation(),
-            new Lazy<>(plan::projectsOfInputs),
+            new Lazy<>(plan::specifiersByProject),
             system.buildStrategy());
     crateProvider = new CrateProvider(store, this::newCrateVendorer, plan.request().packages().isSynced(), listener);
     frontend =
@@ -155,7 +155,7 @@ final class BuildComponentFactory {
             store,
             python.markers(),
             environmentFactory,
-            new BuildToolPinCheck(store, python.markers(), plan.statedPythons()),
+            new BuildToolPinCheck(store, python.markers(), plan.configuredPythonVersions()),
             crateProvider,
             actionFactory,
             actionRunner,
@@ -163,13 +163,13 @@ final class BuildComponentFactory {
             listener);
 
     BuildRequirementResolver resolver =
-        new BuildRequirementResolver(indexes.uv(), indexes.tools(), python, Clock.systemUTC(), cachePolicy);
+        new BuildRequirementResolver(indexes.uv(), indexes.toolIndex(), python, Clock.systemUTC(), cachePolicy);
     sourceToolBuilder =
         new SourceToolBuilder(
             python,
             resolver,
             sourceFetcher,
-            indexes.tools(),
+            indexes.toolIndex(),
             sdistPinCheck,
             toolPinCheck,
             new DelegatingToolBuilder(),
@@ -295,7 +295,7 @@ final class BuildComponentFactory {
     return target.lock().isPresent()
         ? lockAndBuild(target.lock().get(), new PackagePinner.RequestedBuilds(target.buildPlan(), outputHandler), jobs)
         : new TargetBuildResult(
-            Optional.empty(), outputHandler.finish(buildAll(projects, jobs, outputHandler), plan.published(), jobs));
+            Optional.empty(), outputHandler.finish(buildAll(projects, jobs, outputHandler), plan.publishedWheels(), jobs));
   }
 
   private WheelOutputHandler newCacheOutputHandler(Map<Release, Path> existingWheels) {
@@ -316,14 +316,14 @@ final class BuildComponentFactory {
         new OutputFolder(folder, settings.layout(), store),
         settings.layout(),
         wheelBuilder,
-        new IncompleteWheelCheck(store, indexes.sdists(), system, listener),
+        new IncompleteWheelCheck(store, indexes.sdistIndex(), system, listener),
         wheelDownloader,
-        new WheelWarnings(indexes.sdists(), system.rules(), locked, listener),
-        new YankedReleaseCheck(indexes.sdists(), listener),
+        new WheelWarnings(indexes.sdistIndex(), system.rules(), locked, listener),
+        new YankedReleaseCheck(indexes.sdistIndex(), listener),
         new WheelLoadTester(
             store,
             system,
-            new LoadTestAction(store, system, actionFactory),
+            new LoadTestActionFactory(store, system, actionFactory),
             actionRunner,
             logs,
             plan.configs(),
@@ -379,7 +379,7 @@ final class BuildComponentFactory {
     return new LockEntryFactory(
         lockPlan.file().path().toAbsolutePath().resolveSibling(""),
         sourceFetcher,
-        indexes.tools(),
+        indexes.toolIndex(),
         toolDownloader,
         sourceToolBuilder,
         system.toolPython());
@@ -398,7 +398,7 @@ final class BuildComponentFactory {
         indexes.uv().version(),
         actionFactory.salt(actionRunner.systemToolchain()),
         plan.python().markers().toString(),
-        indexes.sdists().describeLocations(),
-        indexes.tools().describeLocations());
+        indexes.sdistIndex().describeLocations(),
+        indexes.toolIndex().describeLocations());
   }
 }

@@ -114,7 +114,7 @@ public final class BuildService implements AutoCloseable {
   /// `lock`, `build` and `verify wheels` all use this method.
   public TargetBuildResult build(TargetPlan target, BuildPlanner planner) throws InterruptedException {
     ProgressListener listener = planner.listener();
-    BuildPlan plan = target.lock().map(LockPlan::unlocked).orElse(target.buildPlan());
+    BuildPlan plan = target.lock().map(LockPlan::unlockedPlan).orElse(target.buildPlan());
     boolean mustBuildLocally =
         target.destination() instanceof TargetPlan.ToVerifier
             || (target.lock().isPresent() && !plan.projects().isEmpty());
@@ -132,7 +132,7 @@ public final class BuildService implements AutoCloseable {
         RemoteConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
       TargetBuildResult result =
           new BuildComponentFactory(
-                  context, plan, planner.systems().indexes(plan), connections.firstCluster(), cachePolicy, listener)
+                  context, plan, planner.systemFactory().indexClients(plan), connections.firstCluster(), cachePolicy, listener)
               .build(target, jobs);
       result
           .lock()
@@ -151,7 +151,7 @@ public final class BuildService implements AutoCloseable {
   private BuildResult run(BuildPlanner planner, BuildRequest request) throws InterruptedException {
     writeMissingLocks(planner, request);
     List<BuildPlan> draftPlans =
-        planner.drafts(request).stream()
+        planner.createDrafts(request).stream()
             .filter(plan -> hasWork(plan, "build", planner.listener()))
             .toList();
     List<RequirementsInput> inputs =
@@ -172,10 +172,10 @@ public final class BuildService implements AutoCloseable {
     // From here on, the last-run cache records notes and warnings, so that a cache hit can replay
     // them.
     ProgressListener listener = lastBuildCache.<ProgressListener>map(LastBuildCache::runCache).orElse(planner.listener());
-    BuildPlanner recordingPlanner = new BuildPlanner(context, planner.files(), planner.systems(), listener);
+    BuildPlanner recordingPlanner = new BuildPlanner(context, planner.inputFiles(), planner.systemFactory(), listener);
     BuildResult result =
         new BuildResult(
-            buildPlans(draftPlans.stream().map(recordingPlanner::complete).toList(), recordingPlanner), inputs);
+            buildPlans(draftPlans.stream().map(recordingPlanner::completeDraft).toList(), recordingPlanner), inputs);
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(PackageOutcome.Failed.class::isInstance)) {
       result.interpreterResults().stream().flatMap(MissingDependencyCheck::warnings).forEach(listener::warn);
@@ -199,14 +199,14 @@ public final class BuildService implements AutoCloseable {
     ReusableWheels reusableWheels = new ReusableWheels();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
-        listener.note("for " + plan.shown() + ":");
+        listener.note("for " + plan.pythonDisplayName() + ":");
       }
       TargetPlan target =
           new TargetPlan(
               plan, Optional.empty(), new TargetPlan.ToOutput(sdists.get(results.size()), reusableWheels));
       results.add(
           new BuildResult.InterpreterResult(
-              plan.python(), build(target, newPlanner(planner.files(), listener)).outcomes()));
+              plan.python(), build(target, newPlanner(planner.inputFiles(), listener)).outcomes()));
     }
     return results;
   }
@@ -258,7 +258,7 @@ public final class BuildService implements AutoCloseable {
     }
     try (RemoteConnections connections = RemoteConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
       List<ProjectSdist> sdists = buildSdists(plan, List.of(), listener);
-      for (PublishedWheelPlan wheel : plan.published()) {
+      for (PublishedWheelPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
       BuildComponentFactory components =
@@ -272,17 +272,17 @@ public final class BuildService implements AutoCloseable {
       WheelOutputHandler outputHandler = components.newOutputHandler(new ReusableWheels());
       List<WheelOutputHandler.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
       List<T> results = new ArrayList<>(components.buildAll(sdists, jobs, outputHandler.andThen(handler, pendingWheels)));
-      for (PackageOutcome outcome : outputHandler.finish(pendingWheels, plan.published(), jobs)) {
+      for (PackageOutcome outcome : outputHandler.finish(pendingWheels, plan.publishedWheels(), jobs)) {
         if (outcome instanceof PackageOutcome.Failed failure) {
-          results.add(handler.failed(failure));
+          results.add(handler.onFailure(failure));
         }
       }
       return results;
     }
   }
 
-  /// Rebuilds the wheels of one [RecordedWheelRebuild.Batch] from their build records. The returned
-  /// list starts with their results, in the order of `batch`.
+  /// Rebuilds the wheels of one [RecordedWheelRebuild.BatchKey] from their build records. The
+  /// returned list starts with their results, in the order of `batch`.
   public <T> List<T> rebuild(
       List<RecordedWheelRebuild> batch, Function<VariantRebuilder, WheelHandler<T>> handlerFactory, ProgressListener listener)
       throws InterruptedException {
@@ -291,11 +291,11 @@ public final class BuildService implements AutoCloseable {
     ExpectedBuildInputs expectedInputs = batch.getFirst().expected();
     BuildPlan plan =
         newPlanner(request, listener)
-            .toRebuild(
+            .planRebuild(
                 request,
                 batch.getFirst().inputs(),
                 batch.stream().map(RecordedWheelRebuild::plan).toList(),
-                expectedInputs.locked().filter(_ -> expectedInputs.isOfProject()).map(PinSource.Locked::lock));
+                expectedInputs.lockedPins().filter(_ -> expectedInputs.isLocalProject()).map(PinSource.Locked::lock));
     BuildComponentFactory components = newLocalComponents(plan, listener);
     return components.buildAll(
         buildSdists(plan, List.of(), listener),
@@ -315,17 +315,17 @@ public final class BuildService implements AutoCloseable {
 
   private LockResult lock(BuildPlanner planner, BuildRequest request, LockUpdateOptions updateOptions)
       throws InterruptedException {
-    InputFileCache.Lock previousLock = planner.files().locks(request).getFirst();
+    InputFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
-    for (LockPlan plan : planner.toLock(request, updateOptions)) {
+    for (LockPlan plan : planner.planLock(request, updateOptions)) {
       targets.add(build(TargetPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
     MultiTargetLock lock = new MultiTargetLock(targets);
-    planner.warnOfUnusedNames(request, updateOptions, lock);
+    planner.warnAboutUnusedNames(request, updateOptions, lock);
     return new LockResult(
         lock,
-        BuildLockDiff.between(previousLock.readable(), lock, updateOptions.bundledLibraries()),
-        planner.files().write(lock, request.packages(), previousLock.file().path()));
+        BuildLockDiff.between(previousLock.tryRead(), lock, updateOptions.bundledLibraries()),
+        planner.inputFiles().writeLock(lock, request.packages(), previousLock.file().path()));
   }
 
   /// Implements `asaman bundle`: downloads all build inputs of a locked requirements file into one
@@ -337,7 +337,7 @@ public final class BuildService implements AutoCloseable {
     ProgressListener listener = deduplicateMessages(progress);
     BuildPlan plan = requireSinglePlan(newPlanner(request, listener), request);
     List<PinSource.Locked> entries =
-        plan.packages().stream().flatMap(packagePlan -> packagePlan.locked().stream()).toList();
+        plan.packages().stream().flatMap(packagePlan -> packagePlan.lockedPins().stream()).toList();
     List<Release> releases = entries.stream().map(pin -> pin.entry().release()).toList();
     BuildLock lock =
         entries.stream()
@@ -356,8 +356,8 @@ public final class BuildService implements AutoCloseable {
   /// Returns the client for the indexes in which this request looks up sdists.
   public IndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
     return IndexClients.of(
-            newPlanner(request, listener).withoutPackages(requireSinglePython(request)), context, listener)
-        .sdists();
+            newPlanner(request, listener).planWithoutPackages(requireSinglePython(request)), context, listener)
+        .sdistIndex();
   }
 
   /// The rebuilders, index client and server connections that are needed to rebuild published
@@ -389,7 +389,7 @@ public final class BuildService implements AutoCloseable {
       throws InterruptedException {
     warnAboutUnsafeSetup(request, listener);
     BuildPlanner planner = new BuildPlanner(context, selection, deduplicateMessages(listener));
-    return openRebuildSession(planner, planner.toVerify(request, pythonScope));
+    return openRebuildSession(planner, planner.planVerification(request, pythonScope));
   }
 
   /// Prepares to rebuild published wheels, using the indexes of an already parsed lock or
@@ -401,7 +401,7 @@ public final class BuildService implements AutoCloseable {
       ProgressListener listener)
       throws InterruptedException {
     BuildPlanner planner = newPlanner(request, deduplicateMessages(listener));
-    return openRebuildSession(planner, planner.toVerify(request, input, pythonScope));
+    return openRebuildSession(planner, planner.planVerification(request, input, pythonScope));
   }
 
   private RebuildSession openRebuildSession(BuildPlanner planner, List<BuildPlan> plans) throws InterruptedException {
@@ -419,9 +419,9 @@ public final class BuildService implements AutoCloseable {
     return new RebuildSession(
         firstPlan.inputs(),
         plans.stream()
-            .map(plan -> new BuildComponentFactory(context, plan, connections.firstCluster(), listener).newRecipeRebuilder(planner.systems()))
+            .map(plan -> new BuildComponentFactory(context, plan, connections.firstCluster(), listener).newRecipeRebuilder(planner.systemFactory()))
             .toList(),
-        IndexClients.of(firstPlan, context, listener).sdists(),
+        IndexClients.of(firstPlan, context, listener).sdistIndex(),
         connections);
   }
 
@@ -451,7 +451,7 @@ public final class BuildService implements AutoCloseable {
                       + folder
                       + " and so replace the new cache; if you do not trust them, choose another folder with --cache-dir"));
     }
-    BuildPlanner.warnOfNoSandbox(request, listener);
+    BuildPlanner.warnIfUnsandboxed(request, listener);
   }
 
   public BuildPlanner newPlanner(BuildRequest request, ProgressListener listener) {
@@ -480,7 +480,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   private static BuildPlan requireSinglePlan(BuildPlanner planner, BuildRequest request) {
-    List<BuildPlan> plans = planner.toBuild(requireSinglePython(request));
+    List<BuildPlan> plans = planner.planBuild(requireSinglePython(request));
     PythonTarget firstTarget = plans.getFirst().python().target();
     refuseIf(
         plans.size() > 1,
@@ -505,7 +505,7 @@ public final class BuildService implements AutoCloseable {
   private void writeMissingLocks(BuildPlanner planner, BuildRequest request)
       throws InterruptedException {
     ProgressListener listener = planner.listener();
-    for (var lock : planner.missingLocks(request).entrySet()) {
+    for (var lock : planner.findMissingLocks(request).entrySet()) {
       try {
         LockResult _ = lock(planner, lock.getValue(), LockUpdateOptions.DEFAULT);
       } catch (AsamanException e) {
@@ -532,11 +532,11 @@ public final class BuildService implements AutoCloseable {
     return new UserLockFinder(
         request,
         new TargetSystemFactory(context, listener)
-            .toVerify(request.withRequirementsAndSettings(List.of(), request.settings()), VerificationInterpreters.Scope.ALL),
+            .findVerificationPythons(request.withRequirementsAndSettings(List.of(), request.settings()), VerificationInterpreters.Scope.ALL),
         context.environment());
   }
 
   public List<Interpreter> installedPythons() {
-    return new TargetSystemFactory(context, _ -> {}).installedPythons();
+    return new TargetSystemFactory(context, _ -> {}).findInstalledPythons();
   }
 }

@@ -47,6 +47,6 @@ public record TargetPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Destinati
   /// `shouldBuild`.
   public static TargetPlan forLock(
       LockPlan lock, Predicate<RequirementLine> shouldBuild, Map<Release, Path> existingWheels) {
-    return new TargetPlan(lock.wheels(shouldBuild), Optional.of(lock), new ToCache(existingWheels));
+    return new TargetPlan(lock.planEarlyBuilds(shouldBuild), Optional.of(lock), new ToCache(existingWheels));
   }
 }

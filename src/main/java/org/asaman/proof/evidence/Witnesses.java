@@ -263,11 +263,11 @@ public record Witnesses(
       unless(
           BuildRecord.inputsOf(said.parameters())
               .filter(inputs ->
-                  expected.differences(inputs).isEmpty()
-                      && expected.overriddenSettings(inputs).isEmpty())
+                  expected.findMismatches(inputs).isEmpty()
+                      && expected.findOverriddenSettings(inputs).isEmpty())
               .isPresent(),
           StatementRejection.SETTINGS);
-      unless(said.rules() >= RECORD_RULES || expected.locked().isPresent(), StatementRejection.RECORD_ALONE);
+      unless(said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(), StatementRejection.RECORD_ALONE);
     }
     // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(

@@ -189,7 +189,7 @@ public final class VerifyTargets {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {
       refuseIf(
-          UserLockFinder.isOutput(path),
+          UserLockFinder.isOutputFolder(path),
           path + " is both a folder of your wheels and a virtual environment",
           "see who put pyvenv.cfg or the wheels there, and remove them");
       environment(VirtualEnvironment.of(path));
@@ -226,7 +226,7 @@ public final class VerifyTargets {
   public static List<Path> filesOf(Path folder) {
     boolean here = folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
     // Whoever built the wheels must not bring the files that judge them.
-    if (VirtualEnvironment.isEnvironment(folder) || (!here && UserLockFinder.isOutput(folder))) {
+    if (VirtualEnvironment.isEnvironment(folder) || (!here && UserLockFinder.isOutputFolder(folder))) {
       return List.of();
     }
     List<Path> found = DependencyFileFinder.find(folder);
@@ -309,7 +309,7 @@ public final class VerifyTargets {
       originals.add(Original.OnDisk.of(path));
       return;
     }
-    WheelWithBuildRecord wheel = WheelWithBuildRecord.read(path).withNamed(named);
+    WheelWithBuildRecord wheel = WheelWithBuildRecord.read(path).withExplicitlyNamed(named);
     if (recorded.stream()
         .anyMatch(other ->
             other.release().equals(wheel.release()) && python(other).equals(python(wheel)))) {

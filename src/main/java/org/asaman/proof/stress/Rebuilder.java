@@ -43,12 +43,12 @@ public record Rebuilder(
     implements WheelHandler<List<Verdict>> {
 
   @Override
-  public List<Verdict> failed(PackageOutcome.Failed why) {
+  public List<Verdict> onFailure(PackageOutcome.Failed why) {
     return List.of(Verdict.of(why));
   }
 
   @Override
-  public List<Verdict> wheel(BuiltWheel ready) throws InterruptedException {
+  public List<Verdict> onBuilt(BuiltWheel ready) throws InterruptedException {
     List<Verdict> verdicts =
         new ArrayList<>(List.of(new Judgement(ready, ready.release()).verdict()));
     Optional<BuiltWheel> sdist = rebuilds.findProjectSdist(ready).filter(_ -> clusters.isEmpty());

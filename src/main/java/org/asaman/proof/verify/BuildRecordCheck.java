@@ -69,7 +69,7 @@ record BuildRecordCheck(
       throws InterruptedException {
     IdentityHashMap<RecordedWheelRebuild, VerificationResult> results = new IdentityHashMap<>();
     IdentityHashMap<RecordedWheelRebuild, Votes> votes = new IdentityHashMap<>();
-    Map<RecordedWheelRebuild.Batch, List<RecordedWheelRebuild>> batches = new LinkedHashMap<>();
+    Map<RecordedWheelRebuild.BatchKey, List<RecordedWheelRebuild>> batches = new LinkedHashMap<>();
     for (RecordedWheelRebuild build : builds) {
       WheelWithBuildRecord wheel = build.wheel();
       Optional<Verdict> finished =
@@ -77,7 +77,7 @@ record BuildRecordCheck(
       Optional<VerificationResult> settled =
           refusal(build)
               .map(outcome -> result(build, outcome, RebuildAttempt.NONE, Optional.empty()));
-      if (settled.isEmpty() && witnesses.isPresent() && wheel.hasRecordedHash()) {
+      if (settled.isEmpty() && witnesses.isPresent() && wheel.matchesRecordedHash()) {
         Votes said = witnesses.get().ask(Witnesses.Question.of(wheel.record(), build.expected()));
         votes.put(build, said);
         settled = finished.isPresent() ? settled : signed(build, said);
@@ -86,7 +86,7 @@ record BuildRecordCheck(
           .or(() -> finished.map(verdict -> withVotes(build, verdict, votes)))
           .ifPresentOrElse(
               result -> results.put(build, result),
-              () -> batches.computeIfAbsent(build.batch(), _ -> new ArrayList<>()).add(build));
+              () -> batches.computeIfAbsent(build.batchKey(), _ -> new ArrayList<>()).add(build));
     }
     for (List<RecordedWheelRebuild> batch : batches.values()) {
       Iterator<List<Verdict>> verdicts = verdicts(batch).iterator();
@@ -114,15 +114,15 @@ record BuildRecordCheck(
     boolean pinned = expected.isPinned();
     BuildRecord.Inputs inputs = wheel.record().inputs();
     return expected
-        .problem(
+        .toProblem(
             wheel.wheel(),
             Stream.concat(
-                    expected.differences(inputs).stream(),
-                    expected.overriddenSettings(inputs).stream())
+                    expected.findMismatches(inputs).stream(),
+                    expected.findOverriddenSettings(inputs).stream())
                 .toList())
         .map(problem -> {
           String what = problem.what() + ": " + ProblemFormatter.some(problem.differences(), MOST_SHOWN);
-          if (!pinned && wheel.named()) {
+          if (!pinned && wheel.explicitlyNamed()) {
             throw AsamanException.badFile(wheel.wheel(), what, problem.hint());
           }
           return WheelOutcome.of(
@@ -134,7 +134,7 @@ record BuildRecordCheck(
         })
         .or(() ->
             expected
-                .staleSettings()
+                .findStaleSettings()
                 .map(problem ->
                     new NotRun(
                         ProblemFormatter.oneLine(problem),
@@ -152,7 +152,7 @@ record BuildRecordCheck(
                 .line()
                 .filter(line -> line.pinsSdist() && line.hashes().contains(sdist))
                 .isPresent()
-            || (build.isFromIndex() && build.wheel().isListed(index));
+            || (build.isFromIndex() && build.wheel().isSdistOnIndex(index));
     return rebuild == RebuildMode.NEVER
             || (rebuild == RebuildMode.MISSING && known && said.suffice())
         ? Optional.of(
@@ -242,7 +242,7 @@ record BuildRecordCheck(
                                 ? ""
                                 : " (in " + String.join(", ", cause.members()) + ")"))
                     .toList());
-    if (same && !build.wheel().hasRecordedHash()) {
+    if (same && !build.wheel().matchesRecordedHash()) {
       return VerificationResult.notInPlan(
           Artifact.of(build.wheel().name(), verdict.sha256()),
           "its build record has another hash; run asaman sync");
@@ -292,7 +292,7 @@ record BuildRecordCheck(
       Optional<BuildRecord> rebuilt) {
     ExpectedBuildInputs expected = build.expected();
     InputsUsed.Kind kind =
-        expected.locked().isPresent()
+        expected.lockedPins().isPresent()
             ? InputsUsed.Kind.LOCK
             : expected.line().isPresent()
                 ? InputsUsed.Kind.SOURCE_ONLY
@@ -303,8 +303,8 @@ record BuildRecordCheck(
             attempt.with(
                 new InputsUsed(
                     kind,
-                    expected.deciding().toString(),
-                    build.wheel().ownOptions(expected),
+                    expected.authoritativeFile().toString(),
+                    build.wheel().unpinnedOptions(expected),
                     rebuilt,
                     Optional.empty())));
   }

@@ -18,12 +18,12 @@ import org.asaman.proof.recipe.InputsUsed;
 record UnrecordedWheel(Original.OnDisk wheel, ExpectedBuildInputs expected) {
   Optional<VerificationResult> refusal() {
     List<Hash> allowed = expected.line().map(RequirementLine::wheelHashes).orElse(List.of());
-    if (expected.locked().isPresent()
+    if (expected.lockedPins().isPresent()
         && expected.line().isPresent()
         && !expected.installer().config().onlyBinary().contains(wheel.name().name())) {
       return refusal(
           "has no build record, and %s builds it from source; delete it and run asaman build, or run asaman lock --only-binary %s"
-              .formatted(expected.deciding(), wheel.name().name()));
+              .formatted(expected.authoritativeFile(), wheel.name().name()));
     }
     return allowed.isEmpty() || FileHasher.matchesAny(wheel.path(), allowed)
         ? Optional.empty()

@@ -184,9 +184,9 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     List<UnrecordedWheel> found = new ArrayList<>();
     for (Original original : targets.originals) {
       if (original instanceof Original.OnDisk wheel
-          && outputs.computeIfAbsent(wheel.path().resolveSibling(""), UserLockFinder::holdsOwnWheels)
+          && outputs.computeIfAbsent(wheel.path().resolveSibling(""), UserLockFinder::containsBuiltWheels)
           && !locks.get().isEmpty()) {
-        found.add(new UnrecordedWheel(wheel, locks.get().expected(wheel.name(), Optional.empty())));
+        found.add(new UnrecordedWheel(wheel, locks.get().expectedInputs(wheel.name(), Optional.empty())));
       }
     }
     return found;
@@ -198,7 +198,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         builds(VerificationInterpreters.Scope.allIf(options.policy().requiresRepository()))) {
       return checks(builds)
           .run(
-              wheels.stream().map(wheel -> ReleasePlan.of(locks.build(wheel))).toList(),
+              wheels.stream().map(wheel -> ReleasePlan.of(locks.planRebuild(wheel))).toList(),
               _ -> Depth.REBUILD,
               listener);
     }

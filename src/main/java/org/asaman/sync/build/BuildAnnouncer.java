@@ -108,7 +108,7 @@ final class BuildAnnouncer implements ProgressListener {
   /// them.
   void rememberFinished(List<PackageOutcome> outcomes) {
     Set<String> done =
-        PackageOutcome.wheels(outcomes).stream().map(PackageOutcome.Wheel::name).collect(Collectors.toSet());
+        PackageOutcome.builtWheels(outcomes).stream().map(PackageOutcome.Wheel::name).collect(Collectors.toSet());
     plan.wheels(PlannedWheel.Action.BUILD).stream()
         .filter(planned ->
             planned

@@ -49,7 +49,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
   @Override
   public TargetPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
     BuildLock lock = target.lock();
-    PinFile file = planner.files().lockOf(plan.request().input()).file();
+    PinFile file = planner.inputFiles().lockOf(plan.request().input()).file();
     if (!lock.isFor(python)) {
       throw AsamanException.staleLock(
           file,

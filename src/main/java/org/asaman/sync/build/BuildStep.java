@@ -44,7 +44,7 @@ public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose 
       return new LockUpdater(engine, planner)
           .run(start, request -> purpose.beforeBuilds(project, request), true);
     }
-    planner.warnOfUnusedSettings(project.request().build(), project.committedLock().orElseThrow());
+    planner.warnAboutUnusedSettings(project.request().build(), project.committedLock().orElseThrow());
     purpose.beforeBuilds(project, project.request());
     return start;
   }
@@ -69,7 +69,7 @@ public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose 
     }
     planner.listener().onEvent(new ProgressEvent.Stage("building for Python " + target.key()));
     BuildPlan wheels =
-        planner.toSync(
+        planner.planSync(
             purpose.request(plan, target),
             target.input(),
             target.lock(),

@@ -88,7 +88,7 @@ final class FailedBuildFixer {
   private List<PackageOutcome.Failed> failures(BuildResults attempt) {
     failedOn.putAll(attempt.failedOn());
     List<PackageOutcome.Failed> all = new ArrayList<>(attempt.failures());
-    for (PackageOutcome.Wheel wheel : PackageOutcome.wheels(attempt.outcomes())) {
+    for (PackageOutcome.Wheel wheel : PackageOutcome.builtWheels(attempt.outcomes())) {
       if (tried.containsKey(ProjectName.of(wheel.name()))) {
         wheel
             .checks()
@@ -115,7 +115,7 @@ final class FailedBuildFixer {
 
   private static Set<ProjectName> withWheels(BuildResults attempt) {
     return Stream.concat(
-            PackageOutcome.wheels(attempt.outcomes()).stream().map(wheel -> ProjectName.of(wheel.name())),
+            PackageOutcome.builtWheels(attempt.outcomes()).stream().map(wheel -> ProjectName.of(wheel.name())),
             attempt.plan().wheels(PlannedWheel.Action.KEEP).stream()
                 .flatMap(planned -> planned.release().stream())
                 .map(Release::name))

@@ -37,7 +37,7 @@ public final class FetchStep {
 
   public FetchStep(SyncPlan plan, BuildPlanner planner) {
     this.plan = plan;
-    this.store = planner.host().store();
+    this.store = planner.context().store();
     this.listener = planner.listener();
     this.indexes = new Lazy<>(() -> plan.project().indexes(planner));
     this.wheelhouses =
@@ -46,7 +46,7 @@ public final class FetchStep {
                 new Wheelhouse(
                     address,
                     () -> indexes.get().configuration().get(),
-                    planner.host().environment(),
+                    planner.context().environment(),
                     store,
                     listener))
             .toList();
@@ -148,7 +148,7 @@ public final class FetchStep {
             WheelFile.inCache(
                 store,
                 file.filename(),
-                indexes.get().sdists().downloadPinned(planned.lockedRelease().name(), file, store),
+                indexes.get().sdistIndex().downloadPinned(planned.lockedRelease().name(), file, store),
                 WheelFile.Origin.DOWNLOADED));
   }
 

@@ -54,18 +54,18 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
     PythonFinder pythons = new PythonFinder(project.request(), planner);
     log.onEvent(new ProgressEvent.Stage("getting Python"));
     List<LockPlan> plans =
-        planner.toLock(
+        planner.planLock(
             pythons.buildRequest(project.targets().stream().map(SyncTarget::python).toList()),
             upgrade);
     SyncRequest request =
         pythons.withFullVersions(
-            plans.stream().map(plan -> LockedInterpreter.of(plan.unlocked().python())).toList());
+            plans.stream().map(plan -> LockedInterpreter.of(plan.unlockedPlan().python())).toList());
     beforeBuilds.accept(request);
 
     BuildResults results = before;
     List<BuildLock> locks = new ArrayList<>();
     for (LockPlan plan : plans) {
-      LockedInterpreter python = LockedInterpreter.of(plan.unlocked().python());
+      LockedInterpreter python = LockedInterpreter.of(plan.unlockedPlan().python());
       log.onEvent(new ProgressEvent.Stage("building for Python " + python.target()));
       TargetBuildResult result =
           engine.build(
@@ -80,7 +80,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
       return results;
     }
     MultiTargetLock lock = new MultiTargetLock(locks);
-    planner.warnOfUnusedNames(request.build(), upgrade, lock);
+    planner.warnAboutUnusedNames(request.build(), upgrade, lock);
     SyncProject relocked =
         ProjectReader.withLock(project, new PythonFinder(request, planner), lock);
     return new BuildResults(results.plan().with(relocked), results.outcomes(), results.failedOn());
@@ -103,7 +103,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
                 .filter(plan.project().listed()::has)
                 .map(WheelFile::file)
                 .filter(file -> !outdated.contains(file)),
-            results.outcomes().stream().flatMap(outcome -> outcome.placed().stream()))
+            results.outcomes().stream().flatMap(outcome -> outcome.outputFile().stream()))
         .forEach(file -> {
           WheelName name = WheelName.of(file);
           if (python.canInstall(name)) {

@@ -107,18 +107,18 @@ final class Prefetch implements AutoCloseable {
               .filter(wheel ->
                   wheel.action() == PlannedWheel.Action.BUILD && pin(wheel.line()).isPresent())
               .toList();
-      store = planner.host().store();
-      indexes = planner.hermeticIndexes(request, List.of(target.input()), target.markers());
+      store = planner.context().store();
+      indexes = planner.hermeticIndexClients(request, List.of(target.input()), target.markers());
       sources =
           new SourceFetcher(
               store,
-              indexes.sdists(),
+              indexes.sdistIndex(),
               _ -> Prereleases.IF_NEEDED,
               Version.parse(target.python().version()));
-      channel = planner.channel(request);
+      channel = planner.condaProvider(request);
       Supplier<PinnedToolchain> solver =
           plan.project().needsNewLock()
-              ? planner.toolchainToLock(request, channel)
+              ? planner.toolchainResolver(request, channel)
               : target.lock().hermeticToolchain()::orElseThrow;
       OnceMap<PythonTarget, PinnedToolchain> solutions = new OnceMap<>();
       shared = () -> solutions.get(target.key(), solver::get);
@@ -162,8 +162,8 @@ final class Prefetch implements AutoCloseable {
     }
 
     private void fetchLocked(PlannedWheel wheel, LockedPackage entry) {
-      SourcePackage _ = sources.get(wheel.toBuild(false).wanted());
-      IndexClient index = indexes.tools();
+      SourcePackage _ = sources.get(wheel.toBuild(false).sdistRequest());
+      IndexClient index = indexes.toolIndex();
       for (Release tool : entry.buildRequirements()) {
         // Only the Python itself can choose among several wheels.
         List<DistributionFile> files =
@@ -182,7 +182,7 @@ final class Prefetch implements AutoCloseable {
       ProjectName name = line.project().orElseThrow();
       if (line.hashes().isEmpty()) {
         DistributionFile file =
-            new SdistFinder(indexes.sdists())
+            new SdistFinder(indexes.sdistIndex())
                 .findPinned(name, pin(line).orElseThrow(), List.of())
                 .getFirst()
                 .file();
@@ -202,7 +202,7 @@ final class Prefetch implements AutoCloseable {
               tool.appliesTo(target.markers(), Set.of())
                   && tool.url().isEmpty()
                   && isOnIndex(tool.name()))
-          .forEach(tool -> indexes.tools().findProject(tool.name()));
+          .forEach(tool -> indexes.toolIndex().findProject(tool.name()));
     }
 
     private PackagePins choosePins(SourcePackage source) {
@@ -210,7 +210,7 @@ final class Prefetch implements AutoCloseable {
               store,
               channel,
               shared.get(),
-              indexes.sdists(),
+              indexes.sdistIndex(),
               target.markers(),
               CachePolicy.USE,
               _ -> {})

@@ -35,7 +35,7 @@ final class PublishedWheelFinder {
   PublishedWheelFinder(SyncPlan plan, BuildPlanner planner) {
     this.plan = plan;
     this.finder =
-        new Lazy<>(() -> new SdistFinder(plan.project().indexesOfBuilds(planner).sdists()));
+        new Lazy<>(() -> new SdistFinder(plan.project().indexesOfBuilds(planner).sdistIndex()));
   }
 
   private List<PlannedWheel> wheelsOf(OnlyBinary name) {

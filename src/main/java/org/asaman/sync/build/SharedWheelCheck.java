@@ -81,7 +81,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
   private List<PackageOutcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels)
       throws InterruptedException {
     BuildPlan system =
-        planner.toSync(
+        planner.planSync(
             new PythonFinder(plan.request(), planner).buildRequest(List.of(target.python())),
             target.input(),
             target.lock(),

@@ -32,7 +32,7 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// `asaman sync`.
 final class FolderHashes implements HashSource {
   private final DependencyFileReader.ParsedFile input;
-  private final InputFileCache.Lock lock;
+  private final InputFileCache.LazyLock lock;
   private final Map<String, String> variables;
   private final Supplier<Interpreter> host;
   private final ProgressListener listener;
@@ -49,14 +49,14 @@ final class FolderHashes implements HashSource {
       ProgressListener listener)
       throws InterruptedException {
     InputFileCache files = new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS);
-    this.input = files.parsed(layout.input());
+    this.input = files.parse(layout.input());
     this.lock = files.lockOf(layout.input());
     this.variables = variables;
     this.host = host;
     this.listener = listener;
     // A synced project gets here after `[tool.asaman.sync]` was deleted, and then has no plan.
     this.plan =
-        lock.hermetic().size() < 2 || layout.isSynced()
+        lock.hermeticToolchains().size() < 2 || layout.isSynced()
             ? Optional.empty()
             : Optional.of(
                 SyncPlan.of(
@@ -97,7 +97,7 @@ final class FolderHashes implements HashSource {
 
   @Override
   public List<MarkerEnvironment> environments() {
-    return lock.hermetic().isEmpty()
+    return lock.hermeticToolchains().isEmpty()
         ? List.of(MarkerEnvironment.of(host))
         : lock.content().get().orElseThrow().locks().stream()
             .map(target ->

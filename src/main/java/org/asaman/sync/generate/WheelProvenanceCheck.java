@@ -91,9 +91,9 @@ public final class WheelProvenanceCheck {
     ExpectedBuildInputs expected =
         targets.stream()
             .map(target ->
-                ExpectedBuildInputs.of(
+                ExpectedBuildInputs.forDependency(
                     WheelName.parse(name), input.path(), lines, target, installer.get()))
-            .min(ExpectedBuildInputs.bestFor(Optional.of(record)))
+            .min(ExpectedBuildInputs.bestMatchFirst(Optional.of(record)))
             .orElseThrow();
     if (lock.get().isPresent() && expected.line().isEmpty()) {
       return Optional.of(
@@ -105,7 +105,7 @@ public final class WheelProvenanceCheck {
                   + "; delete it, and run asaman build"));
     }
     return expected
-        .problem(wheel, expected.differences(record.inputs()))
+        .toProblem(wheel, expected.findMismatches(record.inputs()))
         .map(Problem.class::cast)
         .or(() ->
             builders.flatMap(trusted ->

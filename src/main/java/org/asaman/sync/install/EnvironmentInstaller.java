@@ -222,7 +222,7 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
     UV_INDEX_VARIABLES.forEach(name ->
         locations.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
     OutputFolderGuard folder = new OutputFolderGuard(request.output(), List.of());
-    return locations.stream().anyMatch(location -> folder.holds(location, request.root()));
+    return locations.stream().anyMatch(location -> folder.contains(location, request.root()));
   }
 
   private List<String> pipCommand(String command, Stream<String> arguments) {

@@ -78,7 +78,7 @@ public final class InstallStep {
     this.planned = plan.files();
     this.project = plan.project();
     target.part().requireNoConflict(project.input(), request.build().packages().selection());
-    this.input = planner.files().selectAllowingUnhashed(request.input(), python.markers());
+    this.input = planner.inputFiles().selectAllowingUnhashed(request.input(), python.markers());
     this.wanted =
         WheelsToInstall.of(
             target.select(input.lines()),
@@ -88,7 +88,7 @@ public final class InstallStep {
             python,
             request.installer());
     this.venv = target.createIfMissing(planner);
-    this.installer = new EnvironmentInstaller(planner.host(), venv, python);
+    this.installer = new EnvironmentInstaller(planner.context(), venv, python);
     this.manifest = new InstallManifest(venv.folder(), request.input());
     this.environment = readEnvironment();
     this.foreign =
@@ -117,7 +117,7 @@ public final class InstallStep {
       EnvironmentReport report =
           converge(
               new ExtraneousPackages(request, target.part(), parsed, oldLock, python.markers()));
-      UvSettings uv = UvSettings.of(request.input(), planner.host().environment());
+      UvSettings uv = UvSettings.of(request.input(), planner.context().environment());
       if (uv.compilesBytecode()) {
         installer.compile(environment.sitePackages());
       }
@@ -127,7 +127,7 @@ public final class InstallStep {
             .ifPresent(log::onEvent);
       }
       // The installed files are hard links into uv's cache, so deleting that changes their ctime.
-      planner.host().store().awaitDiscards();
+      planner.context().store().awaitDiscards();
       log.memory().recordWrite(venv.folder());
       log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG));
       venv.tool().stream().flatMap(tool -> tool.files(venv.folder())).forEach(log.memory()::recordWrite);
@@ -243,7 +243,7 @@ public final class InstallStep {
       wanted.writeDirectUrls(wheels, new Lazy<>(this::readEnvironment));
     }
     if (!folders.isEmpty()) {
-      installer.installLocal(folders, planner.indexes(request.build(), List.of(input)));
+      installer.installLocal(folders, planner.indexClients(request.build(), List.of(input)));
     }
     environment = readEnvironment();
     added.addAll(LocalPackages.installed(environment, folders));

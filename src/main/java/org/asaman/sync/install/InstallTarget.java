@@ -46,7 +46,7 @@ public record InstallTarget(
 
   private static InstallTarget of(SyncPlan plan, BuildPlanner planner) {
     SyncRequest request = plan.request();
-    ProjectEnvironment environment = ProjectEnvironment.find(request, planner.host());
+    ProjectEnvironment environment = ProjectEnvironment.find(request, planner.context());
     DependencyFileReader.ParsedFile input = plan.project().input();
     Path cwd = RealPath.of(Path.of(""));
     InstallFilter part =
@@ -83,7 +83,7 @@ public record InstallTarget(
             + platforms.getFirst());
     List<RequirementLine> lines =
         part.selectRequirements(input, request.build().packages().selection(), python.markers());
-    UvSettings uv = UvSettings.of(request.input(), planner.host().environment());
+    UvSettings uv = UvSettings.of(request.input(), planner.context().environment());
     uv.warnings(input, part, request.build().packages().selection(), !environment.exists())
         .forEach(planner.listener()::warn);
     if (!input.supportsEnvironment(python.markers())) {
@@ -105,11 +105,11 @@ public record InstallTarget(
   private static Interpreter python(
       PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
     SyncRequest request = finder.request();
-    BuildContext host = finder.planner().host();
+    BuildContext host = finder.planner().context();
     Function<Path, Interpreter> probe =
         program ->
             Interpreter.probe(program.toString(), host.environment(), ExecutionContext.HOST, host.hostFileCache());
-    List<String> chosen = finder.planner().kindToLock(request.build(), request.upgrade()).minorVersions();
+    List<String> chosen = finder.planner().resolveLockOptions(request.build(), request.upgrade()).minorVersions();
     List<LockedInterpreter> pythons =
         locked.stream()
             .filter(python -> !request.kind().hermetic() || chosen.contains(python.minor()))
@@ -178,14 +178,14 @@ public record InstallTarget(
           request.input(),
           request.installer().executableName() + " cannot make its environment",
           "correct that, and run asaman sync again");
-      venv = ProjectEnvironment.find(request, planner.host());
+      venv = ProjectEnvironment.find(request, planner.context());
     }
     // Poetry or PDM may be configured not to create environments, but still use an existing
     // `.venv`.
     if (!venv.exists()) {
       new ProjectEnvironment(request, Optional.of(venv.folder()), tool).requireCreatable();
-      new EnvironmentInstaller(planner.host(), venv, python).create();
-      venv = ProjectEnvironment.find(request, planner.host());
+      new EnvironmentInstaller(planner.context(), venv, python).create();
+      venv = ProjectEnvironment.find(request, planner.context());
     }
     if (!venv.exists()) {
       throw AsamanException.badFile(

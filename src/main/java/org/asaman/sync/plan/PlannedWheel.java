@@ -54,7 +54,7 @@ public record PlannedWheel(
 
   /// Returns the published wheel that asaman's lock pins, if `only-binary` names the package.
   public Optional<DistributionFile> published() {
-    return target.status().map(status -> status.published().get(line));
+    return target.status().map(status -> status.publishedWheels().get(line));
   }
 
   /// Returns the package's name and version; empty until asaman's lock has it.
@@ -124,7 +124,7 @@ public record PlannedWheel(
   public void requireBestPublished(
       Supplier<List<Interpreter>> pythons, Supplier<IndexClient> index) {
     new PublishedWheelCheck(target.lock(), line, published().orElseThrow())
-        .requireBest(lockFile(true), pythons, index);
+        .requireBestMatch(lockFile(true), pythons, index);
   }
 
   /// Returns what `verify wheels` needs to check this `only-binary` wheel.

@@ -31,10 +31,10 @@ public final class StrayFiles {
   ///
   /// @param wanted the names of the planned wheels
   public static List<Path> in(OutputFolderGuard folder, Set<String> wanted) {
-    if (!Files.isDirectory(folder.output())) {
+    if (!Files.isDirectory(folder.outputFolder())) {
       return List.of();
     }
-    try (Stream<Path> entries = Files.list(folder.output())) {
+    try (Stream<Path> entries = Files.list(folder.outputFolder())) {
       return entries
           .filter(entry -> {
             String name = String.valueOf(entry.getFileName());
@@ -46,7 +46,7 @@ public final class StrayFiles {
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw AsamanException.unreadable(folder.output(), e);
+      throw AsamanException.unreadable(folder.outputFolder(), e);
     }
   }
 
@@ -56,8 +56,8 @@ public final class StrayFiles {
     String name = String.valueOf(file.getFileName());
     return name.matches("[\\w.+!-]+")
         && folder
-            .pinning(file)
-            .filter(line -> ArchiveExtensions.isSdist(name) || folder.supplies(line))
+            .findPinningRequirement(file)
+            .filter(line -> ArchiveExtensions.isSdist(name) || folder.isSourceOf(line))
             .isPresent();
   }
 

@@ -93,7 +93,7 @@ public final class WheelReuseCheck {
         wheel
             .recorded()
             .filter(build ->
-                expected.differences(build.record().inputs()).isEmpty()
+                expected.findMismatches(build.record().inputs()).isEmpty()
                     && hasOptions(build, expected, project.request()))
             .map(_ -> wheel);
     if (listed.notesOf(wheel.release()).isEmpty()) {
@@ -165,7 +165,7 @@ public final class WheelReuseCheck {
     SyncRequest request = project.request();
     return request.locked()
         || ((!planned.usesOwnTool() || !request.sources().mayBuild())
-            && planned.target().status().orElseThrow().holds(planned.entry().orElseThrow()));
+            && planned.target().status().orElseThrow().isUpToDate(planned.entry().orElseThrow()));
   }
 
   /// Whether the wheel was built with the current `source-date-epoch`, `repair` and `build-deps`.
@@ -179,6 +179,6 @@ public final class WheelReuseCheck {
             .repair()
             .map(repair -> new WheelRepairSettings(repair.asked(), repair.strip()).equals(request.repair()))
             .orElse(record.wheel().pure() || settings.repair().isNone())
-        && (!settings.buildsToolsFromSource() || wheel.buildDeps(expected) == BuildDepsMode.SOURCE);
+        && (!settings.buildsToolsFromSource() || wheel.buildDepsMode(expected) == BuildDepsMode.SOURCE);
   }
 }

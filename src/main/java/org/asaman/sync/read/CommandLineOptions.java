@@ -38,7 +38,7 @@ public record CommandLineOptions(
 
   @Override
   public InputFileCache files() {
-    return planner.files();
+    return planner.inputFiles();
   }
 
   @Override
@@ -47,7 +47,7 @@ public record CommandLineOptions(
       SyncRequest resolved = resolveRequest();
       return new BuildMatrix(
           resolved,
-          pythons().selector().select(resolved, files().lockOf(request.input()).readable()));
+          pythons().selector().select(resolved, files().lockOf(request.input()).tryRead()));
     } catch (AsamanException e) {
       DependencySelection stored = request.layout().storedChoice().selection();
       if (stored.hasNamedGroupsOrExtras()) {
@@ -69,7 +69,7 @@ public record CommandLineOptions(
   private SyncRequest resolveRequest() {
     LockOptions stored = storedKind();
     LockOptions kind =
-        planner.kindToLock(request.with(stored, Set.of(), true).build(), request.upgrade());
+        planner.resolveLockOptions(request.with(stored, Set.of(), true).build(), request.upgrade());
     boolean named = !request.build().pythons().isEmpty();
     if (!kind.hermetic()) {
       kind =
@@ -102,7 +102,7 @@ public record CommandLineOptions(
             && kind.equals(stored)
             && layout.storedChoice().options().equals(request.build().packages().options());
     SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
-    Optional<MultiTargetLock> lock = planner.files().lockOf(request.input()).readable();
+    Optional<MultiTargetLock> lock = planner.inputFiles().lockOf(request.input()).tryRead();
     return layout.hasTable() || lock.isEmpty()
         ? resolved
         : pythons().selector().withFullVersions(resolved, lock.get());
@@ -112,9 +112,9 @@ public record CommandLineOptions(
   private LockOptions storedKind() {
     LockOptions locked =
         planner
-            .files()
+            .inputFiles()
             .lockOf(request.input())
-            .summary()
+            .header()
             .get()
             .options()
             .orElse(LockOptions.newHermetic(List.of(), List.of()));
@@ -132,7 +132,7 @@ public record CommandLineOptions(
     Set<OnlyBinary> inTable =
         settings.findSyncTable(request.input()).map(SyncTable::onlyBinary).orElse(Set.of());
     Set<ProjectName> known =
-        planner.files().parsed(request.input()).allEntries().stream()
+        planner.inputFiles().parse(request.input()).allEntries().stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
     Set<OnlyBinary> names = new TreeSet<>(request.build().packages().onlyBinary());

@@ -160,9 +160,9 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
         ? recorded
         : files
             .lockOf(input)
-            .readable()
+            .tryRead()
             .filter(lock -> lock.locks().stream().anyMatch(target -> !target.publishedWheels().isEmpty()))
-            .map(lock -> recorded.withOnlyBinaryFrom(lock.locks(), files.parsed(input).allEntries()))
+            .map(lock -> recorded.withOnlyBinaryFrom(lock.locks(), files.parse(input).allEntries()))
             .orElse(recorded);
   }
 

@@ -35,7 +35,7 @@ public final class ProjectReader {
     ProjectLayout layout = options.request().layout();
     layout.requireOwnFiles();
     InputFileCache files = options.files();
-    files.open(
+    files.preload(
         layout.input(),
         layout.root(),
         options.request().addsAutoBuildTag()
@@ -45,7 +45,7 @@ public final class ProjectReader {
     SyncRequest request = matrix.request();
     VerifiedFileIndex listed = verifiedFile(request);
     Map<Release, List<WheelFile>> wheels = wheels(request, listed);
-    InputFileCache.Lock lock = files.lockOf(request.input());
+    InputFileCache.LazyLock lock = files.lockOf(request.input());
     boolean describes = request.mode() == SyncRequest.Mode.DESCRIBE;
     // Only a sync follows this machine's Python, and its settings of pip and uv.
     boolean ignoresMachine = describes || request.verifies();
@@ -53,7 +53,7 @@ public final class ProjectReader {
         request,
         files,
         matrix.targets(),
-        lock.readable(),
+        lock.tryRead(),
         Optional.empty(),
         lockDifferences(request, matrix.targets(), lock).stream()
             .filter(difference -> !ignoresMachine || !difference.mayDependOnMachine(request.kind()))
@@ -118,7 +118,7 @@ public final class ProjectReader {
   public static SettingsUpdate settingsFor(
       BuildRequest options, MultiTargetLock lock, BuildPlanner planner) {
     ProjectLayout layout = ProjectLayout.of(options.requirements().getFirst());
-    planner.files().open(layout.input(), layout.root(), layout.settings());
+    planner.inputFiles().preload(layout.input(), layout.root(), layout.settings());
     BuildSettings settings =
         options
             .settings()
@@ -137,20 +137,20 @@ public final class ProjectReader {
   }
 
   private static List<LockStatus.Difference> lockDifferences(
-      SyncRequest request, List<SyncTarget> targets, InputFileCache.Lock lock) {
+      SyncRequest request, List<SyncTarget> targets, InputFileCache.LazyLock lock) {
     try {
       if (lock.content().get().isEmpty()) {
         return List.of(new LockStatus.Difference(LockStatus.Reason.UNREADABLE, "it is missing"));
       }
     } catch (AsamanException e) {
-      if (request.locked() || (lock.readable().isEmpty() && !request.upgrade().upgradeAll())) {
+      if (request.locked() || (lock.tryRead().isEmpty() && !request.upgrade().upgradeAll())) {
         throw e;
       }
       return List.of(
           new LockStatus.Difference(LockStatus.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
     }
     Set<LockStatus.Difference> differences = new LinkedHashSet<>();
-    PackageSelection recorded = lock.summary().get().selection();
+    PackageSelection recorded = lock.header().get().selection();
     PackageSelection chosen = request.build().packages();
     // Compare the groups and extras only if the lock records them, which the oldest locks do not.
     if ((recorded.isSynced() || !recorded.options().isEmpty())

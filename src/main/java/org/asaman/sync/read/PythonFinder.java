@@ -29,9 +29,9 @@ import org.asaman.formats.snapshot.FileSnapshot;
 /// Finds the Pythons of this machine that a project can use. It downloads none.
 public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   RequirementSelector selector() {
-    Optional<MultiTargetLock> lock = planner.files().lockOf(request.input()).readable();
+    Optional<MultiTargetLock> lock = planner.inputFiles().lockOf(request.input()).tryRead();
     return new RequirementSelector(
-        planner.files(),
+        planner.inputFiles(),
         new Lazy<>(() ->
             lock.isPresent() && request.build().pythons().isEmpty()
                 ? lock.get().first().interpreter()
@@ -48,8 +48,8 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   public Stream<PythonRequest> requested() {
     return Stream.concat(
             ofUvVariable().stream(),
-            new ProjectPythonFinder(List.of(), planner.host().environment())
-                .requests(request.input(), planner.listener()).stream())
+            new ProjectPythonFinder(List.of(), planner.context().environment())
+                .readRequests(request.input(), planner.listener()).stream())
         .filter(python -> python.minor().contains("."));
   }
 
@@ -77,7 +77,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
 
   /// The program that `UV_PYTHON` names, if it is no version. A folder stands for its `bin/python`.
   public Optional<Interpreter> uvProgram() {
-    BuildContext host = planner.host();
+    BuildContext host = planner.context();
     return uvPython()
         .filter(name -> PythonRequest.parse(Path.of(""), name).isEmpty())
         .flatMap(
@@ -93,17 +93,17 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   }
 
   private Optional<String> uvPython() {
-    return UvSettings.of(request.input(), planner.host().environment())
+    return UvSettings.of(request.input(), planner.context().environment())
         .python()
         .filter(_ -> request.build().pythons().isEmpty());
   }
 
   Interpreter defaultPython() {
-    return planner.systems().toVerify(request.build(), VerificationInterpreters.Scope.TARGET).getFirst();
+    return planner.systemFactory().findVerificationPythons(request.build(), VerificationInterpreters.Scope.TARGET).getFirst();
   }
 
   SpecifierSet requiresPython() {
-    return planner.files().parsed(request.input()).requiresPython().orElse(SpecifierSet.ANY);
+    return planner.inputFiles().parse(request.input()).requiresPython().orElse(SpecifierSet.ANY);
   }
 
   /// Returns the options for locking or building with these Pythons.
@@ -134,8 +134,8 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
     return versions.stream()
         .flatMap(version ->
             planner
-                .systems()
-                .installed(
+                .systemFactory()
+                .findInstalledPython(
                     PythonName.of(version).minor(),
                     python ->
                         (python.version() + ".").startsWith(PythonName.of(version).version() + ".")

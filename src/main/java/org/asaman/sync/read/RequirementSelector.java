@@ -85,7 +85,7 @@ record RequirementSelector(
         request.kind().hermetic()
             ? LockedInterpreter.hermetic(new PythonTarget(version, platform))
             : machine.get();
-    SpecifierSet required = files.parsed(request.input()).requiresPython().orElse(SpecifierSet.ANY);
+    SpecifierSet required = files.parse(request.input()).requiresPython().orElse(SpecifierSet.ANY);
     PythonName name = PythonName.of(version);
     String full =
         version.equals(name.minor())
@@ -111,7 +111,7 @@ record RequirementSelector(
       if (request.usesTable()
           && line.hashes().isEmpty()
           && line.wheelHashes().isEmpty()
-          && folder.supplies(line)) {
+          && folder.isSourceOf(line)) {
         throw line.origin()
             .refuse(
                 line.target()

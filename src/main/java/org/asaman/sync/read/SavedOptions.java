@@ -96,7 +96,7 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
                 recorded.getFirst().record().inputs().sourceDateEpoch(),
                 build.settings().buildDeps(),
                 recorded.stream()
-                    .map(WheelWithBuildRecord::repair)
+                    .map(WheelWithBuildRecord::repairSettings)
                     .filter(repair -> !repair.isNone())
                     .findFirst()
                     .orElse(WheelRepairSettings.NONE));

@@ -47,7 +47,7 @@ public record SyncOutputFolder(
   /// or a plain file, so that a pull request cannot skip the check by replacing the folder.
   public static List<SyncOutputFolder> find(Path path) {
     Path folder = path.normalize();
-    boolean isLikelyOutput = folder.endsWith("wheels") || UserLockFinder.hasRecords(folder);
+    boolean isLikelyOutput = folder.endsWith("wheels") || UserLockFinder.hasBuildRecords(folder);
     try {
       // Trust the settings first, as edited generated files could otherwise select a weaker check.
       Optional<SyncOutputFolder> found = findByTable(folder, isLikelyOutput);
@@ -165,7 +165,7 @@ public record SyncOutputFolder(
             || synced.stream()
                 .anyMatch(project ->
                     isSamePath(project.output(), folder)
-                        || (UserLockFinder.hasRecords(folder)
+                        || (UserLockFinder.hasBuildRecords(folder)
                             && hasAllWheels(folder, project.verifiedFile())))
         ? Optional.of(
             new SyncOutputFolder(
@@ -266,7 +266,7 @@ public record SyncOutputFolder(
       Set<Hash> listed = VerifiedFileIndex.read(verified, folder).allHashes();
       return !listed.isEmpty()
           && ProjectFiles.glob(folder, "*.whl").stream()
-              .map(wheel -> Hash.sha256(WheelWithBuildRecord.digest(wheel).hash()))
+              .map(wheel -> Hash.sha256(WheelWithBuildRecord.hashWheel(wheel).hash()))
               .collect(Collectors.toSet())
               .containsAll(listed);
     } catch (AsamanException _) {

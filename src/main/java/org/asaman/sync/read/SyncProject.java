@@ -35,7 +35,7 @@ public record SyncProject(
 
   /// The application's lock or requirements file, with all its groups and extras.
   public DependencyFileReader.ParsedFile input() {
-    return files.parsed(request.input());
+    return files.parse(request.input());
   }
 
   /// The requirements of all groups and extras that asaman could build wheels for.
@@ -45,7 +45,7 @@ public record SyncProject(
 
   /// The groups, extras and `only-binary` packages that asaman's lock was made with.
   public PackageSelection recordedChoice() {
-    return files.lockOf(request.input()).summary().get().selection();
+    return files.lockOf(request.input()).header().get().selection();
   }
 
   public boolean needsNewLock() {
@@ -54,7 +54,7 @@ public record SyncProject(
 
   /// Explains why asaman's lock is out of date, with one message for each reason.
   public List<String> lockDifferences() {
-    return outdated.stream().map(LockStatus.Difference::text).distinct().toList();
+    return outdated.stream().map(LockStatus.Difference::message).distinct().toList();
   }
 
   public List<WheelFile> allWheels() {
@@ -76,7 +76,7 @@ public record SyncProject(
   /// The indexes that its builds use. A page that is read before them is not fetched again.
   public IndexClients indexesOfBuilds(BuildPlanner planner) {
     return request.kind().hermetic()
-        ? planner.hermeticIndexes(
+        ? planner.hermeticIndexClients(
             request.build(),
             targets.stream().map(SyncTarget::input).toList(),
             targets.getFirst().markers())
@@ -85,6 +85,6 @@ public record SyncProject(
 
   /// The package indexes from the application's lock and the command line.
   public IndexClients indexes(BuildPlanner planner) {
-    return planner.indexes(request.build(), targets.stream().map(SyncTarget::input).toList());
+    return planner.indexClients(request.build(), targets.stream().map(SyncTarget::input).toList());
   }
 }

@@ -28,7 +28,7 @@ public record SyncTarget(
 
   /// Whether `only-binary` selects the published wheel for this requirement.
   public boolean takesPublished(RequirementLine line, SyncRequest request) {
-    return input.takesPublished(line, request.build().packages(), key());
+    return input.usesPublishedWheel(line, request.build().packages(), key());
   }
 
   /// The build tools that asaman's lock pins for this Python and platform.

@@ -60,7 +60,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       noGroups.add("dev");
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
-      InstallFilter.defaultGroups(new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS).parsed(input))
+      InstallFilter.defaultGroups(new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS).parse(input))
           .stream()
           .filter(group -> !named.hasGroup(group))
           .forEach(noGroups::add);

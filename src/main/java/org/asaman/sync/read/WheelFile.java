@@ -78,7 +78,7 @@ public record WheelFile(
     Optional<WheelWithBuildRecord> recorded = ExceptionTranslator.get(() -> WheelWithBuildRecord.read(file));
     return new WheelFile(
         file,
-        recorded.map(WheelWithBuildRecord::digest).orElseGet(() -> WheelWithBuildRecord.digest(file)),
+        recorded.map(WheelWithBuildRecord::digest).orElseGet(() -> WheelWithBuildRecord.hashWheel(file)),
         recorded.map(WheelWithBuildRecord::record),
         recorded.map(wheel -> wheel.record().inputs().lockedDigest()),
         Origin.KEPT,

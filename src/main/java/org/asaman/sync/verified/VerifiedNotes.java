@@ -123,7 +123,7 @@ public final class VerifiedNotes {
     Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
     return wheel ->
         names.contains(String.valueOf(wheel.getFileName()))
-            && text.contains(WheelWithBuildRecord.digest(wheel).hash());
+            && text.contains(WheelWithBuildRecord.hashWheel(wheel).hash());
   }
 
   /// Reads the groups and extras that a verified file was generated with.

@@ -115,7 +115,7 @@ public final class ProjectVerifier {
                 .withNoHash(false),
             SyncRequest.Mode.VERIFY,
             engine.environment(),
-            new Lazy<>(() -> engine.newPlanner(base, listener).pythonsToVerify(base).getFirst()));
+            new Lazy<>(() -> engine.newPlanner(base, listener).findVerificationPythons(base).getFirst()));
     try {
       SyncProject project = ProjectReader.read(saved);
       SettingsUpdate.warnOfMissingTable(project, listener);

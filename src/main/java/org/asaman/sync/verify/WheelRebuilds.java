@@ -96,7 +96,7 @@ final class WheelRebuilds implements BuildPurpose {
     }
     PythonName locked = target.lock().interpreter().name();
     return build.withPython(
-        RecordedWheelRebuild.nearest(planner.pythonsToVerify(build), locked, locked.version())
+        RecordedWheelRebuild.closestPython(planner.findVerificationPythons(build), locked, locked.version())
             .executable());
   }
 
@@ -105,12 +105,12 @@ final class WheelRebuilds implements BuildPurpose {
     return new TargetPlan.ToVerifier(engine ->
         new WheelHandler<>() {
           @Override
-          public PackageOutcome wheel(BuiltWheel wheel) throws InterruptedException {
+          public PackageOutcome onBuilt(BuiltWheel wheel) throws InterruptedException {
             return compare(new Key(target.key(), wheel.source().release()), wheel, engine);
           }
 
           @Override
-          public PackageOutcome failed(PackageOutcome.Failed failure) {
+          public PackageOutcome onFailure(PackageOutcome.Failed failure) {
             addFailure(failure, plan.wheels(target));
             return failure;
           }
@@ -146,7 +146,7 @@ final class WheelRebuilds implements BuildPurpose {
       Map<Release, WheelWithBuildRecord> expected = Map.of(built.release(), tested);
       Rebuilder rebuilder =
           new Rebuilder(engine, Set.of(), false, sandbox, expected, List.of(), planner.listener());
-      verdict = Optional.of(rebuilder.wheel(built).getFirst());
+      verdict = Optional.of(rebuilder.onBuilt(built).getFirst());
     }
     rebuilds.put(key, new Rebuild(tested, verdict));
     WheelWithBuildRecord wheel = isListed(tested) ? tested : rebuilt;
@@ -168,7 +168,7 @@ final class WheelRebuilds implements BuildPurpose {
   }
 
   private static Optional<WheelWithBuildRecord> withOwnRecord(WheelFile wheel) {
-    return ExceptionTranslator.get(() -> WheelWithBuildRecord.claimed(wheel.file()));
+    return ExceptionTranslator.get(() -> WheelWithBuildRecord.readWithoutHashCheck(wheel.file()));
   }
 
   /// Whether the verified file has this wheel's hash.

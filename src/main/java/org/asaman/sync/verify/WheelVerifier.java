@@ -68,7 +68,7 @@ final class WheelVerifier {
     this.planner = planner;
     this.errors = errors;
     this.rebuilds = new WheelRebuilds(committed, planner);
-    this.pythons = new Lazy<>(() -> planner.pythonsToVerify(project.request().build()));
+    this.pythons = new Lazy<>(() -> planner.findVerificationPythons(project.request().build()));
   }
 
   /// Returns what must receive the builds of [#planFromScratch].
@@ -139,7 +139,7 @@ final class WheelVerifier {
         // A shared wheel must also be the best one for this target.
         if (planned.published().isPresent()
             && !(trusted.pinsSamePublished(planned) && isUnchanged(plan.original(planned)))) {
-          planned.requireBestPublished(pythons, () -> project.indexesOfBuilds(planner).sdists());
+          planned.requireBestPublished(pythons, () -> project.indexesOfBuilds(planner).sdistIndex());
         }
         if (isShared) {
           continue;

@@ -71,7 +71,7 @@ record WheelFolderUpdate(
     OutputFolder folder = new OutputFolder(output(), store);
     for (WheelFile wheel : added) {
       Path file = destination(wheel);
-      if (Files.isRegularFile(file) && !WheelWithBuildRecord.digest(file).equals(wheel.digest())) {
+      if (Files.isRegularFile(file) && !WheelWithBuildRecord.hashWheel(file).equals(wheel.digest())) {
         saveCopy(file);
       }
       Path _ =

@@ -89,7 +89,7 @@ public final class WheelOwnership {
         old.record().isEmpty()
             && !isSupplied(old)
             && FileHasher.matchesAny(old.file(), planned.line().wheelHashes())
-            && planned.entry().filter(entry -> !folder.holds(entry.sdist().url())).isPresent();
+            && planned.entry().filter(entry -> !folder.contains(entry.sdist().url())).isPresent();
     boolean changed =
         old.record().isPresent() && old.inputs().equals(planned.chosenWheel().inputs());
     return (published || isOurs(old))
@@ -171,7 +171,7 @@ public final class WheelOwnership {
               IndexOptions.localPath(url)
                   .map(file ->
                       Files.isRegularFile(file)
-                          && !folder.holds(file)
+                          && !folder.contains(file)
                           && FileHasher.matchesAny(file, List.of(wheel.hash())))
                   .orElse(true));
     }
@@ -193,7 +193,7 @@ public final class WheelOwnership {
     return folder.lines().stream()
         .anyMatch(line ->
             line.project().equals(Optional.of(wheel.name().name()))
-                && folder.supplies(line)
+                && folder.isSourceOf(line)
                 && line.target()
                     .fileName()
                     .map(wheel.fileName()::equals)

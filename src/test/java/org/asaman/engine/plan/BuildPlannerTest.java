@@ -15,7 +15,7 @@ import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetLock;
-import org.asaman.engine.plan.ToolchainPlanner.Wanted;
+import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
@@ -36,9 +36,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Plans from the frozen locks. Nothing is downloaded or built.
+/// Tests planning with the build locks in `src/test/frozen`. Nothing is downloaded or built.
 final class BuildPlannerTest {
-  private static final String TINY =
+  private static final String TINY_REQUIREMENT =
       "tiny==1.0 --hash=sha256:e88c649ad85bbd553313d3abec939fba2aa542aa9d232cbb9b3755382b8fd582\n";
   private static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
   private static final ToolchainOptions HERMETIC =
@@ -48,7 +48,7 @@ final class BuildPlannerTest {
   private BuildPlanner planner;
 
   @BeforeEach
-  void open() {
+  void createPlanner() {
     planner =
         new BuildPlanner(
             new BuildContext(
@@ -58,23 +58,23 @@ final class BuildPlannerTest {
   }
 
   @AfterEach
-  void close() {
-    planner.host().store().close();
+  void closeStore() {
+    planner.context().store().close();
   }
 
-  private Path requirements(String name, String lines) throws IOException {
+  private Path writeRequirements(String name, String lines) throws IOException {
     return Files.writeString(folder.resolve(name + ".txt"), "--no-index\n" + lines);
   }
 
-  private Path locked(String kind, String lines) throws IOException {
-    Path file = requirements(kind, lines);
+  private Path writeLockedRequirements(String fixtureName, String lines) throws IOException {
+    Path file = writeRequirements(fixtureName, lines);
     String lock =
-        Files.readString(Path.of("src/test/frozen", kind + ".toml"))
+        Files.readString(Path.of("src/test/frozen", fixtureName + ".toml"))
             .replaceFirst("(?s)name = \"asaman-speedy.*?\\[\\[packages]]\n", "")
             .replaceAll("(?s)installer-settings = \\[.*?]\n", "");
     Files.writeString(
         BuildLockFile.pathFor(file),
-        kind.equals("hermetic") ? lock : lock.replace("\"3.11\"", '"' + PYTHON.version() + '"'));
+        fixtureName.equals("hermetic") ? lock : lock.replace("\"3.11\"", '"' + PYTHON.version() + '"'));
     return file;
   }
 
@@ -100,16 +100,16 @@ final class BuildPlannerTest {
                 options));
   }
 
-  private ToolchainPlanner toolchains(BuildRequest request) {
+  private ToolchainPlanner toolchainPlanner(BuildRequest request) {
     return new ToolchainPlanner(
-        request, planner.files().locks(request), planner.systems().onHost());
+        request, planner.inputFiles().locks(request), planner.systemFactory().hostDiscovery());
   }
 
   private static LockUpdateOptions upgrade(String name) {
     return LockUpdateOptions.upgrading(Set.of(ProjectName.of(name)));
   }
 
-  private static PinnedToolchain toolchain(Path requirements) {
+  private static PinnedToolchain lockedToolchain(Path requirements) {
     return BuildLockFile.read(requirements)
         .map(MultiTargetLock::first)
         .flatMap(BuildLock::toolchain)
@@ -117,10 +117,10 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void plansOnlyTheLinesThatApply() throws IOException {
+  void skipsRequirementsExcludedByMarkers() throws IOException {
     BuildPlan plan =
         planner
-            .toBuild(request(requirements("plain", TINY + "old==1; python_version < '3'\n")))
+            .planBuild(request(writeRequirements("plain", TINY_REQUIREMENT + "old==1; python_version < '3'\n")))
             .getFirst();
     assertThat(plan.packages()).extracting(PackagePlan::pins).containsExactly(new PinSource.None());
     assertThat(plan.system().toolchain()).isEmpty();
@@ -128,94 +128,94 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void onlyBinaryTakesThePublishedWheel() throws IOException {
+  void usesPublishedWheelForOnlyBinary() throws IOException {
     Files.writeString(folder.resolve("pyproject.toml"), "[tool.asaman]\nonly-binary = ['tiny']\n");
-    BuildPlan plan = planner.toBuild(request(requirements("plain", TINY))).getFirst();
+    BuildPlan plan = planner.planBuild(request(writeRequirements("plain", TINY_REQUIREMENT))).getFirst();
     assertThat(plan.packages()).isEmpty();
-    assertThat(plan.published()).hasSize(1);
+    assertThat(plan.publishedWheels()).hasSize(1);
   }
 
   @Test
-  void theLockChoosesTheCompilers() throws IOException {
-    Path file = locked("compilers", TINY);
-    BuildPlan plan = planner.toBuild(request(file)).getFirst();
+  void usesToolchainFromLock() throws IOException {
+    Path file = writeLockedRequirements("compilers", TINY_REQUIREMENT);
+    BuildPlan plan = planner.planBuild(request(file)).getFirst();
     assertThat(plan.isLocked()).isTrue();
-    assertThat(plan.system().toolchain()).contains(toolchain(file));
+    assertThat(plan.system().toolchain()).contains(lockedToolchain(file));
     assertThat(plan.system().bundlesLibraries()).isFalse();
   }
 
   @Test
-  void oneRunHasOneToolchain() throws IOException {
-    BuildRequest both = request(locked("compilers", TINY), locked("host", TINY));
-    assertThatThrownBy(() -> planner.toBuild(both)).hasMessageContaining("different toolchains");
+  void rejectsLocksWithDifferentToolchains() throws IOException {
+    BuildRequest request = request(writeLockedRequirements("compilers", TINY_REQUIREMENT), writeLockedRequirements("host", TINY_REQUIREMENT));
+    assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("different toolchains");
   }
 
   @Test
   void readsEachFileOnce() throws IOException {
-    Path file = locked("host", TINY);
-    List<PackagePlan> first = planner.toBuild(request(file)).getFirst().packages();
+    Path file = writeLockedRequirements("host", TINY_REQUIREMENT);
+    List<PackagePlan> originalPlans = planner.planBuild(request(file)).getFirst().packages();
     Files.writeString(file, "no requirement");
     Files.writeString(BuildLockFile.pathFor(file), "no lock");
-    assertThat(planner.toBuild(request(file)).getFirst().packages())
+    assertThat(planner.planBuild(request(file)).getFirst().packages())
         .extracting(PackagePlan::pins)
-        .containsExactly(first.getFirst().pins());
+        .containsExactly(originalPlans.getFirst().pins());
   }
 
   @Test
-  void aNewLineIsAllThatLockHasToAsk() throws IOException {
+  void relocksOnlyNewOrUpgradedRequirements() throws IOException {
     BuildRequest request =
-        request(locked("host", TINY + "more==1 --hash=sha256:" + "0".repeat(64)));
-    assertThatThrownBy(() -> planner.toBuild(request)).hasMessageContaining("more");
-    LockPlan plan = planner.toLock(request, LockUpdateOptions.DEFAULT).getFirst();
-    assertThat(plan.requested())
-        .extracting(one -> one.wanted().project().orElseThrow().value())
+        request(writeLockedRequirements("host", TINY_REQUIREMENT + "more==1 --hash=sha256:" + "0".repeat(64)));
+    assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("more");
+    LockPlan plan = planner.planLock(request, LockUpdateOptions.DEFAULT).getFirst();
+    assertThat(plan.lockedPackages())
+        .extracting(packagePlan -> packagePlan.sdistRequest().project().orElseThrow().value())
         .containsExactly("tiny");
-    assertThat(plan.unlocked().packages()).hasSize(1);
-    assertThat(planner.toLock(request, upgrade("tiny")).getFirst().unlocked().packages())
+    assertThat(plan.unlockedPlan().packages()).hasSize(1);
+    assertThat(planner.planLock(request, upgrade("tiny")).getFirst().unlockedPlan().packages())
         .hasSize(2);
   }
 
   @Test
-  void aHermeticLockNeedsNoOption() throws IOException {
-    Path file = locked("hermetic", TINY);
-    assertThat(toolchains(request(file)).hermetic(Optional.empty()))
-        .containsExactly(Wanted.exactly(toolchain(file)));
-    assertThatThrownBy(() -> planner.toBuild(request(file).withPython(Path.of("3.12"))))
+  void infersHermeticBuildFromLock() throws IOException {
+    Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
+    assertThat(toolchainPlanner(request(file)).selectHermetic(Optional.empty()))
+        .containsExactly(ToolchainRequest.exactly(lockedToolchain(file)));
+    assertThatThrownBy(() -> planner.planBuild(request(file).withPython(Path.of("3.12"))))
         .hasMessageContaining("is for Python 3.11");
-    assertThatThrownBy(() -> planner.toBuild(request(file, requirements("plain", TINY))))
+    assertThatThrownBy(() -> planner.planBuild(request(file, writeRequirements("plain", TINY_REQUIREMENT))))
         .hasMessageContaining("only some");
   }
 
   @Test
-  void aMissingHashIsReportedBeforeAnyDownload() throws IOException {
-    BuildRequest request = request(locked("hermetic", "tiny==1.0"));
-    assertThatThrownBy(() -> planner.toBuild(request)).hasMessageContaining("--no-hash");
+  void reportsMissingHashBeforeDownloading() throws IOException {
+    BuildRequest request = request(writeLockedRequirements("hermetic", "tiny==1.0"));
+    assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("--no-hash");
   }
 
   @Test
-  void theOptionWritesMissingLocksAndReplacesNone() throws IOException {
-    Path plain = requirements("plain", TINY);
-    BuildRequest both = request(HERMETIC, plain, locked("host", TINY));
-    assertThat(planner.missingLocks(request(plain))).isEmpty();
-    assertThat(planner.missingLocks(both).keySet()).isEqualTo(Set.of(BuildLockFile.pathFor(plain)));
-    assertThatThrownBy(() -> planner.toBuild(both)).hasMessageContaining("has no hermetic pins");
+  void hermeticOptionCreatesOnlyMissingLocks() throws IOException {
+    Path unlockedFile = writeRequirements("plain", TINY_REQUIREMENT);
+    BuildRequest request = request(HERMETIC, unlockedFile, writeLockedRequirements("host", TINY_REQUIREMENT));
+    assertThat(planner.findMissingLocks(request(unlockedFile))).isEmpty();
+    assertThat(planner.findMissingLocks(request).keySet()).isEqualTo(Set.of(BuildLockFile.pathFor(unlockedFile)));
+    assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("has no hermetic pins");
   }
 
   @Test
-  void theSharedPinsStayUntilAnUpgradeNamesPython() throws IOException {
-    Path file = locked("hermetic", TINY);
-    ToolchainPlanner toolchains = toolchains(request(file));
-    assertThat(toolchains.toLock(LockUpdateOptions.DEFAULT)).contains(Wanted.exactly(toolchain(file)));
-    assertThat(toolchains.toLock(upgrade("tiny"))).contains(Wanted.exactly(toolchain(file)));
-    assertThat(toolchains.toLock(upgrade("openssl"))).contains(Wanted.exactly(toolchain(file)));
-    assertThat(toolchains.toLock(upgrade("python"))).contains(Wanted.of(toolchain(file).spec()));
+  void keepsToolchainPinsUnlessPythonIsUpgraded() throws IOException {
+    Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
+    ToolchainPlanner toolchainPlanner = toolchainPlanner(request(file));
+    assertThat(toolchainPlanner.selectForLock(LockUpdateOptions.DEFAULT)).contains(ToolchainRequest.exactly(lockedToolchain(file)));
+    assertThat(toolchainPlanner.selectForLock(upgrade("tiny"))).contains(ToolchainRequest.exactly(lockedToolchain(file)));
+    assertThat(toolchainPlanner.selectForLock(upgrade("openssl"))).contains(ToolchainRequest.exactly(lockedToolchain(file)));
+    assertThat(toolchainPlanner.selectForLock(upgrade("python"))).contains(ToolchainRequest.of(lockedToolchain(file).spec()));
   }
 
   @Test
-  void aLockThatAMergeDamagedStaysHermetic() throws IOException {
-    Path file = locked("hermetic", TINY);
-    ToolchainSpec spec = toolchain(file).spec();
+  void keepsLockHermeticAfterMergeConflict() throws IOException {
+    Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
+    ToolchainSpec spec = lockedToolchain(file).spec();
     Files.writeString(BuildLockFile.pathFor(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);
-    assertThat(toolchains(request(file)).toLock(LockUpdateOptions.DEFAULT)).contains(Wanted.of(spec));
+    assertThat(toolchainPlanner(request(file)).selectForLock(LockUpdateOptions.DEFAULT)).contains(ToolchainRequest.of(spec));
   }
 }

@@ -4,11 +4,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.cache.HostFileCache;
 
-/// Lets tests of other packages probe all Pythons of this machine.
+/// Lets tests in other packages probe every installed Python with the package-private
+/// [PythonDiscovery].
 public final class InstalledPythons {
   private InstalledPythons() {}
 
-  public static void probe(Map<String, String> environment, HostFileCache files) {
-    var _ = new PythonDiscovery(environment, files, Optional.empty()).all();
+  public static void probeAll(Map<String, String> environment, HostFileCache fileCache) {
+    var _ = new PythonDiscovery(environment, fileCache, Optional.empty()).findAll();
   }
 }

@@ -24,7 +24,7 @@ final class ProjectPythonFinderTest {
         .choose(List.of(python), /* onHost= */ true, _ -> {});
   }
 
-  private Path environment(String name) throws IOException {
+  private Path createVenv(String name) throws IOException {
     Path bin = Files.createDirectories(folder.resolve(name + "/bin"));
     Files.writeString(
         bin.resolveSibling("pyvenv.cfg"),
@@ -33,11 +33,11 @@ final class ProjectPythonFinderTest {
   }
 
   @Test
-  void theFilesOfTheProjectDecide() throws IOException {
-    environment("other");
+  void choosesPythonFromVenvOrVersionFile() throws IOException {
+    createVenv("other");
     assertThat(choose("uv.lock", Map.of())).isEmpty();
     assertThat(choose("uv.lock", Map.of("UV_PROJECT_ENVIRONMENT", "other"))).contains(python);
-    environment(".venv");
+    createVenv(".venv");
     Files.writeString(folder.resolve(".python-version"), "# pinned\ncpython@3.99\n");
     assertThat(choose("requirements.txt", Map.of())).contains(python);
     assertThatThrownBy(() -> choose("uv.lock", Map.of()))
@@ -47,28 +47,28 @@ final class ProjectPythonFinderTest {
   }
 
   @Test
-  void anActivatedEnvironmentGivesNoProgram() throws IOException {
-    Path program = environment(".venv");
-    ProjectPythonFinder project =
-        new ProjectPythonFinder(List.of(), Map.of("PATH", program.getParent() + ":.:/usr/bin"));
-    assertThat(project.trustedEnvironment()).containsEntry("PATH", "/usr/bin");
-    assertThat(project.defaultProgram()).isEqualTo(python.binary().toString());
-    Files.delete(program);
-    Files.copy(python.binary(), program);
-    assertThat(project.defaultProgram()).isEqualTo("python3");
-    Path deep =
+  void neverUsesExecutableInsideActiveVenv() throws IOException {
+    Path venvPython = createVenv(".venv");
+    ProjectPythonFinder finder =
+        new ProjectPythonFinder(List.of(), Map.of("PATH", venvPython.getParent() + ":.:/usr/bin"));
+    assertThat(finder.trustedEnvironment()).containsEntry("PATH", "/usr/bin");
+    assertThat(finder.defaultExecutable()).isEqualTo(python.binary().toString());
+    Files.delete(venvPython);
+    Files.copy(python.binary(), venvPython);
+    assertThat(finder.defaultExecutable()).isEqualTo("python3");
+    Path nestedPython =
         Files.createDirectories(folder.resolve(".venv/share/python/bin")).resolve("python3");
-    Files.createSymbolicLink(program, Files.move(program, deep));
-    assertThat(project.defaultProgram()).isEqualTo("python3");
+    Files.createSymbolicLink(venvPython, Files.move(venvPython, nestedPython));
+    assertThat(finder.defaultExecutable()).isEqualTo("python3");
   }
 
   @Test
-  void probingRunsNoPthFile() throws IOException {
-    Path program = environment(".venv");
-    Path packages = Files.createDirectories(folder.resolve(".venv").resolve(python.sitePackages()));
+  void probingDoesNotRunPthFiles() throws IOException {
+    Path venvPython = createVenv(".venv");
+    Path sitePackages = Files.createDirectories(folder.resolve(".venv").resolve(python.sitePackages()));
     Files.writeString(
-        packages.resolve("start.pth"), "import os; os.mkdir('" + folder.resolve("ran") + "')\n");
-    assertThat(Interpreter.probe(program.toString(), System.getenv()).prefix())
+        sitePackages.resolve("start.pth"), "import os; os.mkdir('" + folder.resolve("ran") + "')\n");
+    assertThat(Interpreter.probe(venvPython.toString(), System.getenv()).prefix())
         .isEqualTo(folder.resolve(".venv"));
     assertThat(folder.resolve("ran")).doesNotExist();
   }

@@ -22,13 +22,13 @@ class PythonDiscoveryTest {
     "RUNNER_TOOL_CACHE, Python/3.11.7/x64",
     "AGENT_TOOLSDIRECTORY, Python/3.11.7/arm64"
   })
-  void findsThePythonsOfUvAndGitHub(String variable, String place, @TempDir Path folder)
+  void findsPythonsInstalledByUvAndGitHubActions(String variable, String installPath, @TempDir Path folder)
       throws IOException {
     Path python = Interpreter.probe("python3", System.getenv()).binary();
     Files.createSymbolicLink(
-        Files.createDirectories(folder.resolve(place).resolve("bin")).resolve("python3"), python);
+        Files.createDirectories(folder.resolve(installPath).resolve("bin")).resolve("python3"), python);
     Map<String, String> environment = Map.of("PATH", "/nowhere", variable, folder.toString());
-    assertThat(new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty()).find())
+    assertThat(new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty()).findOnePerMinor())
         .map(Interpreter::binary)
         .containsExactly(python);
   }

@@ -140,7 +140,7 @@ public final class BuildCommand extends ProgramCommand {
 
   /// Beside each wheel, unless there is a folder for it.
   private void sign(BuildResult result, Author author) {
-    for (PackageOutcome.Wheel wheel : PackageOutcome.wheels(result.outcomes())) {
+    for (PackageOutcome.Wheel wheel : PackageOutcome.builtWheels(result.outcomes())) {
       BuildRecord record = record(wheel);
       if (evidence.folder.isPresent()) {
         new EvidenceFolder(evidence.folder(), author).add(record, wheel.file());

@@ -172,7 +172,7 @@ public final class GenerateCommand extends ProgramCommand {
     DependencySelection named = selection.over(stored, requirements);
     return noDev
         ? InstallFilter.WITHOUT_DEV.effectiveSelection(
-            new InputFileCache(console.environment(), named).parsed(input), named)
+            new InputFileCache(console.environment(), named).parse(input), named)
         : named;
   }
 

@@ -179,7 +179,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
         new TreeMap<>(
             Map.of(
                 "status",
-                load.status().word(),
+                load.status().jsonName(),
                 "reason",
                 load.reason(),
                 "imported",

@@ -33,7 +33,7 @@ public record InstallText(
   public List<String> lines() {
     if (request.requirements().isEmpty()) {
       return result.outcomes().stream()
-          .flatMap(one -> one.placed().stream())
+          .flatMap(one -> one.outputFile().stream())
           .limit(1)
           .map(wheel ->
               "To install it: "
@@ -111,7 +111,7 @@ public record InstallText(
   private List<String> otherWheels() {
     Set<String> ours =
         result.outcomes().stream()
-            .flatMap(one -> one.placed().stream())
+            .flatMap(one -> one.outputFile().stream())
             .map(file -> String.valueOf(file.getFileName()))
             .collect(Collectors.toSet());
     Set<Release> releases =

@@ -20,10 +20,12 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadataReader;
 
-/// The wheels that a run has so far. A load test installs no others.
+/// The wheels that a run has built or downloaded so far. A load test installs dependencies only
+/// from these wheels.
 public final class CompletedWheels {
-  /// These plug-ins load only after their host, though they do not require it.
-  private static final Map<String, String> HOSTS =
+  /// Maps plug-ins to the package that must be imported before them, but that they do not declare
+  /// as a dependency.
+  private static final Map<String, String> PLUGIN_HOSTS =
       Map.of("psycopg-c", "psycopg", "psycopg-binary", "psycopg");
 
   private final Map<Release, Digest> wheels = new ConcurrentSkipListMap<>();
@@ -35,51 +37,52 @@ public final class CompletedWheels {
     this.markers = markers;
   }
 
-  /// All that a wheel requires, directly or not.
+  /// The transitive dependencies of a wheel, split by whether the run has a wheel for them.
   public record Dependencies(
-      SortedMap<ProjectName, Digest> present, SortedSet<ProjectName> absent) {}
+      SortedMap<ProjectName, Digest> available, SortedSet<ProjectName> missing) {}
 
-  /// The package that must be imported first. Its module has its name.
-  static Optional<String> host(Release release) {
-    return Optional.ofNullable(HOSTS.get(release.name().value()));
+  /// Returns the package that must be imported before this release, if it is a known plug-in. The
+  /// package name is also the module name.
+  static Optional<String> pluginHost(Release release) {
+    return Optional.ofNullable(PLUGIN_HOSTS.get(release.name().value()));
   }
 
   public void add(Release release, Digest wheel) {
     wheels.put(release, wheel);
   }
 
-  public Dependencies of(BuiltWheel wheel) {
-    return of(wheel.release(), wheel.digest());
+  public Dependencies resolveDependencies(BuiltWheel wheel) {
+    return resolveDependencies(wheel.release(), wheel.digest());
   }
 
-  public Dependencies of(Release release, Digest wheel) {
-    Dependencies found = new Dependencies(new TreeMap<>(), new TreeSet<>());
-    Set<Requirement> seen = new HashSet<>();
-    Deque<Requirement> open = new ArrayDeque<>(requirements(wheel, Set.of()));
-    host(release).map(Requirement::parse).ifPresent(open::add);
-    while (!open.isEmpty()) {
-      Requirement one = open.remove();
-      if (seen.add(one)) {
+  public Dependencies resolveDependencies(Release release, Digest wheel) {
+    Dependencies dependencies = new Dependencies(new TreeMap<>(), new TreeSet<>());
+    Set<Requirement> visited = new HashSet<>();
+    Deque<Requirement> queue = new ArrayDeque<>(readRequirements(wheel, Set.of()));
+    pluginHost(release).map(Requirement::parse).ifPresent(queue::add);
+    while (!queue.isEmpty()) {
+      Requirement requirement = queue.remove();
+      if (visited.add(requirement)) {
         wheels.entrySet().stream()
-            .filter(other ->
-                other.getKey().name().equals(one.name())
-                    && one.specifier().contains(other.getKey().version()))
+            .filter(entry ->
+                entry.getKey().name().equals(requirement.name())
+                    && requirement.specifier().contains(entry.getKey().version()))
             .findFirst()
             .ifPresentOrElse(
-                other -> {
-                  found.present().putIfAbsent(one.name(), other.getValue());
-                  open.addAll(requirements(other.getValue(), one.extras()));
+                entry -> {
+                  dependencies.available().putIfAbsent(requirement.name(), entry.getValue());
+                  queue.addAll(readRequirements(entry.getValue(), requirement.extras()));
                 },
-                () -> found.absent().add(one.name()));
+                () -> dependencies.missing().add(requirement.name()));
       }
     }
-    found.present().remove(release.name());
-    return found;
+    dependencies.available().remove(release.name());
+    return dependencies;
   }
 
-  private List<Requirement> requirements(Digest wheel, Set<String> extras) {
+  private List<Requirement> readRequirements(Digest wheel, Set<String> extras) {
     return WheelMetadataReader.requirements(store.verifiedPath(wheel)).stream()
-        .filter(one -> one.appliesTo(markers, extras))
+        .filter(requirement -> requirement.appliesTo(markers, extras))
         .toList();
   }
 }

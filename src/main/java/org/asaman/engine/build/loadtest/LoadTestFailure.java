@@ -5,58 +5,61 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.PrintableText;
 import tools.jackson.databind.JsonNode;
 
-/// One reason why a wheel did not load. Its texts come from the sandbox.
+/// One reason why a wheel failed to load. The strings come from the sandbox, so they are untrusted.
 ///
-/// @param where a file of the wheel, or the module that was imported
-record LoadTestFailure(Kind kind, String where, String what) {
-  /// Each has its sentence, with `where` and `what`.
+/// @param location a file in the wheel, or the imported module
+/// @param detail the missing library, symbol or module, or another detail for the message
+record LoadTestFailure(Kind kind, String location, String detail) {
+  /// The type of failure, with a message format that takes `location` and `detail`. The constant
+  /// names must match the kinds that `load.py` reports.
   enum Kind {
     CRASH("import %s crashes with %s"),
     EMBEDS_PYTHON("%s embeds Python (%s)"),
     LIBRARY("%s needs the missing library %s"),
     SYMBOL("%s has the undefined symbol %s"),
-    /// A dependency could define it.
+    /// An undefined symbol that a dependency might define.
     SHARED_SYMBOL("%s has the undefined symbol %s"),
-    /// A driver, or one of the setting `system-libraries`.
+    /// A missing driver, or a missing library that is listed in `system-libraries`.
     SYSTEM_LIBRARY("%s needs %s from your system"),
-    /// The loader refused an extension module.
+    /// The dynamic loader rejected an extension module.
     LOADER("import %s fails: %s"),
-    /// Python code looked for it by name.
+    /// A missing library that Python code tried to open by name.
     OPENED_LIBRARY("import %s does not find the library %s"),
     DEPENDENCY("import %s does not find the module %s"),
-    /// It would be part of one of the wheel's own packages.
+    /// A missing module inside one of the wheel's own packages.
     OWN_MODULE("import %s does not find its own module %s"),
-    /// A plug-in, or a program that a script may start.
+    /// A binary that does not load on its own, but may work as a plug-in or when started by a
+    /// script.
     NEEDS_HOST("%s does not find %s by itself"),
     TIMEOUT("import %s takes more than %s s"),
     IMPORT_ERROR("import %s fails: %s"),
     ERROR("import %s fails: %s");
 
-    private final String sentence;
+    private final String messageFormat;
 
-    Kind(String sentence) {
-      this.sentence = sentence;
+    Kind(String messageFormat) {
+      this.messageFormat = messageFormat;
     }
 
-    boolean isOfLibrary() {
+    boolean isMissingLibrary() {
       return this == LIBRARY || this == SYSTEM_LIBRARY || this == OPENED_LIBRARY;
     }
   }
 
-  static LoadTestFailure read(JsonNode json) {
-    Function<String, String> text =
+  static LoadTestFailure fromJson(JsonNode json) {
+    Function<String, String> readField =
         key -> PrintableText.of(PrintableText.cut(json.path(key).asString(""), 300));
     return new LoadTestFailure(
         Stream.of(Kind.values())
-            .filter(kind -> kind.name().equalsIgnoreCase(text.apply("kind")))
+            .filter(kind -> kind.name().equalsIgnoreCase(readField.apply("kind")))
             .findFirst()
             .orElse(Kind.ERROR),
-        text.apply("where"),
-        text.apply("what"));
+        readField.apply("where"),
+        readField.apply("what"));
   }
 
   @Override
   public String toString() {
-    return kind.sentence.formatted(where, what);
+    return kind.messageFormat.formatted(location, detail);
   }
 }

@@ -6,10 +6,12 @@ import java.util.Locale;
 import java.util.Optional;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 
-/// What the load test found for one wheel.
+/// The result of importing one wheel in a sandbox. The component names are stored in JSON.
 ///
-/// @param reason why it fails, or was not tried
-/// @param advice the settings that may make it load. Only the run that tried the wheel has them
+/// @param reason why the wheel failed to load, or was not tested
+/// @param imported the modules that were imported
+/// @param advice settings that may fix the failure; not stored, so only the run that tested the
+///   wheel has them
 public record LoadTestResult(
     Status status, String reason, List<String> imported, @JsonIgnore Optional<SuggestedBuildSettings> advice) {
   public LoadTestResult(Status status, String reason, List<String> imported) {
@@ -21,8 +23,8 @@ public record LoadTestResult(
     NOT_TRIED,
     FAILS;
 
-    /// As the JSON report has it.
-    public String word() {
+    /// Returns the name used in the JSON report, such as `not-tried`.
+    public String jsonName() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }

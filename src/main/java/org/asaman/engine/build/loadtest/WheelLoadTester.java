@@ -36,32 +36,35 @@ import org.asaman.formats.wheel.PublishedWheelPaths;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
 
-/// Tries a wheel before it is handed out, and decides whether a failure is the wheel's own fault.
+/// Imports a wheel in a sandbox before it is delivered, and decides whether a failure is a defect
+/// of the wheel or a limitation of the test environment.
 ///
 /// @param configs the user's settings
 public record WheelLoadTester(
     CacheStore store,
     TargetSystem system,
-    LoadTestAction actions,
+    LoadTestActionFactory actionFactory,
     ActionRunner runner,
     BuildLogs logs,
     List<Config> configs,
     ProgressListener listener) {
-  /// The most bytes of a published wheel and its dependencies. The test unpacks them into memory.
-  private static final long LARGEST = 300_000_000;
+  /// The size limit for testing a published wheel together with its dependencies, because the test
+  /// extracts them into memory.
+  private static final long MAX_TOTAL_WHEEL_BYTES = 300_000_000;
 
-  /// The result, with the error of a wheel that must not be handed out.
-  public record Tried(LoadTestResult result, Optional<Problem> refusal) {}
+  /// The test result, and the error to report if the wheel must be rejected.
+  public record Verdict(LoadTestResult result, Optional<Problem> rejection) {}
 
-  /// Whether this wheel or the published one has machine code. Only Linux has the test.
-  public static boolean covers(BuiltWheel wheel, PublishedWheelPaths published) {
+  /// Returns true if the built or the published wheel has native code, or the `imports` setting is
+  /// present. The load test runs only on Linux.
+  public static boolean needsTest(BuiltWheel wheel, PublishedWheelPaths publishedPaths) {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && (!wheel.pure()
-            || published.hasMachineCode()
+            || publishedPaths.hasMachineCode()
             || wheel.source().config().get(PackageSettings.IMPORTS).isPresent());
   }
 
-  public Tried run(BuiltWheel wheel, CompletedWheels.Dependencies dependencies, PublishedWheelPaths published)
+  public Verdict testBuilt(BuiltWheel wheel, CompletedWheels.Dependencies dependencies, PublishedWheelPaths publishedPaths)
       throws InterruptedException {
     SourcePackage source = wheel.source();
     Optional<List<String>> imports =
@@ -69,44 +72,44 @@ public record WheelLoadTester(
             .defaults(Platform.BUILD_HOST)
             .mergeWithUserConfig(source.config(), source.installer(), source.release())
             .get(PackageSettings.IMPORTS);
-    LoadTestAction.Wheel built = LoadTestAction.Wheel.built(wheel, system);
-    Answer answer =
-        ask(wheel.release(), actions.of(built, dependencies, imports, runner.systemToolchain()));
-    if (answer.obstacle().isPresent()) {
-      return notTried(
+    LoadTestActionFactory.WheelUnderTest wheelUnderTest = LoadTestActionFactory.WheelUnderTest.ofBuilt(wheel, system);
+    Response response =
+        execute(wheel.release(), actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
+    if (response.skipReason().isPresent()) {
+      return reportSkipped(
           source.release(),
-          answer.obstacle().get(),
+          response.skipReason().get(),
           List.of(),
-          answer.log().isEmpty() ? Severity.NOTE : Severity.WARNING);
+          response.logPath().isEmpty() ? Severity.NOTE : Severity.WARNING);
     }
-    List<String> imported = answer.imported();
-    List<LoadTestFailure> findings = answer.findings();
+    List<String> importedModules = response.importedModules();
+    List<LoadTestFailure> failures = response.failures();
 
-    boolean complete =
-        dependencies.absent().isEmpty()
-            && findings.stream().noneMatch(one -> one.kind() == LoadTestFailure.Kind.SYSTEM_LIBRARY);
-    boolean switchedOff = imports.filter(List::isEmpty).isPresent();
-    Optional<LoadTestFailure> fault =
-        findings.stream().filter(one -> isFault(one, complete, source, published)).findFirst();
-    if (fault.isPresent()) {
-      Optional<BuildFailureHint> advised = advised(fault.get(), source);
-      LoadTestResult fails =
+    boolean hasAllDependencies =
+        dependencies.missing().isEmpty()
+            && failures.stream().noneMatch(failure -> failure.kind() == LoadTestFailure.Kind.SYSTEM_LIBRARY);
+    boolean isDisabled = imports.filter(List::isEmpty).isPresent();
+    Optional<LoadTestFailure> defect =
+        failures.stream().filter(failure -> isWheelDefect(failure, hasAllDependencies, source, publishedPaths)).findFirst();
+    if (defect.isPresent()) {
+      Optional<BuildFailureHint> settingsHint = suggestSettings(defect.get(), source);
+      LoadTestResult failedResult =
           new LoadTestResult(
               LoadTestResult.Status.FAILS,
-              fault.get().toString(),
-              imported,
-              advised.flatMap(BuildFailureHint::suggestedSettings));
-      String what = "does not load: " + fault.get();
-      if (system.rules().requiresLoadTest() && !switchedOff) {
-        BuildFailureHint hint = advised.orElseGet(() -> BuildFailureHint.of(byHand(fault.get(), source)));
-        return new Tried(
-            fails,
+              defect.get().toString(),
+              importedModules,
+              settingsHint.flatMap(BuildFailureHint::suggestedSettings));
+      String message = "does not load: " + defect.get();
+      if (system.rules().requiresLoadTest() && !isDisabled) {
+        BuildFailureHint hint = settingsHint.orElseGet(() -> BuildFailureHint.of(manualFixHint(defect.get(), source)));
+        return new Verdict(
+            failedResult,
             Optional.of(
                 new Problem.BuildFailed(
                     source.subject(),
-                    system.buildStrategy().describeFailure(what),
+                    system.buildStrategy().describeFailure(message),
                     List.of(),
-                    answer.log(),
+                    response.logPath(),
                     hint.text(),
                     hint.suggestedSettings())));
       }
@@ -114,32 +117,32 @@ public record WheelLoadTester(
       listener.warn(
           source.subject()
               + ": "
-              + what
-              + (switchedOff
+              + message
+              + (isDisabled
                   ? ""
                   : "; try asaman lock --hermetic --upgrade, or "
                       + SdistFinder.onlyBinaryHint(wheel.name())));
-      return new Tried(fails, Optional.empty());
+      return new Verdict(failedResult, Optional.empty());
     }
-    if (findings.isEmpty()) {
-      return switchedOff
-          ? notTried(
-              source.release(), "the setting 'imports' names no module", imported, Severity.NOTE)
-          : new Tried(new LoadTestResult(LoadTestResult.Status.LOADS, "", imported), Optional.empty());
+    if (failures.isEmpty()) {
+      return isDisabled
+          ? reportSkipped(
+              source.release(), "the setting 'imports' names no module", importedModules, Severity.NOTE)
+          : new Verdict(new LoadTestResult(LoadTestResult.Status.LOADS, "", importedModules), Optional.empty());
     }
-    return notTried(
+    return reportSkipped(
         source.release(),
-        findings.getFirst() + absent(dependencies),
-        imported,
-        severity(findings.getFirst(), complete));
+        failures.getFirst() + describeMissing(dependencies),
+        importedModules,
+        severity(failures.getFirst(), hasAllDependencies));
   }
 
-  /// Tries a published wheel with machine code. Nobody here can mend it, so a finding is only a
-  /// warning.
-  public void runPublished(WheelName name, Digest wheel, CompletedWheels wheels)
+  /// Tests a published wheel that has native code. A failure is at most a warning, because the user
+  /// cannot fix that wheel.
+  public void testPublished(WheelName name, Digest wheel, CompletedWheels wheels)
       throws InterruptedException {
     Release release = name.release();
-    Optional<List<String>> imports = imports(release);
+    Optional<List<String>> imports = configuredImports(release);
     if (OperatingSystem.current() != OperatingSystem.LINUX
         || imports
             .map(List::isEmpty)
@@ -148,82 +151,82 @@ public record WheelLoadTester(
                     .hasMachineCode())) {
       return;
     }
-    CompletedWheels.Dependencies dependencies = wheels.of(release, wheel);
-    if (wheel.size() + dependencies.present().values().stream().mapToLong(Digest::size).sum()
-        > LARGEST) {
-      Tried _ =
-          notTried(
+    CompletedWheels.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
+    if (wheel.size() + dependencies.available().values().stream().mapToLong(Digest::size).sum()
+        > MAX_TOTAL_WHEEL_BYTES) {
+      Verdict _ =
+          reportSkipped(
               release,
-              "it has more than " + ProblemFormatter.megabytes(LARGEST) + " with its dependencies",
+              "it has more than " + ProblemFormatter.megabytes(MAX_TOTAL_WHEEL_BYTES) + " with its dependencies",
               List.of(),
               Severity.NOTE);
       return;
     }
-    LoadTestAction.Wheel published = LoadTestAction.Wheel.published(release, wheel);
-    Answer answer = ask(release, actions.of(published, dependencies, imports, runner.systemToolchain()));
+    LoadTestActionFactory.WheelUnderTest wheelUnderTest = LoadTestActionFactory.WheelUnderTest.ofPublished(release, wheel);
+    Response response = execute(release, actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
     listener.onEvent(new ProgressEvent.Waiting(release.subject()));
-    answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), Severity.NOTE));
-    answer.findings().stream()
+    response.skipReason().ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.NOTE));
+    response.failures().stream()
         .findFirst()
-        .ifPresent(first -> {
-          String what = first + absent(dependencies);
-          if (severity(first, dependencies.absent().isEmpty()) == Severity.NOTE) {
-            Tried _ = notTried(release, what, List.of(), Severity.NOTE);
+        .ifPresent(failure -> {
+          String message = failure + describeMissing(dependencies);
+          if (severity(failure, dependencies.missing().isEmpty()) == Severity.NOTE) {
+            Verdict _ = reportSkipped(release, message, List.of(), Severity.NOTE);
           } else {
             listener.warn(
                 "%s: the published %s does not load: %s; check that it works for you"
-                    .formatted(release.subject(), name.fileName(), what));
+                    .formatted(release.subject(), name.fileName(), message));
           }
         });
   }
 
-  /// Tries a wheel that has passed the test in the Python that built it. Returns why it does not
-  /// load in this one.
-  public Optional<Problem> runShared(Release release, Digest wheel, CompletedWheels wheels)
+  /// Tests a wheel that is reused from another Python version, where it has already passed. Returns
+  /// an error if it crashes or has an undefined symbol on this Python.
+  public Optional<Problem> testShared(Release release, Digest wheel, CompletedWheels wheels)
       throws InterruptedException {
-    Optional<List<String>> imports = imports(release);
+    Optional<List<String>> imports = configuredImports(release);
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    CompletedWheels.Dependencies dependencies = wheels.of(release, wheel);
-    Answer answer =
-        ask(
+    CompletedWheels.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
+    Response response =
+        execute(
             release,
-            actions.of(
-                LoadTestAction.Wheel.published(release, wheel),
+            actionFactory.create(
+                LoadTestActionFactory.WheelUnderTest.ofPublished(release, wheel),
                 dependencies,
                 imports,
                 runner.systemToolchain()));
     listener.onEvent(new ProgressEvent.Waiting(release.subject()));
-    answer.obstacle().ifPresent(why -> notTried(release, why, List.of(), Severity.WARNING));
+    response.skipReason().ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.WARNING));
     String python = "Python " + system.python().target().python();
-    Optional<LoadTestFailure> fault =
-        answer.findings().stream()
-            .filter(finding ->
-                finding.kind() == LoadTestFailure.Kind.CRASH
-                    || finding.kind() == LoadTestFailure.Kind.SYMBOL)
+    Optional<LoadTestFailure> defect =
+        response.failures().stream()
+            .filter(failure ->
+                failure.kind() == LoadTestFailure.Kind.CRASH
+                    || failure.kind() == LoadTestFailure.Kind.SYMBOL)
             .findFirst();
-    answer.findings().stream()
-        .filter(_ -> fault.isEmpty())
+    response.failures().stream()
+        .filter(_ -> defect.isEmpty())
         .findFirst()
-        .ifPresent(finding ->
-            notTried(
+        .ifPresent(failure ->
+            reportSkipped(
                 release,
-                finding + " in " + python,
+                failure + " in " + python,
                 List.of(),
-                severity(finding, dependencies.absent().isEmpty())));
-    return fault.map(finding ->
+                severity(failure, dependencies.missing().isEmpty())));
+    return defect.map(failure ->
         new Problem.BuildFailed(
             release.subject(),
-            "does not load in " + python + ": " + finding,
+            "does not load in " + python + ": " + failure,
             List.of(),
-            answer.log(),
+            response.logPath(),
             "update it, or " + SdistFinder.onlyBinaryHint(release.name().value()),
             Optional.empty()));
   }
 
-  /// The setting `imports` of a package.
-  private Optional<List<String>> imports(Release release) {
+  /// Returns the package's `imports` setting, which lists the modules to test.
+  private Optional<List<String>> configuredImports(Release release) {
     return configs.stream()
         .map(config ->
             HermeticBuildRules.NEWEST
@@ -234,87 +237,89 @@ public record WheelLoadTester(
         .findFirst();
   }
 
-  /// What the sandbox found.
+  /// The parsed output of `load.py`.
   ///
-  /// @param obstacle why it found nothing out
-  /// @param log the file with what the test printed, if anything
-  private record Answer(
-      List<String> imported, List<LoadTestFailure> findings, Optional<String> obstacle, String log) {
-    static Answer none(String obstacle, String log) {
-      return new Answer(List.of(), List.of(), Optional.of(obstacle), log);
+  /// @param skipReason why the test produced no result
+  /// @param logPath the file with the test's output, or an empty string
+  private record Response(
+      List<String> importedModules, List<LoadTestFailure> failures, Optional<String> skipReason, String logPath) {
+    static Response skipped(String skipReason, String logPath) {
+      return new Response(List.of(), List.of(), Optional.of(skipReason), logPath);
     }
   }
 
-  private Answer ask(Release release, Action action) throws InterruptedException {
-    Optional<ActionResult> cached = runner.cache().get(action);
+  private Response execute(Release release, Action action) throws InterruptedException {
+    Optional<ActionResult> cachedResult = runner.cache().get(action);
     ActionResult result;
     try {
       result =
-          cached.isPresent() ? cached.get() : runner.execute(release.subject(), "load", action);
+          cachedResult.isPresent() ? cachedResult.get() : runner.execute(release.subject(), "load", action);
     } catch (SetupException e) {
       if (!(e.fault().problem() instanceof Problem.NoSandbox)) {
         throw e;
       }
-      // A run that takes all wheels from a server's cache needs no sandbox.
-      return Answer.none("this machine has no sandbox", "");
+      // Skip the test, because a run that gets all wheels from a remote cache must work without a
+      // sandbox.
+      return Response.skipped("this machine has no sandbox", "");
     }
-    JsonNode answer = BackendResponse.readJson(result, LoadTestAction.ANSWER, store).orElse(null);
-    if (answer == null) {
+    JsonNode json = BackendResponse.readJson(result, LoadTestActionFactory.RESPONSE_FILE, store).orElse(null);
+    if (json == null) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
-      String log = logs.save(release, result).toString();
-      return Answer.none(
-          "the test itself ended with the exit code " + result.exitCode() + "; see " + log, log);
+      String logPath = logs.save(release, result).toString();
+      return Response.skipped(
+          "the test itself ended with the exit code " + result.exitCode() + "; see " + logPath, logPath);
     }
-    List<LoadTestFailure> findings =
-        answer.path("findings").valueStream().map(LoadTestFailure::read).toList();
-    // A busy machine may be faster next time, and the user may install a library that this one
-    // lacks.
-    if (findings.stream()
-        .anyMatch(one ->
-            one.kind() == LoadTestFailure.Kind.TIMEOUT
-                || (system.rootfs().isEmpty() && one.kind().isOfLibrary()))) {
+    List<LoadTestFailure> failures =
+        json.path("findings").valueStream().map(LoadTestFailure::fromJson).toList();
+    // Do not cache a timeout or a library missing from the host: the machine may be less busy next
+    // time, and the user may install the library.
+    if (failures.stream()
+        .anyMatch(failure ->
+            failure.kind() == LoadTestFailure.Kind.TIMEOUT
+                || (system.rootfs().isEmpty() && failure.kind().isMissingLibrary()))) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
-    } else if (cached.isEmpty()) {
+    } else if (cachedResult.isEmpty()) {
       runner.cache().put(action, result);
     }
-    return new Answer(
-        answer.path("imported").valueStream().map(name -> name.asString("")).toList(),
-        findings,
+    return new Response(
+        json.path("imported").valueStream().map(name -> name.asString("")).toList(),
+        failures,
         Optional.empty(),
-        findings.isEmpty() || result.log().size() == 0
+        failures.isEmpty() || result.log().size() == 0
             ? ""
             : logs.save(release, result).toString());
   }
 
-  private static String absent(CompletedWheels.Dependencies dependencies) {
-    return dependencies.absent().isEmpty()
+  private static String describeMissing(CompletedWheels.Dependencies dependencies) {
+    return dependencies.missing().isEmpty()
         ? ""
         : " (this run has no "
-            + ProblemFormatter.some(dependencies.absent().stream().map(ProjectName::value).toList(), 5)
+            + ProblemFormatter.some(dependencies.missing().stream().map(ProjectName::value).toList(), 5)
             + ")";
   }
 
-  /// How a skipped load test is reported.
+  /// The level at which a skipped load test is reported.
   private enum Severity {
     NOTE,
     WARNING
   }
 
-  /// A finding that the user's own input explains is only a note.
-  private static Severity severity(LoadTestFailure finding, boolean complete) {
-    boolean expected =
-        finding.kind() == LoadTestFailure.Kind.SYSTEM_LIBRARY
-            || (finding.kind() == LoadTestFailure.Kind.DEPENDENCY && !complete);
-    return expected ? Severity.NOTE : Severity.WARNING;
+  /// Returns `NOTE` for an expected failure, caused by a system library or by a dependency that is
+  /// not part of this run, and `WARNING` otherwise.
+  private static Severity severity(LoadTestFailure failure, boolean hasAllDependencies) {
+    boolean isExpected =
+        failure.kind() == LoadTestFailure.Kind.SYSTEM_LIBRARY
+            || (failure.kind() == LoadTestFailure.Kind.DEPENDENCY && !hasAllDependencies);
+    return isExpected ? Severity.NOTE : Severity.WARNING;
   }
 
-  private Tried notTried(Release release, String reason, List<String> imported, Severity severity) {
-    String text = release.subject() + ": not tried, as " + reason;
+  private Verdict reportSkipped(Release release, String reason, List<String> importedModules, Severity severity) {
+    String message = release.subject() + ": not tried, as " + reason;
     listener.onEvent(
         severity == Severity.NOTE
-            ? new ProgressEvent.Note(text)
+            ? new ProgressEvent.Note(message)
             : new ProgressEvent.Warning(
-                text
+                message
                     + "; check that it works for you"
                     + system
                         .rules()
@@ -324,83 +329,87 @@ public record WheelLoadTester(
                         .findFirst()
                         .map(". "::concat)
                         .orElse("")));
-    return new Tried(
-        new LoadTestResult(LoadTestResult.Status.NOT_TRIED, reason, imported), Optional.empty());
+    return new Verdict(
+        new LoadTestResult(LoadTestResult.Status.NOT_TRIED, reason, importedModules), Optional.empty());
   }
 
-  /// @param complete whether the test had all dependencies and system libraries
-  private boolean isFault(
-      LoadTestFailure finding, boolean complete, SourcePackage source, PublishedWheelPaths published) {
-    return switch (finding.kind()) {
+  /// Returns true if the failure is caused by the wheel itself rather than by the test environment.
+  ///
+  /// @param hasAllDependencies true if the test had all dependencies and system libraries
+  private boolean isWheelDefect(
+      LoadTestFailure failure, boolean hasAllDependencies, SourcePackage source, PublishedWheelPaths publishedPaths) {
+    return switch (failure.kind()) {
       case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
-      // The repair of a hermetic wheel found each library, so no dependency brings one.
-      case LIBRARY -> complete || system.bundlesLibraries();
-      case SHARED_SYMBOL, LOADER -> complete;
+      // Repairing a hermetic wheel located all its libraries, so a missing dependency cannot
+      // explain this failure.
+      case LIBRARY -> hasAllDependencies || system.bundlesLibraries();
+      case SHARED_SYMBOL, LOADER -> hasAllDependencies;
       case OPENED_LIBRARY ->
-          published.hasLibrary(finding.what()) || pinned(finding, source).isPresent();
+          publishedPaths.hasLibrary(failure.detail()) || findPinnedLibrary(failure, source).isPresent();
       case DEPENDENCY ->
-          published.hasModule(finding.what()) || finding.what().equals(finding.where());
+          publishedPaths.hasModule(failure.detail()) || failure.detail().equals(failure.location());
       case OWN_MODULE ->
-          published.paths().isEmpty() ? complete : published.hasModule(finding.what());
+          publishedPaths.paths().isEmpty() ? hasAllDependencies : publishedPaths.hasModule(failure.detail());
       case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, IMPORT_ERROR, ERROR -> false;
     };
   }
 
-  /// The file of the missing library, if the build had it.
-  private Optional<String> pinned(LoadTestFailure finding, SourcePackage source) {
+  /// Returns the path of the missing library in the build's pinned conda packages, if they contain
+  /// it.
+  private Optional<String> findPinnedLibrary(LoadTestFailure failure, SourcePackage source) {
     return system.libraries(source.pins()).pinned().keySet().stream()
-        .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(finding.what())))
+        .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(failure.detail())))
         .map(path -> path.replaceFirst("^/\\w+/", ""))
         .findFirst();
   }
 
-  private Optional<BuildFailureHint> advised(LoadTestFailure fault, SourcePackage source) {
-    return Optional.of(fault)
-        .filter(one ->
-            one.kind() == LoadTestFailure.Kind.SYMBOL
-                || one.kind() == LoadTestFailure.Kind.SHARED_SYMBOL
-                || one.kind() == LoadTestFailure.Kind.LOADER)
-        .map(one -> logs.explain(source, one.toString()).hint())
+  private Optional<BuildFailureHint> suggestSettings(LoadTestFailure defect, SourcePackage source) {
+    return Optional.of(defect)
+        .filter(failure ->
+            failure.kind() == LoadTestFailure.Kind.SYMBOL
+                || failure.kind() == LoadTestFailure.Kind.SHARED_SYMBOL
+                || failure.kind() == LoadTestFailure.Kind.LOADER)
+        .map(failure -> logs.explain(source, failure.toString()).hint())
         .filter(hint -> hint.suggestedSettings().isPresent());
   }
 
-  private String byHand(LoadTestFailure fault, SourcePackage source) {
-    String published = logs.workaroundHint(source);
-    String leave = "system-libraries = " + TomlLiterals.array(List.of(fault.what()));
-    return switch (fault.kind()) {
+  private String manualFixHint(LoadTestFailure defect, SourcePackage source) {
+    String workaround = logs.workaroundHint(source);
+    String systemLibrariesSetting = "system-libraries = " + TomlLiterals.array(List.of(defect.detail()));
+    return switch (defect.kind()) {
       case EMBEDS_PYTHON ->
           "such a program fits only the Python that built it; take another server or tool, or build with this machine's Python by the setting hermetic = false";
       case LIBRARY ->
           "copy it to where the package looks for it"
               + source.advice(
-                  include(fault, source) + "\n# Or else leave it to the system: " + leave);
+                  formatIncludeSetting(defect, source) + "\n# Or else leave it to the system: " + systemLibrariesSetting);
       case OPENED_LIBRARY ->
           "take it from the system that runs the wheel"
               + source.advice(
-                  leave
+                  systemLibrariesSetting
                       + ("\nOr else, if the package also looks in a folder of its own:\n"
-                              + include(fault, source))
+                              + formatIncludeSetting(defect, source))
                           .replace("\n", "\n# "));
       default ->
-          published
+          workaround
               + ", or set libraries, environment or patches in "
               + source.settingsTable()
               + "; if the wheel works for you, set imports = [] there";
     };
   }
 
-  private String include(LoadTestFailure fault, SourcePackage source) {
-    Optional<String> file = pinned(fault, source);
-    String owner =
+  private String formatIncludeSetting(LoadTestFailure defect, SourcePackage source) {
+    Optional<String> libraryPath = findPinnedLibrary(defect, source);
+    String condaPackage =
         DistroPackageNames.findCondaPackage(
                 DistroPackageNames.Kind.LIBRARY,
-                BundledLibrary.stemOf(fault.what()).replaceFirst("^lib", ""))
+                BundledLibrary.stemOf(defect.detail()).replaceFirst("^lib", ""))
             .orElse("the package of conda-forge that has it");
-    return (file.isPresent() ? "" : "libraries = " + TomlLiterals.array(List.of(owner)) + "\n")
+    return (libraryPath.isPresent() ? "" : "libraries = " + TomlLiterals.array(List.of(condaPackage)) + "\n")
         + "include = "
         + TomlLiterals.inline(
             Map.of(
-                file.orElse("lib/" + fault.what()),
-                TomlLiterals.string(fault.where().replaceFirst("[./].*", "") + "/" + fault.what())));
+                libraryPath.orElse("lib/" + defect.detail()),
+                TomlLiterals.string(defect.location().replaceFirst("[./].*", "") + "/" + defect.detail())));
   }
 }

@@ -43,7 +43,7 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
     List<RequirementLine> requirements =
         plan.inputs().stream().flatMap(input -> input.lines().stream()).toList();
     List<Path> findLinksFolders =
-        plan.index().findLinks().stream()
+        plan.indexOptions().findLinks().stream()
             .flatMap(link -> IndexOptions.localFolder(link).stream())
             .toList();
     if (plan.system().rootfs().isPresent()
@@ -54,7 +54,7 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
         || !settings.toolchain().toCommandLine().isEmpty()
         || !settings.repair().isNone()
         || !requirements.stream().allMatch(RequirementLine::isFixed)
-        || findLinksFolders.size() < plan.index().findLinks().size()) {
+        || findLinksFolders.size() < plan.indexOptions().findLinks().size()) {
       return Optional.empty();
     }
     // The key includes the requirements and installer settings because environment variables can

@@ -20,7 +20,7 @@ public final class MissingDependencyCheck {
   /// Returns a warning for each wheel with missing dependencies.
   public static Stream<String> warnings(BuildResult.InterpreterResult result) {
     return findMissing(
-            result.outcomes().stream().flatMap(outcome -> outcome.placed().stream()).toList(),
+            result.outcomes().stream().flatMap(outcome -> outcome.outputFile().stream()).toList(),
             result.interpreter().markers())
         .entrySet()
         .stream()

@@ -65,14 +65,14 @@ public record WheelOutputHandler(
   public <T> WheelHandler<T> andThen(WheelHandler<T> next, Collection<PendingOutcome> pendingOutcomes) {
     return new WheelHandler<>() {
       @Override
-      public T wheel(BuiltWheel wheel) throws InterruptedException {
-        pendingOutcomes.add(WheelOutputHandler.this.wheel(wheel));
-        return next.wheel(wheel);
+      public T onBuilt(BuiltWheel wheel) throws InterruptedException {
+        pendingOutcomes.add(WheelOutputHandler.this.onBuilt(wheel));
+        return next.onBuilt(wheel);
       }
 
       @Override
-      public T failed(PackageOutcome.Failed failure) {
-        return next.failed(failure);
+      public T onFailure(PackageOutcome.Failed failure) {
+        return next.onFailure(failure);
       }
     };
   }
@@ -92,7 +92,7 @@ public record WheelOutputHandler(
     for (Path file : files) {
       Release release = WheelName.of(file).release();
       loadTester
-          .runShared(release, HostFileCache.put(RealPath.of(file), store), completedWheels)
+          .testShared(release, HostFileCache.put(RealPath.of(file), store), completedWheels)
           .ifPresent(problem ->
               failures.add(
                   new PackageOutcome.Failed(
@@ -104,7 +104,7 @@ public record WheelOutputHandler(
   private PackageOutcome loadTestPublished(PackageOutcome outcome) throws InterruptedException {
     if (outcome instanceof PackageOutcome.Published wheel) {
       try {
-        loadTester.runPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
+        loadTester.testPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
       } catch (AsamanException e) {
         listener.warn(wheel.subject() + ": not tried: " + ProblemFormatter.oneLine(e.problem()));
       }
@@ -139,12 +139,12 @@ public record WheelOutputHandler(
   }
 
   @Override
-  public PendingOutcome failed(PackageOutcome.Failed failure) {
+  public PendingOutcome onFailure(PackageOutcome.Failed failure) {
     return () -> failure;
   }
 
   @Override
-  public Optional<PendingOutcome> known(SourcePackage source) {
+  public Optional<PendingOutcome> findExisting(SourcePackage source) {
     return reusableWheels
         .find(source, supportedTags)
         .map(wheel -> {
@@ -156,18 +156,18 @@ public record WheelOutputHandler(
   }
 
   @Override
-  public void expect(SourcePackage source) {
+  public void prepare(SourcePackage source) {
     var _ = incompleteCheck.publishedPaths(source);
   }
 
   @Override
-  public PendingOutcome wheel(BuiltWheel builtWheel) throws InterruptedException {
+  public PendingOutcome onBuilt(BuiltWheel builtWheel) throws InterruptedException {
     warnings.report(builtWheel);
     yankedCheck.check(builtWheel);
     WheelCheckResults checks = incompleteCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
-    boolean needsLoadTest = WheelLoadTester.covers(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
-    if (needsLoadTest && !completedWheels.of(builtWheel).absent().isEmpty()) {
+    boolean needsLoadTest = WheelLoadTester.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
+    if (needsLoadTest && !completedWheels.resolveDependencies(builtWheel).missing().isEmpty()) {
       long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
       listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
       return () -> loadTestAndWrite(builtWheel, checks, System.nanoTime() - elapsedNanos);
@@ -180,11 +180,11 @@ public record WheelOutputHandler(
   private PackageOutcome loadTestAndWrite(BuiltWheel builtWheel, WheelCheckResults checks, long startNanos)
       throws InterruptedException {
     try {
-      WheelLoadTester.Tried loadTest = loadTester.run(builtWheel, completedWheels.of(builtWheel), incompleteCheck.publishedPaths(builtWheel.source()));
+      WheelLoadTester.Verdict loadTest = loadTester.testBuilt(builtWheel, completedWheels.resolveDependencies(builtWheel), incompleteCheck.publishedPaths(builtWheel.source()));
       return loadTest
-          .refusal()
+          .rejection()
           .map(problem -> reportFailure(builtWheel, problem, startNanos, Optional.of(loadTest.result())))
-          .orElseGet(() -> writeWheel(builtWheel, checks.with(loadTest.result()), startNanos));
+          .orElseGet(() -> writeWheel(builtWheel, checks.withLoadTest(loadTest.result()), startNanos));
     } catch (AsamanException e) {
       return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());
     }

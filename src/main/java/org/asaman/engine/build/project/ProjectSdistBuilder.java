@@ -72,7 +72,7 @@ public record ProjectSdistBuilder(
   public ProjectSdist buildOrReuse(ProjectPlan plan, Optional<ProjectSdist> existingSdist)
       throws InterruptedException {
     ProjectSnapshot snapshot = readProject(plan.folder());
-    ResolutionCutoff cutoff = plan.date().orElseGet(() -> chooseCutoff(plan, snapshot, existingSdist));
+    ResolutionCutoff cutoff = plan.cutoff().orElseGet(() -> chooseCutoff(plan, snapshot, existingSdist));
     if (existingSdist.isPresent()) {
       return new ProjectSdist(
           existingSdist.get().buildResult(),
@@ -145,8 +145,8 @@ public record ProjectSdistBuilder(
                     : Optional.empty())
             .orElse(ResolutionCutoff.today(Instant.now()));
     // A verifier reads the cutoff date from the sdist, so no wheel may use an earlier one.
-    if (existingSdist.isPresent() && !existingSdist.get().pins().date().instant().isBefore(cutoff.instant())) {
-      return existingSdist.get().pins().date();
+    if (existingSdist.isPresent() && !existingSdist.get().pins().cutoff().instant().isBefore(cutoff.instant())) {
+      return existingSdist.get().pins().cutoff();
     }
     if (cutoff.reason() == ResolutionCutoff.Reason.TODAY
         && settings.isolation()

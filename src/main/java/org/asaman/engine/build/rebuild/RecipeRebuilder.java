@@ -117,19 +117,19 @@ public record RecipeRebuilder(
 
   /// Returns the provider of conda toolchains, which lists their versions and download sizes.
   public CondaToolchainProvider toolchainProvider() {
-    return systemFactory.channel(plan);
+    return systemFactory.condaProvider(plan);
   }
 
   /// Returns a rebuilder that uses `toolchain`. Its first build downloads the toolchain.
   public RecipeRebuilder withToolchain(PinnedToolchain toolchain) {
-    return rebuilderFactory.apply(systemFactory.pin(plan, toolchain));
+    return rebuilderFactory.apply(systemFactory.pinToolchain(plan, toolchain));
   }
 
   /// Returns a rebuilder whose builds see only the toolchain's packages, even if the user specified
   /// a rootfs.
   public RecipeRebuilder withHermeticToolchain(PinnedToolchain toolchain, long epoch) {
     return rebuilderFactory.apply(
-        systemFactory.pin(plan.with(plan.request().settings().withEpoch(epoch)), toolchain));
+        systemFactory.pinToolchain(plan.withSettings(plan.request().settings().withEpoch(epoch)), toolchain));
   }
 
   /// Returns the absolute path of a package's source inside the sandbox.

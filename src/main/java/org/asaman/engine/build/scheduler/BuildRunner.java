@@ -26,170 +26,174 @@ import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 
-/// One run: builds so many packages at once, each after those that it needs. No failure stops
-/// another package that does not need the one that failed.
+/// Builds the packages of one run concurrently, each after its build requirements. A failure stops
+/// only the packages that depend on the failed one.
 public final class BuildRunner<T> implements PackagePipeline.Steps {
 
-  private final BuildChain chain;
-  private final Map<Integer, Ended<T>> ended = new ConcurrentHashMap<>();
+  private final BuildTaskGraph taskGraph;
+  private final Map<Integer, TaskResult<T>> resultsByTask = new ConcurrentHashMap<>();
 
-  private final BuildToolPrefetcher preparation;
+  private final BuildToolPrefetcher prefetcher;
   private final BuildSettings settings;
   private final WheelBuilder builder;
   private final WheelHandler<T> handler;
   private final ProgressListener listener;
 
   public BuildRunner(
-      BuildToolPrefetcher preparation,
+      BuildToolPrefetcher prefetcher,
       BuildSettings settings,
       WheelBuilder builder,
       WheelHandler<T> handler,
       ProgressListener listener,
       List<PackagePlan> packages) {
-    this.preparation = preparation;
+    this.prefetcher = prefetcher;
     this.settings = settings;
     this.builder = builder;
     this.handler = handler;
     this.listener = listener;
-    this.chain = settings.buildsToolsFromSource() ? BuildChain.of(packages) : BuildChain.without(packages);
+    this.taskGraph = settings.buildsToolsFromSource() ? BuildTaskGraph.withBuildRequirements(packages) : BuildTaskGraph.independent(packages);
   }
 
-  /// How one task of the run ended; what is only built for others has no outcome but a failure.
-  private sealed interface Ended<T> {
-    record Built<T>(BuiltWheel wheel, Optional<T> outcome) implements Ended<T> {}
+  /// The result of one task. A task that only provides a build tool has no outcome for the caller,
+  /// unless it fails.
+  private sealed interface TaskResult<T> {
+    record Built<T>(BuiltWheel wheel, Optional<T> outcome) implements TaskResult<T> {}
 
-    record Known<T>(T outcome) implements Ended<T> {}
+    record Reused<T>(T outcome) implements TaskResult<T> {}
 
-    record Failed<T>(PackageOutcome.Failed why) implements Ended<T> {}
+    record Failed<T>(PackageOutcome.Failed failure) implements TaskResult<T> {}
   }
 
-  /// Builds all that is wanted and hands it on; what that gave is in the order of the plans, and
-  /// after them come the build requirements that failed.
-  public List<T> run(int atOnce) throws InterruptedException {
-    int tasks = chain.plans().size();
+  /// Builds the packages, at most `jobs` at a time, and passes each to the handler. Returns the
+  /// handler's results in plan order, followed by the results for failed build requirements.
+  public List<T> run(int jobs) throws InterruptedException {
+    int taskCount = taskGraph.plans().size();
     new PackagePipeline(
             builder.sourcePreparer(),
-            chain.plans(),
-            chain.before(),
+            taskGraph.plans(),
+            taskGraph.prerequisites(),
             this,
             builder.executesRemotely(),
             listener)
-        .run(atOnce);
+        .run(jobs);
 
-    List<Ended<T>> all = IntStream.range(0, tasks).mapToObj(this::end).toList();
+    List<TaskResult<T>> results = IntStream.range(0, taskCount).mapToObj(this::resultOf).toList();
     if (settings.buildsToolsFromSource()) {
-      report(all);
+      reportBuildTools(results);
     }
-    return all.stream()
-        .flatMap(end ->
-            switch (end) {
-              case Ended.Built<T> built -> built.outcome().stream();
-              case Ended.Known<T> known -> Stream.of(known.outcome());
-              case Ended.Failed<T> failed -> Stream.of(handler.failed(failed.why()));
+    return results.stream()
+        .flatMap(result ->
+            switch (result) {
+              case TaskResult.Built<T> built -> built.outcome().stream();
+              case TaskResult.Reused<T> reused -> Stream.of(reused.outcome());
+              case TaskResult.Failed<T> failed -> Stream.of(handler.onFailure(failed.failure()));
             })
         .toList();
   }
 
-  private Ended<T> end(int task) {
-    return Objects.requireNonNull(ended.get(task), "the task did not run");
+  private TaskResult<T> resultOf(int task) {
+    return Objects.requireNonNull(resultsByTask.get(task), "the task did not run");
   }
 
-  /// Takes the wheel of an earlier interpreter, or else begins to get the package's tools.
+  /// Reuses the wheel built for an earlier interpreter if possible, and otherwise starts
+  /// prefetching the package's build tools.
   @Override
   public boolean prepare(int task, SourcePackage source) {
-    PackagePlan plan = chain.plans().get(task);
-    Optional<T> known =
-        task < chain.asked() && !chain.isNeeded(task) ? handler.known(source) : Optional.empty();
-    if (known.isPresent()) {
-      ended.put(task, new Ended.Known<>(known.get()));
+    PackagePlan plan = taskGraph.plans().get(task);
+    Optional<T> existingOutcome =
+        task < taskGraph.requestedCount() && !taskGraph.hasDependents(task) ? handler.findExisting(source) : Optional.empty();
+    if (existingOutcome.isPresent()) {
+      resultsByTask.put(task, new TaskResult.Reused<>(existingOutcome.get()));
       return false;
     }
-    if (!chain.isForBuild(task)) {
-      preparation.begin(() -> handler.expect(source));
+    if (!taskGraph.isBuildToolOnly(task)) {
+      prefetcher.runInBackground(() -> handler.prepare(source));
     }
-    if (chain.graph(plan).isEmpty()) {
-      preparation.begin(plan, source);
+    if (taskGraph.dependencyGraph(plan).isEmpty()) {
+      prefetcher.prefetch(plan, source);
     }
     return true;
   }
 
-  /// Says what a chain came to: the table at the end has only what was asked for.
-  private void report(List<Ended<T>> all) {
-    Set<String> binaries = new LinkedHashSet<>();
-    for (Ended<T> end : all) {
-      if (end instanceof Ended.Built<T> built) {
+  /// Reports how many build tools were built from source and which were downloaded, because the
+  /// final table lists only the requested packages.
+  private void reportBuildTools(List<TaskResult<T>> results) {
+    Set<String> binaryTools = new LinkedHashSet<>();
+    for (TaskResult<T> result : results) {
+      if (result instanceof TaskResult.Built<T> built) {
         built.wheel().attempt().toolWheels().stream()
             .filter(wheel -> wheel.origin() != BuildToolWheel.Origin.SOURCE)
             .map(wheel -> wheel.name() + " " + wheel.version() + " (" + wheel.origin() + ")")
-            .forEach(binaries::add);
+            .forEach(binaryTools::add);
       }
     }
     listener.note(
         "build tools built from source: "
-            + all.stream().skip(chain.asked()).filter(Ended.Built.class::isInstance).count()
+            + results.stream().skip(taskGraph.requestedCount()).filter(TaskResult.Built.class::isInstance).count()
             + "; taken as wheels: "
-            + (binaries.isEmpty() ? "none" : String.join(", ", binaries)));
+            + (binaryTools.isEmpty() ? "none" : String.join(", ", binaryTools)));
   }
 
   @Override
-  public void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
+  public void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)
       throws InterruptedException {
-    PackagePlan plan = chain.plans().get(task);
-    boolean forBuild = chain.isForBuild(task);
-    requireBuiltBefore(task, source);
-    // What nobody asked for is only built to build others, and stays as it is.
+    PackagePlan plan = taskGraph.plans().get(task);
+    boolean isBuildToolOnly = taskGraph.isBuildToolOnly(task);
+    requirePrerequisitesBuilt(task, source);
+    // A wheel that only serves as a build tool is not repaired.
     BuiltWheel wheel =
         builder.buildExclusively(
             source,
-            builder.toolSelector().select(plan, source, newest, wheels(plan, source), OnMissingWheel.BUILD),
-            forBuild ? WheelRepairSettings.NONE : settings.repair());
-    if (forBuild) {
-      ProgressEvent.Outcome how = wheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
-      listener.onEvent(new ProgressEvent.Finished(source.subject(), how, "for other builds"));
+            builder.toolSelector().select(plan, source, newestUploadTime, toolWheelProvider(plan, source), OnMissingWheel.BUILD),
+            isBuildToolOnly ? WheelRepairSettings.NONE : settings.repair());
+    if (isBuildToolOnly) {
+      ProgressEvent.Outcome outcome = wheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
+      listener.onEvent(new ProgressEvent.Finished(source.subject(), outcome, "for other builds"));
     }
-    ended.put(
+    resultsByTask.put(
         task,
-        new Ended.Built<>(wheel, forBuild ? Optional.empty() : Optional.of(handler.wheel(wheel))));
+        new TaskResult.Built<>(wheel, isBuildToolOnly ? Optional.empty() : Optional.of(handler.onBuilt(wheel))));
   }
 
   @Override
-  public boolean locates(int task) {
-    return chain.isForBuild(task);
+  public boolean needsErrorLocation(int task) {
+    return taskGraph.isBuildToolOnly(task);
   }
 
   @Override
-  public void failed(int task, PackageOutcome.Failed why) {
-    ended.put(task, new Ended.Failed<>(why));
+  public void onFailure(int task, PackageOutcome.Failed failure) {
+    resultsByTask.put(task, new TaskResult.Failed<>(failure));
   }
 
-  private void requireBuiltBefore(int task, SourcePackage source) {
-    List<String> failed = new ArrayList<>();
-    for (int earlier : chain.before().get(task)) {
-      if (end(earlier) instanceof Ended.Failed<T>(PackageOutcome.Failed why)) {
-        failed.add(why.subject());
+  private void requirePrerequisitesBuilt(int task, SourcePackage source) {
+    List<String> failedPackages = new ArrayList<>();
+    for (int prerequisite : taskGraph.prerequisites().get(task)) {
+      if (resultOf(prerequisite) instanceof TaskResult.Failed<T>(PackageOutcome.Failed failure)) {
+        failedPackages.add(failure.subject());
       }
     }
-    if (!failed.isEmpty()) {
+    if (!failedPackages.isEmpty()) {
       throw BuildLogs.errorWithoutLog(
-          source, "was not built, because it needs " + String.join(", ", failed), "fix that first");
+          source, "was not built, because it needs " + String.join(", ", failedPackages), "fix that first");
     }
   }
 
-  /// The wheels of a package's build requirements. In a chain from source they are those built
-  /// before it, and from an index only what the lock names a seed or allows.
-  private BuildToolWheelProvider wheels(PackagePlan plan, SourcePackage source) {
-    BuildToolWheelProvider index = builder.toolSelector().wheelProviderFor(plan);
-    return chain
-        .graph(plan)
+  /// Returns the provider of wheels for a package's build requirements. With `--build-deps=source`
+  /// they come from earlier tasks, and only tools locked with `--seed` or `--allow-binary` come
+  /// from an index.
+  private BuildToolWheelProvider toolWheelProvider(PackagePlan plan, SourcePackage source) {
+    BuildToolWheelProvider indexProvider = builder.toolSelector().wheelProviderFor(plan);
+    return taskGraph
+        .dependencyGraph(plan)
         .<BuildToolWheelProvider>map(graph ->
             (subject, pin) -> {
               BuildToolWheel.Origin origin = graph.origin(source.release(), pin.release());
               if (origin == BuildToolWheel.Origin.SOURCE
-                  && end(chain.task(plan, pin.release())) instanceof Ended.Built<T> built) {
+                  && resultOf(taskGraph.findTask(plan, pin.release())) instanceof TaskResult.Built<T> built) {
                 return SourceToolBuilder.toToolWheel(built.wheel());
               }
-              return index.fetch(subject, pin).withOrigin(origin);
+              return indexProvider.fetch(subject, pin).withOrigin(origin);
             })
-        .orElse(index);
+        .orElse(indexProvider);
   }
 }

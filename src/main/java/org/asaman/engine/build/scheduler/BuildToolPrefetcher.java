@@ -12,55 +12,56 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.plan.PackagePlan;
 
-/// Gets the build tools of packages ready before their turn. A build does what is still missing,
-/// and meets any failure itself.
+/// Downloads and extracts build tools while their package waits to be built. Errors are ignored,
+/// because the build repeats any missing step and reports the failure itself.
 public final class BuildToolPrefetcher implements AutoCloseable {
-  /// Not virtual threads: those would wait while sdists are read.
-  private final ExecutorService downloads = Executors.newFixedThreadPool(4);
+  /// Uses platform threads, because virtual threads would be starved while sdists are being read.
+  private final ExecutorService downloadExecutor = Executors.newFixedThreadPool(4);
 
-  /// One environment at a time, so that each can use the files and bytecode of the last.
-  private final ExecutorService unpacking = Executors.newSingleThreadExecutor();
+  /// Extracts one environment at a time, so that each can reuse the files and bytecode of the
+  /// previous one.
+  private final ExecutorService extractionExecutor = Executors.newSingleThreadExecutor();
 
-  private final ExecutorService others =
+  private final ExecutorService backgroundExecutor =
       Executors.newFixedThreadPool(4, Thread.ofVirtual().factory());
 
-  private final BuildToolSelector tools;
+  private final BuildToolSelector toolSelector;
   private final BuildFrontend frontend;
-  private final boolean unpacks;
+  private final boolean extractsEnvironments;
 
-  public BuildToolPrefetcher(BuildToolSelector tools, BuildFrontend frontend, boolean unpacks) {
-    this.tools = tools;
+  public BuildToolPrefetcher(BuildToolSelector toolSelector, BuildFrontend frontend, boolean extractsEnvironments) {
+    this.toolSelector = toolSelector;
     this.frontend = frontend;
-    this.unpacks = unpacks;
+    this.extractsEnvironments = extractsEnvironments;
   }
 
-  public void begin(PackagePlan plan, SourcePackage source) {
+  public void prefetch(PackagePlan plan, SourcePackage source) {
     Future<?> _ =
-        downloads.submit(() -> {
-          List<BuildToolWheel> first =
+        downloadExecutor.submit(() -> {
+          List<BuildToolWheel> initialTools =
               frontend.fetchInitialTools(
                   source,
-                  tools.select(plan, source, Optional::empty, tools.wheelProviderFor(plan), OnMissingWheel.FAIL));
-          if (unpacks) {
+                  toolSelector.select(plan, source, Optional::empty, toolSelector.wheelProviderFor(plan), OnMissingWheel.FAIL));
+          if (extractsEnvironments) {
             Future<?> _ =
-                unpacking.submit(
-                    () -> frontend.environmentFactory().materializeIfNew(source.subject(), first));
+                extractionExecutor.submit(
+                    () -> frontend.environmentFactory().materializeIfNew(source.subject(), initialTools));
           }
         });
   }
 
-  /// Begins other work that mostly waits for an index.
-  public void begin(Runnable work) {
-    Future<?> _ = others.submit(work);
+  /// Starts a background task that mostly waits for an index.
+  public void runInBackground(Runnable task) {
+    Future<?> _ = backgroundExecutor.submit(task);
   }
 
   @Override
   public void close() {
-    List<Runnable> _ = others.shutdownNow();
-    List<Runnable> _ = downloads.shutdownNow();
-    List<Runnable> _ = unpacking.shutdownNow();
-    downloads.close();
-    unpacking.close();
-    others.close();
+    List<Runnable> _ = backgroundExecutor.shutdownNow();
+    List<Runnable> _ = downloadExecutor.shutdownNow();
+    List<Runnable> _ = extractionExecutor.shutdownNow();
+    downloadExecutor.close();
+    extractionExecutor.close();
+    backgroundExecutor.close();
   }
 }

@@ -11,15 +11,18 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// How one package of a run ended.
+/// The result of building or downloading one package.
 public sealed interface PackageOutcome {
 
-  /// The package, such as `six 1.16.0`.
+  /// Returns the package's display name, such as `six 1.16.0`.
   String subject();
 
   Duration time();
 
-  /// The wheel is in the output folder; `cached` if nothing had to be built for it.
+  /// A built wheel in the output folder.
+  ///
+  /// @param record the digest of the wheel's build record
+  /// @param cached true if the wheel was reused without a build
   record Wheel(
       String name,
       String version,
@@ -30,7 +33,7 @@ public sealed interface PackageOutcome {
       Duration time,
       WheelCheckResults checks)
       implements PackageOutcome {
-    /// A newly built wheel for which neither a build time nor checks are recorded.
+    /// Creates the outcome of a newly built wheel, without a build time or check results.
     public static Wheel unchecked(
         String name, String version, Path file, Digest digest, Digest record) {
       return new Wheel(
@@ -44,7 +47,7 @@ public sealed interface PackageOutcome {
           WheelCheckResults.NONE);
     }
 
-    /// This wheel as the outcome of a later request that reuses it.
+    /// Returns a copy that is marked as cached, for a later request that reuses this wheel.
     public Wheel asReused() {
       return new Wheel(
           name, version, file, digest, record, /* cached= */ true, Duration.ZERO, checks);
@@ -56,7 +59,7 @@ public sealed interface PackageOutcome {
     }
   }
 
-  /// The published wheel is in the output folder, because of `only-binary`.
+  /// A published wheel that was downloaded to the output folder because of `only-binary`.
   record Published(Release release, Path file, Digest digest, Duration time) implements PackageOutcome {
     @Override
     public String subject() {
@@ -64,8 +67,8 @@ public sealed interface PackageOutcome {
     }
   }
 
-  /// Its wheel in the output folder.
-  default Optional<Path> placed() {
+  /// Returns the wheel's path in the output folder, or empty if the package failed.
+  default Optional<Path> outputFile() {
     return switch (this) {
       case Wheel wheel -> Optional.of(wheel.file());
       case Published wheel -> Optional.of(wheel.file());
@@ -73,10 +76,11 @@ public sealed interface PackageOutcome {
     };
   }
 
-  /// The failures among them. A bug of asaman is thrown.
-  static List<Failed> failures(List<PackageOutcome> all) {
+  /// Returns the failed outcomes. If one was caused by a bug in asaman, rethrows its exception
+  /// instead.
+  static List<Failed> failures(List<PackageOutcome> outcomes) {
     List<Failed> failures = new ArrayList<>();
-    for (PackageOutcome outcome : all) {
+    for (PackageOutcome outcome : outcomes) {
       if (outcome instanceof Failed failed) {
         if (failed.problem().innermost() instanceof Problem.Bug bug) {
           throw bug.cause();
@@ -87,15 +91,14 @@ public sealed interface PackageOutcome {
     return failures;
   }
 
-  /// The wheels among them that were built.
-  static List<Wheel> wheels(List<PackageOutcome> all) {
-    return all.stream().filter(Wheel.class::isInstance).map(Wheel.class::cast).toList();
+  static List<Wheel> builtWheels(List<PackageOutcome> outcomes) {
+    return outcomes.stream().filter(Wheel.class::isInstance).map(Wheel.class::cast).toList();
   }
 
-  /// There is no wheel, and why.
+  /// A package that produced no wheel.
   ///
-  /// @param project empty if its input names none
-  /// @param load the load test, if that refused the wheel
+  /// @param project empty if the input does not name a project
+  /// @param load the result of the load test, if that test rejected the wheel
   record Failed(
       String subject,
       Optional<ProjectName> project,

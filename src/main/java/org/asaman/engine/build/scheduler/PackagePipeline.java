@@ -29,186 +29,193 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 
-/// Takes each package from its source through its pins to its work, without waiting for the others.
-/// A failure stops only its package.
+/// Fetches, pins and then builds or locks each package, without waiting for the other packages. A
+/// failure stops only the affected package.
 public final class PackagePipeline {
-  private static final long LARGE = 256 << 10;
-  private static final long COMPILER_MEMORY = 900L << 20;
+  private static final long SDIST_BYTES_PER_COST_UNIT = 256 << 10;
+  private static final long COMPILER_MEMORY_BYTES = 900L << 20;
 
-  private final SourcePreparer sources;
+  private final SourcePreparer sourcePreparer;
   private final List<PackagePlan> plans;
   private final Steps steps;
   private final ProgressListener listener;
-  private final TaskScheduler schedule;
-  private final Semaphore downloads = new Semaphore(ParallelTasks.MAX_CONCURRENT_FETCHES, true);
-  private final Semaphore pinning = new Semaphore(2 * ParallelTasks.MAX_CONCURRENT_FETCHES, true);
-  private final Map<Integer, SourcePackage> pinned = new ConcurrentHashMap<>();
-  private final Set<Instant> uploads = ConcurrentHashMap.newKeySet();
-  private final CountDownLatch unread;
+  private final TaskScheduler scheduler;
+  private final Semaphore downloadPermits = new Semaphore(ParallelTasks.MAX_CONCURRENT_FETCHES, true);
+  private final Semaphore pinningPermits = new Semaphore(2 * ParallelTasks.MAX_CONCURRENT_FETCHES, true);
+  private final Map<Integer, SourcePackage> pinnedSources = new ConcurrentHashMap<>();
+  private final Set<Instant> uploadTimes = ConcurrentHashMap.newKeySet();
+  private final CountDownLatch pendingSources;
   private volatile boolean stopped;
 
-  /// What a run does with its packages. A task is the number of a plan.
+  /// The callbacks that process each package. A task is an index into the list of plans.
   public interface Steps {
-    /// Gets ready while the package waits for its turn.
+    /// Prepares a package before it is scheduled.
     ///
-    /// @return false if it needs no work
+    /// @return false to skip [#execute] for this package
     boolean prepare(int task, SourcePackage source);
 
-    /// Does the package's work, on a thread that lives as long as the call.
+    /// Builds or locks the package. Runs on a platform thread, so it may start subprocesses, which
+    /// die with the thread that started them.
     ///
-    /// @param newest waits for all sources, and gives their newest upload time
-    void work(int task, SourcePackage source, Supplier<Optional<Instant>> newest)
+    /// @param newestUploadTime blocks until all sdists are fetched, and returns their newest upload
+    ///   time
+    void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)
         throws InterruptedException;
 
-    /// Whether an error of that work names what asks for the package.
-    boolean locates(int task);
+    /// Returns true if an error from [#execute] should say where the package was required, such as
+    /// a line of a requirements file.
+    boolean needsErrorLocation(int task);
 
-    void failed(int task, PackageOutcome.Failed why);
+    void onFailure(int task, PackageOutcome.Failed failure);
   }
 
-  /// Makes a pipeline for one run.
+  /// Creates a pipeline for one run.
   ///
-  /// @param before for each task those that must have ended; free of cycles
-  /// @param onServer whether other machines run the builds
+  /// @param prerequisites for each task, the tasks that must finish first; must have no cycles
+  /// @param isRemote true if the builds run on other machines
   public PackagePipeline(
-      SourcePreparer sources,
+      SourcePreparer sourcePreparer,
       List<PackagePlan> plans,
-      List<Set<Integer>> before,
+      List<Set<Integer>> prerequisites,
       Steps steps,
-      boolean onServer,
+      boolean isRemote,
       ProgressListener listener) {
-    this.sources = sources;
+    this.sourcePreparer = sourcePreparer;
     this.plans = plans;
     this.steps = steps;
     this.listener = listener;
-    this.schedule = new TaskScheduler(before, onServer ? Integer.MAX_VALUE : wideBuildsAtOnce());
-    this.unread = new CountDownLatch(plans.size());
+    this.scheduler = new TaskScheduler(prerequisites, isRemote ? Integer.MAX_VALUE : maxMultiCoreBuilds());
+    this.pendingSources = new CountDownLatch(plans.size());
   }
 
-  /// Ninja, Cargo and the like start a compiler for each processor. A second such build fills the
-  /// gaps of the first, if there is memory for both.
-  private static int wideBuildsAtOnce() {
-    long memory =
+  /// Returns how many builds that use all cores, as Ninja and Cargo do, may run concurrently. A
+  /// second one uses the cores that the first leaves idle, but only if there is enough memory for
+  /// both.
+  private static int maxMultiCoreBuilds() {
+    long totalMemoryBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    return memory / Runtime.getRuntime().availableProcessors() >= 2 * COMPILER_MEMORY ? 2 : 1;
+    return totalMemoryBytes / Runtime.getRuntime().availableProcessors() >= 2 * COMPILER_MEMORY_BYTES ? 2 : 1;
   }
 
-  /// Returns when each package has had its work, or has failed.
-  public void run(int atOnce) throws InterruptedException {
+  /// Processes at most `jobs` packages at a time, and blocks until all have finished or failed.
+  public void run(int jobs) throws InterruptedException {
     listener.onEvent(new ProgressEvent.WorkPlanned(plans.size()));
     List<Integer> tasks = IntStream.range(0, plans.size()).boxed().toList();
     ParallelTasks.runAll(
-        () -> ParallelTasks.mapUnbounded(tasks, task -> stopOnError(() -> fetch(task))),
-        () -> schedule.run(atOnce, task -> stopOnError(() -> work(task))));
+        () -> ParallelTasks.mapUnbounded(tasks, task -> stopOnError(() -> fetchAndPin(task))),
+        () -> scheduler.run(jobs, task -> stopOnError(() -> execute(task))));
   }
 
-  /// After a fault of the whole run, such as a missing sandbox, nothing new starts.
-  private boolean stopOnError(ParallelTasks.InterruptibleRunnable part) throws InterruptedException {
+  /// Runs a step. If it throws an error that affects the whole run, such as a missing sandbox, no
+  /// further task starts.
+  private boolean stopOnError(ParallelTasks.InterruptibleRunnable step) throws InterruptedException {
     try {
-      part.run();
+      step.run();
       return true;
     } catch (InterruptedException | RuntimeException | Error e) {
       stopped = true;
-      schedule.giveUp();
+      scheduler.cancelPending();
       throw e;
     }
   }
 
-  private void fetch(int task) throws InterruptedException {
-    attempt(
+  private void fetchAndPin(int task) throws InterruptedException {
+    runRecordingFailure(
         task,
-        plans.get(task).wanted().subject(),
-        /* located= */ true,
+        plans.get(task).sdistRequest().subject(),
+        /* addLocation= */ true,
         () -> {
-          Optional<SourcePackage> source = read(task);
-          pinning.acquire();
+          Optional<SourcePackage> source = fetchSource(task);
+          pinningPermits.acquire();
           try {
-            source.filter(_ -> !stopped).ifPresent(found -> pin(task, found));
+            source.filter(_ -> !stopped).ifPresent(unpinnedSource -> pinAndSchedule(task, unpinnedSource));
           } finally {
-            pinning.release();
+            pinningPermits.release();
           }
         });
-    if (!pinned.containsKey(task)) {
-      schedule.skip(task);
+    if (!pinnedSources.containsKey(task)) {
+      scheduler.skip(task);
     }
   }
 
-  private Optional<SourcePackage> read(int task) throws InterruptedException {
-    downloads.acquire();
+  private Optional<SourcePackage> fetchSource(int task) throws InterruptedException {
+    downloadPermits.acquire();
     try {
       if (stopped) {
         return Optional.empty();
       }
-      listener.onEvent(new ProgressEvent.Phase(plans.get(task).wanted().subject(), "fetch"));
-      SourcePackage source = sources.fetchCompatible(plans.get(task));
-      source.sdist().uploadTime().ifPresent(uploads::add);
+      listener.onEvent(new ProgressEvent.Phase(plans.get(task).sdistRequest().subject(), "fetch"));
+      SourcePackage source = sourcePreparer.fetchCompatible(plans.get(task));
+      source.sdist().uploadTime().ifPresent(uploadTimes::add);
       return Optional.of(source);
     } finally {
-      downloads.release();
-      unread.countDown();
+      downloadPermits.release();
+      pendingSources.countDown();
     }
   }
 
-  private void pin(int task, SourcePackage read) {
+  private void pinAndSchedule(int task, SourcePackage unpinnedSource) {
     PackagePlan plan = plans.get(task);
-    listener.onEvent(new ProgressEvent.Phase(plan.wanted().subject(), "pin"));
-    SourcePackage source = sources.withPins(plan, read);
+    listener.onEvent(new ProgressEvent.Phase(plan.sdistRequest().subject(), "pin"));
+    SourcePackage source = sourcePreparer.withPins(plan, unpinnedSource);
     boolean needsWork = steps.prepare(task, source);
-    // Compilers are downloaded here, so that no job waits for them while other packages could run.
-    Optional<Digest> _ = sources.system().rootfsDigest(source.pins());
-    listener.onEvent(new ProgressEvent.Waiting(plan.wanted().subject()));
+    // Download the compilers now, so that the download does not occupy a job slot that another
+    // package could use.
+    Optional<Digest> _ = sourcePreparer.system().rootfsDigest(source.pins());
+    listener.onEvent(new ProgressEvent.Waiting(plan.sdistRequest().subject()));
     if (needsWork) {
-      pinned.put(task, source);
-      schedule.release(task, effort(source), source.compilesInParallel());
+      pinnedSources.put(task, source);
+      scheduler.markReady(task, estimateCost(source), source.compilesInParallel());
     }
   }
 
-  /// Machine code, large sdists and the slowest backend start first, so that no processor waits for
-  /// them at the end.
-  private static long effort(SourcePackage source) {
-    boolean slow = source.buildSystem().backend().startsWith("setuptools.");
-    long bySize = source.sdist().digest().size() / LARGE + (slow ? 1 : 0);
-    return source.pins().packages().isEmpty() ? bySize : bySize + Integer.MAX_VALUE;
+  /// Estimates the relative build time. Native code, large sdists and setuptools, the slowest
+  /// backend, cost more and so start first, which avoids idle cores at the end of the run.
+  private static long estimateCost(SourcePackage source) {
+    boolean isSlowBackend = source.buildSystem().backend().startsWith("setuptools.");
+    long baseCost = source.sdist().digest().size() / SDIST_BYTES_PER_COST_UNIT + (isSlowBackend ? 1 : 0);
+    return source.pins().packages().isEmpty() ? baseCost : baseCost + Integer.MAX_VALUE;
   }
 
-  private void work(int task) throws InterruptedException {
-    SourcePackage source = Objects.requireNonNull(pinned.get(task));
-    attempt(
-        task, source.subject(), steps.locates(task), () -> steps.work(task, source, this::newest));
+  private void execute(int task) throws InterruptedException {
+    SourcePackage source = Objects.requireNonNull(pinnedSources.get(task));
+    runRecordingFailure(
+        task, source.subject(), steps.needsErrorLocation(task), () -> steps.execute(task, source, this::awaitNewestUploadTime));
   }
 
-  private Optional<Instant> newest() {
+  private Optional<Instant> awaitNewestUploadTime() {
     try {
-      unread.await();
+      pendingSources.await();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException("interrupted while fetching sources");
     }
-    return uploads.stream().max(Comparator.naturalOrder());
+    return uploadTimes.stream().max(Comparator.naturalOrder());
   }
 
-  private void attempt(int task, String subject, boolean located, ParallelTasks.InterruptibleRunnable part)
+  private void runRecordingFailure(int task, String subject, boolean addLocation, ParallelTasks.InterruptibleRunnable step)
       throws InterruptedException {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
-      part.run();
+      step.run();
     } catch (SetupException e) {
       throw e;
     } catch (RuntimeException | OutOfMemoryError e) {
-      SdistRequest wanted = plans.get(task).wanted();
-      Problem problem = problem(subject, e);
+      SdistRequest sdistRequest = plans.get(task).sdistRequest();
+      Problem problem = toProblem(subject, e);
       listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
-      Problem shown = located ? wanted.located(problem) : problem;
-      Duration time = Duration.ofNanos(System.nanoTime() - began);
-      steps.failed(task, new PackageOutcome.Failed(subject, wanted.project(), shown, time));
+      Problem reportedProblem = addLocation ? sdistRequest.located(problem) : problem;
+      Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+      steps.onFailure(task, new PackageOutcome.Failed(subject, sdistRequest.project(), reportedProblem, elapsed));
     }
   }
 
-  /// What ended one package; an interruption ends all.
-  private static Problem problem(String subject, Throwable failure) {
+  /// Converts one package's exception into a problem. Rethrows a cancellation, which must stop the
+  /// whole run.
+  private static Problem toProblem(String subject, Throwable failure) {
     return switch (failure) {
-      case AsamanException known -> known.problem();
-      case CancellationException interrupted -> throw interrupted;
+      case AsamanException exception -> exception.problem();
+      case CancellationException cancellation -> throw cancellation;
       case OutOfMemoryError _ -> Problem.tooLarge(subject);
       case UncheckedIOException io -> AsamanException.badFile(io).problem();
       case RuntimeException bug -> new Problem.Bug(subject, bug);

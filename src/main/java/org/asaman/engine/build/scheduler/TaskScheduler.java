@@ -10,105 +10,107 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 
-/// Tasks of which some must run after others: as many at once as may, and of those that can start
-/// the one at the head of the longest chain.
+/// Runs tasks concurrently in dependency order. Among the runnable tasks, the one with the longest
+/// chain of dependents starts first.
 ///
-/// Tasks are numbers from 0 on. A task keeps its own failure for itself; it runs also when one
-/// before it failed.
+/// Tasks are numbered from 0. A task must handle its own failure, because an exception aborts the
+/// run. Dependents run even if a prerequisite has failed.
 final class TaskScheduler {
-  private final List<Set<Integer>> before;
-  private final int[] lengths;
+  private final List<Set<Integer>> prerequisites;
+  private final int[] chainLengths;
 
-  /// The effort of each task that is ready, and has not started.
-  private final SortedMap<Integer, Long> ready = new TreeMap<>();
+  /// The estimated cost of each task that is ready but has not started.
+  private final SortedMap<Integer, Long> readyTaskCosts = new TreeMap<>();
 
-  private final Set<Integer> done = new HashSet<>();
-  private final Set<Integer> wide = new HashSet<>();
-  private final int mostWide;
-  private int wideRunning;
-  private int left;
+  private final Set<Integer> finishedTasks = new HashSet<>();
+  private final Set<Integer> multiCoreTasks = new HashSet<>();
+  private final int maxMultiCoreTasks;
+  private int runningMultiCoreCount;
+  private int unstartedCount;
 
-  /// @param before for each task those that must have run; free of cycles
-  /// @param mostWide how many tasks may run at once that each use all processors
-  TaskScheduler(List<Set<Integer>> before, int mostWide) {
-    this.mostWide = mostWide;
-    this.before = before;
-    this.lengths = chains(before);
-    this.left = before.size();
+  /// Creates a scheduler in which no task is ready yet.
+  ///
+  /// @param prerequisites for each task, the tasks that must finish first; must have no cycles
+  /// @param maxMultiCoreTasks the limit on concurrent tasks that each use all cores
+  TaskScheduler(List<Set<Integer>> prerequisites, int maxMultiCoreTasks) {
+    this.maxMultiCoreTasks = maxMultiCoreTasks;
+    this.prerequisites = prerequisites;
+    this.chainLengths = computeChainLengths(prerequisites);
+    this.unstartedCount = prerequisites.size();
   }
 
-  /// How many tasks the longest chain has that starts with each.
-  private static int[] chains(List<Set<Integer>> before) {
-    int[] lengths = new int[before.size()];
+  /// Returns, for each task, the length of its longest chain of dependents.
+  private static int[] computeChainLengths(List<Set<Integer>> prerequisites) {
+    int[] chainLengths = new int[prerequisites.size()];
     boolean changed = true;
     while (changed) {
       changed = false;
-      for (int task = 0; task < lengths.length; task++) {
-        for (int earlier : before.get(task)) {
-          changed |= lengths[earlier] <= lengths[task];
-          lengths[earlier] = Math.max(lengths[earlier], lengths[task] + 1);
+      for (int task = 0; task < chainLengths.length; task++) {
+        for (int prerequisite : prerequisites.get(task)) {
+          changed |= chainLengths[prerequisite] <= chainLengths[task];
+          chainLengths[prerequisite] = Math.max(chainLengths[prerequisite], chainLengths[task] + 1);
         }
       }
     }
-    return lengths;
+    return chainLengths;
   }
 
-  /// Lets a task start. Each task needs this or [#skip].
+  /// Allows a task to start once its prerequisites have finished. Every task must be passed to this
+  /// method or to [#skip].
   ///
-  /// @param effort of tasks with chains of one length, the greatest starts first
-  /// @param isWide whether it uses all processors
-  synchronized void release(int task, long effort, boolean isWide) {
-    if (isWide) {
-      wide.add(task);
+  /// @param cost breaks ties between chains of equal length; the highest cost starts first
+  /// @param isMultiCore true if the task uses all cores
+  synchronized void markReady(int task, long cost, boolean isMultiCore) {
+    if (isMultiCore) {
+      multiCoreTasks.add(task);
     }
-    ready.put(task, effort);
+    readyTaskCosts.put(task, cost);
     notifyAll();
   }
 
   synchronized void skip(int task) {
-    left--;
+    unstartedCount--;
     finish(task);
   }
 
-  /// One task's work.
-  interface Work {
+  interface TaskBody {
     void run(int task) throws InterruptedException;
   }
 
-  /// Runs all tasks on so many threads.
-  void run(int jobs, Work work) throws InterruptedException {
-    int workers = Math.clamp(before.size(), 1, jobs);
-    List<Boolean> _ = ParallelTasks.map(workers, Collections.nCopies(workers, work), this::work);
+  /// Runs all tasks on at most `jobs` threads.
+  void run(int jobs, TaskBody body) throws InterruptedException {
+    int workers = Math.clamp(prerequisites.size(), 1, jobs);
+    List<Boolean> _ = ParallelTasks.map(workers, Collections.nCopies(workers, body), this::runWorker);
   }
 
-  private boolean work(Work work) throws InterruptedException {
+  private boolean runWorker(TaskBody body) throws InterruptedException {
     try {
-      for (int task = take(); task >= 0; task = take()) {
-        work.run(task);
+      for (int task = takeNext(); task >= 0; task = takeNext()) {
+        body.run(task);
         finish(task);
       }
       return true;
     } catch (InterruptedException | RuntimeException | Error e) {
-      giveUp();
+      cancelPending();
       throw e;
     }
   }
 
-  /// The next task that can start, waited for; -1 when there is none to come.
-  private synchronized int take() throws InterruptedException {
-    while (left > 0) {
-      Optional<Integer> next =
-          ready.keySet().stream()
-              .filter(task -> done.containsAll(before.get(task)))
-              .filter(task -> !wide.contains(task) || wideRunning < mostWide)
+  /// Blocks until a task can start and returns it, or returns -1 if no tasks remain.
+  private synchronized int takeNext() throws InterruptedException {
+    while (unstartedCount > 0) {
+      Optional<Integer> nextTask =
+          readyTaskCosts.keySet().stream()
+              .filter(task -> finishedTasks.containsAll(prerequisites.get(task)))
+              .filter(task -> !multiCoreTasks.contains(task) || runningMultiCoreCount < maxMultiCoreTasks)
               .max(
-                  Comparator.<Integer>comparingInt(task -> lengths[task])
-                      .thenComparingLong(task -> ready.getOrDefault(task, 0L)));
-      if (next.isPresent()) {
-        ready.remove(next.get());
-        wideRunning += wide.contains(next.get()) ? 1 : 0;
-        left--;
-        return next.get();
+                  Comparator.<Integer>comparingInt(task -> chainLengths[task])
+                      .thenComparingLong(task -> readyTaskCosts.getOrDefault(task, 0L)));
+      if (nextTask.isPresent()) {
+        readyTaskCosts.remove(nextTask.get());
+        runningMultiCoreCount += multiCoreTasks.contains(nextTask.get()) ? 1 : 0;
+        unstartedCount--;
+        return nextTask.get();
       }
       wait();
     }
@@ -116,14 +118,14 @@ final class TaskScheduler {
   }
 
   private synchronized void finish(int task) {
-    done.add(task);
-    wideRunning -= wide.contains(task) ? 1 : 0;
+    finishedTasks.add(task);
+    runningMultiCoreCount -= multiCoreTasks.contains(task) ? 1 : 0;
     notifyAll();
   }
 
-  /// No further task starts.
-  synchronized void giveUp() {
-    left = 0;
+  /// Prevents further tasks from starting. Running tasks are not interrupted.
+  synchronized void cancelPending() {
+    unstartedCount = 0;
     notifyAll();
   }
 }

@@ -4,20 +4,21 @@ import java.util.Optional;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.source.fetch.SourcePackage;
 
-/// What a run does with each wheel that it made, and what that gives.
+/// Receives each wheel or failure of a run, and turns it into a result of type `T`.
 public interface WheelHandler<T> {
 
-  /// Takes a wheel that was asked for, on a thread that lives as long as the call.
-  T wheel(BuiltWheel wheel) throws InterruptedException;
+  /// Handles the wheel of a requested package. Runs on a platform thread, so it may start
+  /// subprocesses, which die with the thread that started them.
+  T onBuilt(BuiltWheel wheel) throws InterruptedException;
 
-  /// What stands for a package without building it, if there is something.
-  default Optional<T> known(SourcePackage source) {
+  /// Returns an existing result that makes building the package unnecessary, if there is one.
+  default Optional<T> findExisting(SourcePackage source) {
     return Optional.empty();
   }
 
-  /// Gets ready for the wheel of a package, while that is built.
-  default void expect(SourcePackage source) {}
+  /// Prepares for [#onBuilt] in the background while the package is being built.
+  default void prepare(SourcePackage source) {}
 
-  /// Takes a package that there is no wheel of.
-  T failed(PackageOutcome.Failed why);
+  /// Handles a package that produced no wheel.
+  T onFailure(PackageOutcome.Failed failure);
 }

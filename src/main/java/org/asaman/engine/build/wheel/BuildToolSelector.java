@@ -106,12 +106,12 @@ public final class BuildToolSelector {
       case PinSource.Project pins ->
           resolvingProvider(
               source,
-              new SourceToolBuilder.ResolveOptions(() -> List.of(pins.date()), installer, onMissingWheel),
+              new SourceToolBuilder.ResolveOptions(() -> List.of(pins.cutoff()), installer, onMissingWheel),
               wheelProvider);
       case PinSource.Recorded pins when pins.tools().isPresent() ->
           new BuildRequirementProvider.Locked(
               ResolvedBuildRequirements.of(pins.tools().get()),
-              pins.dynamic(),
+              pins.dynamicRequires(),
               List.of(),
               pins.file(),
               Optional.of(pins.crates()),
@@ -137,7 +137,7 @@ public final class BuildToolSelector {
   /// the `--exclude-newer` date that it was locked with.
   BuildRequirementProvider selectIgnoringPins(PackagePlan plan, SourcePackage source) {
     CutoffCandidates cutoffs =
-        plan.locked()
+        plan.lockedPins()
             .flatMap(pins -> pins.entry().explicitCutoff())
             .<CutoffCandidates>map(date -> () -> List.of(date))
             .orElseGet(() -> cutoffCandidates(source, Optional::empty));

@@ -79,7 +79,7 @@ public record GitDependencyArchiver(
     }
     if (target.version().isEmpty()
         && version.isPresent()
-        && plan.locked().filter(pins -> pins.pinFile().strict()).isPresent()) {
+        && plan.lockedPins().filter(pins -> pins.pinFile().strict()).isPresent()) {
       requireLockedVersion(version.get(), request, target, plan);
     }
     Digest key = cacheKey(target, version);
@@ -143,7 +143,7 @@ public record GitDependencyArchiver(
     }
     throw new AsamanException(
         new Problem.StaleLock(
-            plan.locked().orElseThrow().pinFile(),
+            plan.lockedPins().orElseThrow().pinFile(),
             "the commit of %s has version %s, not %s".formatted(target.project(), actualVersion, lockedVersion),
             target.project().value()));
   }

@@ -52,7 +52,7 @@ public record PublishedWheelDownloader(
     ProjectName name = line.project().orElseThrow();
     try {
       DistributionFile file =
-          selectWheel(line, plan.locked().map(List::of).orElseGet(() -> listAvailableFiles(line)));
+          selectWheel(line, plan.lockedWheel().map(List::of).orElseGet(() -> listAvailableFiles(line)));
       Digest digest =
           file.digest()
               .filter(sourceFetcher.store()::has)
@@ -69,12 +69,12 @@ public record PublishedWheelDownloader(
           && Files.exists(localArchive.path())) {
         FileHasher.verify(localArchive.path().toString(), localArchive.path(), List.of(Hash.sha256(digest.hash())));
       }
-      if (plan.locked().isPresent()
+      if (plan.lockedWheel().isPresent()
           && line.hashes().isEmpty()
           && line.target() instanceof RequirementTarget.Named) {
         pinnedFileCheck.requireListed(
             new PinnedFileCheck.Pin(
-                plan.lock().orElseThrow(),
+                plan.lockFile().orElseThrow(),
                 WheelName.parse(file.filename()).release(),
                 file.filename(),
                 digest,
@@ -87,7 +87,7 @@ public record PublishedWheelDownloader(
           file.uploadTime(),
           OptionalLong.of(digest.size()));
     } catch (AsamanException e) {
-      throw new AsamanException(plan.asSource().located(e.problem()), e);
+      throw new AsamanException(plan.toSdistRequest().located(e.problem()), e);
     }
   }
 

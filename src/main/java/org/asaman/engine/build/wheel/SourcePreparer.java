@@ -55,7 +55,7 @@ public record SourcePreparer(
     // interpreter.
     boolean skipPythonCheck =
         plan.pins() instanceof PinSource.Recorded
-            || plan.locked()
+            || plan.lockedPins()
                 .filter(pins -> pins.pinFile().strict() && !pins.pinsPython())
                 .isPresent();
     return skipPythonCheck ? fetch(plan) : requireCompatiblePython(fetch(plan));
@@ -65,12 +65,12 @@ public record SourcePreparer(
   public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
 
     SourcePackage source =
-        plan.wanted() instanceof SdistRequest.Line request
+        plan.sdistRequest() instanceof SdistRequest.Line request
                 && request.line().target() instanceof RequirementTarget.Git git
             ? gitArchiver.fetch(request, git, plan, cachePolicy)
-            : sourceFetcher.get(plan.wanted());
-    InstallerSettings settings = plan.settings(source.name());
-    if (plan.wanted() instanceof SdistRequest.ForBuild) {
+            : sourceFetcher.get(plan.sdistRequest());
+    InstallerSettings settings = plan.installerSettings(source.name());
+    if (plan.sdistRequest() instanceof SdistRequest.ForBuild) {
       checkBuildConstraints(source, settings);
     }
     return source.with(settings);
@@ -95,18 +95,18 @@ public record SourcePreparer(
   public SourcePackage withPins(PackagePlan plan, SourcePackage source) {
     return switch (plan.pins()) {
       case PinSource.None _ -> withNewPins(source);
-      case PinSource.Project project -> applyPins(project.plan().pinFile(), source, project.own());
+      case PinSource.Project project -> applyPins(project.plan().pinFile(), source, project.packagePins());
       case PinSource.Recorded record ->
-          applyAndCheckPins(record.file(), requireListedOnIndex(record.file(), plan.wanted(), source), record.own());
+          applyAndCheckPins(record.file(), requireListedOnIndex(record.file(), plan.sdistRequest(), source), record.packagePins());
       case PinSource.Locked pins -> {
         PinFile pinFile = pins.pinFile();
-        pins.requirePython(system.python());
+        pins.requireLockedPython(system.python());
         excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
         yield applyLockEntry(
             pinFile,
             pins.entry(),
             plan.installer().forPackage(source.name()),
-            requireListedOnIndex(pinFile, plan.wanted(), source));
+            requireListedOnIndex(pinFile, plan.sdistRequest(), source));
       }
     };
   }
@@ -114,9 +114,9 @@ public record SourcePreparer(
   /// Pins the compilers and libraries for a project folder, using the project's build lock if it
   /// has one.
   public SourcePackage withPins(ProjectPlan plan, SourcePackage folder) {
-    SourcePackage source = folder.with(plan.settings());
+    SourcePackage source = folder.with(plan.installerSettings());
     return plan.lock()
-        .map(lock -> applyLockEntry(plan.pinFile(), lock.projectEntry(), plan.currentSettings(), source))
+        .map(lock -> applyLockEntry(plan.pinFile(), lock.projectEntry(), plan.currentInstallerSettings(), source))
         .orElseGet(() -> withNewPins(source));
   }
 

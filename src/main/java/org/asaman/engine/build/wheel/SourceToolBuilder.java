@@ -429,7 +429,7 @@ public final class SourceToolBuilder {
 
   private BuildToolWheel build(SourcePackage requester, ProjectName name, PackagePlan plan) {
     return buildOnce(
-        requester, name, List.of(plan.wanted(), plan.settings(name)), () -> buildCallback.build(plan));
+        requester, name, List.of(plan.sdistRequest(), plan.installerSettings(name)), () -> buildCallback.build(plan));
   }
 
   /// Builds a tool, or reuses this run's earlier result. Only one thread builds tools at a time, so

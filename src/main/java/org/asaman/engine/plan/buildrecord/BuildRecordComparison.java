@@ -41,126 +41,127 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// Compares the inputs in a build record with those that the user's files give. It leaves out what
-/// describes the builder's machine, such as the compiler of a build that is not hermetic.
+/// Compares the inputs in a build record with the inputs that the user's locks and settings
+/// specify. Properties of the builder's machine, such as the compiler of a non-hermetic build, are
+/// ignored.
 public final class BuildRecordComparison {
-  private static final int LONGEST = 300;
+  private static final int MAX_VALUE_CHARS = 300;
 
   private final ExpectedBuildInputs expected;
   private final BuildRecord.Inputs recorded;
-  private final Set<Mismatch> found = new LinkedHashSet<>();
+  private final Set<Mismatch> mismatches = new LinkedHashSet<>();
 
   BuildRecordComparison(ExpectedBuildInputs expected, BuildRecord.Inputs recorded) {
     this.expected = expected;
     this.recorded = recorded;
   }
 
-  /// One input that differs. A side that lacks it is empty.
+  /// A build input whose recorded and expected values differ. A missing value is the empty string.
   public record Mismatch(String input, String recorded, String expected) {
     @Override
     public String toString() {
-      String theirs = PrintableText.cut(recorded, LONGEST);
-      String ours = PrintableText.cut(expected, LONGEST);
-      return PrintableText.cut(input, LONGEST)
+      String recordedText = PrintableText.cut(recorded, MAX_VALUE_CHARS);
+      String expectedText = PrintableText.cut(expected, MAX_VALUE_CHARS);
+      return PrintableText.cut(input, MAX_VALUE_CHARS)
           + " "
-          + (ours.isEmpty()
-              ? theirs + " is only in the record"
-              : theirs.isEmpty()
-                  ? ours + " is not in the record"
-                  : "is " + theirs + " in the record, not " + ours);
+          + (expectedText.isEmpty()
+              ? recordedText + " is only in the record"
+              : recordedText.isEmpty()
+                  ? expectedText + " is not in the record"
+                  : "is " + recordedText + " in the record, not " + expectedText);
     }
   }
 
-  List<Mismatch> mismatches() {
-    expected.line().ifPresent(this::source);
+  List<Mismatch> findMismatches() {
+    expected.line().ifPresent(this::compareSource);
     expected
-        .locked()
-        .ifPresent(locked -> {
-          tools(locked.lock(), locked.entry());
+        .lockedPins()
+        .ifPresent(pins -> {
+          compareBuildTools(pins.lock(), pins.entry());
           compareLists(
-              "wrap", recorded.wraps().orElse(List.of()), locked.entry().pins().wrapLines());
-          toolchain(locked.lock().toolchain().map(shared -> shared.with(locked.entry().pins())));
-          locked.entry().source().ifPresent(_ -> dependency(locked.entry()));
+              "wrap", recorded.wraps().orElse(List.of()), pins.entry().pins().wrapLines());
+          compareToolchain(pins.lock().toolchain().map(toolchain -> toolchain.with(pins.entry().pins())));
+          pins.entry().source().ifPresent(_ -> compareLockEntry(pins.entry()));
         });
-    settings();
+    compareSettings();
 
-    variables();
-    return List.copyOf(found);
+    compareEnvironment();
+    return List.copyOf(mismatches);
   }
 
-  private void source(RequirementLine line) {
+  private void compareSource(RequirementLine line) {
     List<String> hashes =
         line.hashes().stream()
             .filter(hash -> hash.algorithm().equals("sha256"))
             .map(Hash::hex)
             .toList();
-    boolean otherHash =
+    boolean hashDiffers =
         !hashes.isEmpty()
             && hashes.size() == line.hashes().size()
             && !hashes.contains(recorded.sdist().sha256());
-    boolean otherCommit =
+    boolean commitDiffers =
         line.target() instanceof RequirementTarget.Git git
             && !recorded.sdist().filename().endsWith(git.source().archiveSuffix());
-    if (expected.locked().map(one -> !one.entry().satisfies(line)).orElse(otherHash || otherCommit)) {
-      found.add(new Mismatch("sdist", sdist(), "that of " + line.origin()));
+    if (expected.lockedPins().map(pins -> !pins.entry().satisfies(line)).orElse(hashDiffers || commitDiffers)) {
+      mismatches.add(new Mismatch("sdist", describeRecordedSdist(), "that of " + line.origin()));
     }
   }
 
-  private String sdist() {
+  private String describeRecordedSdist() {
     return recorded.sdist().filename() + " sha256:" + recorded.sdist().sha256();
   }
 
-  private void dependency(LockedPackage entry) {
-    BuildRecord.BuildSystem system = recorded.buildSystem();
+  private void compareLockEntry(LockedPackage entry) {
+    BuildRecord.BuildSystem buildSystem = recorded.buildSystem();
     if (!expected.wheel().release().isBuildOf(entry.release())) {
       compare("version", expected.wheel().version(), entry.release().version());
     }
     compare(
         "sdist",
-        sdist(),
+        describeRecordedSdist(),
         entry.sdist().filename() + " sha256:" + entry.sdist().sha256().orElseThrow());
-    compare("build-backend", system.buildBackend(), entry.backend());
-    compareLists("backend-path", system.backendPath(), entry.backendPath());
+    compare("build-backend", buildSystem.buildBackend(), entry.backend());
+    compareLists("backend-path", buildSystem.backendPath(), entry.backendPath());
     compareLists(
         "requirement",
-        system.requires(),
+        buildSystem.requires(),
         entry.requires().stream().map(text -> Requirement.parse(text).toString()).toList());
     compareLists(
         "dynamic requirement",
-        system.dynamicRequires().stream().sorted().toList(),
+        buildSystem.dynamicRequires().stream().sorted().toList(),
         entry.dynamicRequires());
     compareLists(
         "crate",
         recorded.crates(),
         entry.crates().crates().stream().map(Object::toString).toList());
-    compareMaps("file", digests(recorded.cargoLocks()), digests(entry.crates().madeLocks()));
+    compareMaps("file", hashContents(recorded.cargoLocks()), hashContents(entry.crates().madeLocks()));
     compareLists(
         "setting",
-        system.settings(),
+        buildSystem.settings(),
         Stream.concat(entry.settings().stream(), entry.installer().lockLines().stream()).toList());
   }
 
-  private static Map<String, String> digests(Map<String, String> files) {
-    return byName(
+  private static Map<String, String> hashContents(Map<String, String> files) {
+    return groupByName(
         files.entrySet(),
         Map.Entry::getKey,
         file -> "sha256:" + Digest.ofUtf8(file.getValue()).hash());
   }
 
-  private void tools(BuildLock lock, LockedPackage entry) {
+  private void compareBuildTools(BuildLock lock, LockedPackage entry) {
     List<BuildRecord.Requirement> tools = recorded.buildRequirements();
     compareMaps(
         "build tool",
-        byName(tools, BuildRecord.Requirement::name, tool -> spelledAsIn(entry, tool)),
-        byName(
+        groupByName(tools, BuildRecord.Requirement::name, tool -> versionAsLocked(entry, tool)),
+        groupByName(
             entry.buildRequirements(),
             tool -> tool.name().value(),
             tool -> tool.version().toString()));
     for (PinnedBuildRequirement pin : lock.toolPins(entry)) {
       tools.stream()
-          .filter(tool -> is(pin.release(), tool) && !isLocked(tool, pin, lock))
+          .filter(tool -> isSameRelease(pin.release(), tool) && !matchesLock(tool, pin, lock))
           .forEach(tool ->
-              found.add(
+              mismatches.add(
                   new Mismatch(
                       "build tool " + tool.name(),
                       "%s sha256:%s (%s)".formatted(tool.filename(), tool.sha256(), tool.from()),
@@ -168,51 +169,52 @@ public final class BuildRecordComparison {
     }
   }
 
-  private static boolean is(Release release, BuildRecord.Requirement tool) {
+  private static boolean isSameRelease(Release release, BuildRecord.Requirement tool) {
     return release.name().value().equals(tool.name())
         && Version.tryParse(tool.version()).equals(Optional.of(release.version()));
   }
 
-  /// `1.0` and `1.0.0` are one version.
-  private static String spelledAsIn(LockedPackage entry, BuildRecord.Requirement tool) {
+  /// Returns the tool's version as the lock spells it, so that `1.0` and `1.0.0` compare equal.
+  private static String versionAsLocked(LockedPackage entry, BuildRecord.Requirement tool) {
     return entry.buildRequirements().stream()
-        .filter(one -> is(one, tool))
-        .map(one -> one.version().toString())
+        .filter(release -> isSameRelease(release, tool))
+        .map(release -> release.version().toString())
         .findFirst()
         .orElse(tool.version());
   }
 
-  /// No lock has the hash of a tool that asaman builds.
-  private static boolean isLocked(BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
-    LockedRequirement locked = lock.requirement(pin.release());
-    return (locked.isFromProject() && !tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
+  /// Returns true if the lock permits the recorded wheel of a build tool. For a tool that asaman
+  /// builds itself, only the origin is checked, because no lock has that wheel's hash.
+  private static boolean matchesLock(BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
+    LockedRequirement lockedTool = lock.requirement(pin.release());
+    return (lockedTool.isFromProject() && !tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
         || (tool.from().equals(BuildToolWheel.Origin.SOURCE.toString())
-            ? locked.isSourceOnly() || (lock.fromSource() && !locked.isBinaryAllowed())
+            ? lockedTool.isSourceOnly() || (lock.fromSource() && !lockedTool.isBinaryAllowed())
             : lock.filesFor(pin).orElseThrow().stream()
                 .anyMatch(file ->
                     file.filename().equals(tool.filename())
                         && file.sha256().orElse(tool.sha256()).equals(tool.sha256())));
   }
 
-  private void toolchain(Optional<PinnedToolchain> pinned) {
-    Optional<BuildRecord.Compilers> used = recorded.pinnedToolchain();
+  private void compareToolchain(Optional<PinnedToolchain> lockedToolchain) {
+    Optional<BuildRecord.Compilers> recordedToolchain = recorded.pinnedToolchain();
     compare(
         "toolchain",
-        used.map(BuildRecord.Compilers::spec).orElse(""),
-        pinned.map(one -> one.spec().toString()).orElse(""));
-    if (used.isPresent() && pinned.isPresent()) {
+        recordedToolchain.map(BuildRecord.Compilers::spec).orElse(""),
+        lockedToolchain.map(toolchain -> toolchain.spec().toString()).orElse(""));
+    if (recordedToolchain.isPresent() && lockedToolchain.isPresent()) {
       compareMaps(
           "conda package",
-          condaPackages(used.get().packages()),
-          condaPackages(pinned.get().packageLines()));
+          condaPackagesByName(recordedToolchain.get().packages()),
+          condaPackagesByName(lockedToolchain.get().packageLines()));
     }
-    if (pinned.filter(one -> one.spec().isHermetic()).isPresent()) {
+    if (lockedToolchain.filter(toolchain -> toolchain.spec().isHermetic()).isPresent()) {
       compare("root", recorded.root().map(BuildRecord.Root::digest).orElse(""), "");
     }
   }
 
-  private static Map<String, String> condaPackages(List<String> lines) {
-    return byName(
+  private static Map<String, String> condaPackagesByName(List<String> lines) {
+    return groupByName(
         lines,
         line ->
             ExceptionTranslator.parse(() -> CondaPackage.parse(line).qualifiedName())
@@ -223,25 +225,26 @@ public final class BuildRecordComparison {
   static boolean isHermetic(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()
-        .filter(pinned -> pinned.spec().contains(ToolchainSpec.Component.PYTHON + "="))
+        .filter(toolchain -> toolchain.spec().contains(ToolchainSpec.Component.PYTHON + "="))
         .isPresent();
   }
 
-  /// Settings that only limit the choice of tools often come from the builder's own configuration.
-  private void settings() {
-    BuildRecord.BuildSystem system = recorded.buildSystem();
-    PackageConfig config = expected.config(recorded);
+  /// Compares the build settings. Skips installer settings that only constrain the choice of build
+  /// tools, because they often come from the builder's own configuration.
+  private void compareSettings() {
+    BuildRecord.BuildSystem buildSystem = recorded.buildSystem();
+    PackageConfig config = expected.effectiveConfig(recorded);
     compareLists(
         "setting",
-        system.settings().stream()
-            .filter(fact ->
-                InstallerSettings.Kind.fromLine(fact).map(InstallerSettings.Kind::addsBuildInput).orElse(true))
+        buildSystem.settings().stream()
+            .filter(setting ->
+                InstallerSettings.Kind.fromLine(setting).map(InstallerSettings.Kind::addsBuildInput).orElse(true))
             .toList(),
-        config.lockLinesWith(expected.settings().additions()));
+        config.lockLinesWith(expected.installerSettings().additions()));
     compareMaps(
         "config setting",
-        system.configSettings(),
-        PackageConfig.mergeMaps(expected.settings().configSettings(), config.configSettings()));
+        buildSystem.configSettings(),
+        PackageConfig.mergeMaps(expected.installerSettings().configSettings(), config.configSettings()));
     compare("allow-network", recorded.network(), config.allowsNetwork());
     if (expected.line().isPresent()) {
       compare(
@@ -251,11 +254,13 @@ public final class BuildRecordComparison {
     }
   }
 
-  /// No lock pins these, so only a setting takes the choice from the builder.
-  List<Mismatch> overriddenSettings() {
+  /// Returns the recorded options, such as `source-date-epoch` or `strip`, that contradict the
+  /// user's settings. No lock pins these options, so the builder may choose them unless they are
+  /// configured.
+  List<Mismatch> findOverriddenSettings() {
     Config config = expected.installer().config();
     BuildSettings.readEpoch(config)
-        .ifPresent(time -> compare("source-date-epoch", recorded.sourceDateEpoch(), time));
+        .ifPresent(epoch -> compare("source-date-epoch", recorded.sourceDateEpoch(), epoch));
     if (config.option("--build-deps").equals(Optional.of(BuildDepsMode.SOURCE.toString()))
         && recorded.buildRequirements().stream()
             .anyMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))) {
@@ -268,7 +273,7 @@ public final class BuildRecordComparison {
               compare(
                   "repair",
                   recorded.repair().flatMap(BuildRecord.Repair::asked).isPresent(),
-                  /* ours= */ true));
+                  /* expectedValue= */ true));
       config
           .option("--plat")
           .ifPresent(tag ->
@@ -280,13 +285,14 @@ public final class BuildRecordComparison {
               compare(
                   "strip",
                   recorded.repair().map(BuildRecord.Repair::strip).orElse(false),
-                  /* ours= */ true));
+                  /* expectedValue= */ true));
     }
-    return List.copyOf(found);
+    return List.copyOf(mismatches);
   }
 
-  private void variables() {
-    // The build folder has the version as the sdist spells it, which the backend may not.
+  private void compareEnvironment() {
+    // The build folder's name uses the sdist's spelling of the version, which may differ from the
+    // wheel's.
     Release release =
         new Release(
             expected.wheel().name(),
@@ -297,60 +303,61 @@ public final class BuildRecordComparison {
                         .getOrDefault("HOME", "")
                         .endsWith("-" + version + "/home"))
                 .orElse(expected.wheel().version()));
-    // An image brings variables of its own, which a rebuild takes from the user's image.
-    SortedMap<String, String> ofRoot =
+    // An image defines its own environment variables. Accept the recorded ones here, as a rebuild
+    // takes them from the user's image.
+    SortedMap<String, String> imageVariables =
         new TreeMap<>(recorded.root().isPresent() ? recorded.environment() : Map.of());
     SortedMap<String, String> variables =
         new BuildEnvironmentVariables(
                 recorded.sourceDateEpoch(),
                 "",
-                ofRoot,
+                imageVariables,
                 recorded.pinnedToolchain().isPresent() && !isHermetic(recorded),
-                ExpectedBuildInputs.toolchain(recorded).map(ToolchainSpec::environmentVariables).orElse(Map.of()))
+                ExpectedBuildInputs.recordedToolchain(recorded).map(ToolchainSpec::environmentVariables).orElse(Map.of()))
             .forBuild(
                 release,
                 GitSource.isArchive(recorded.sdist().filename()),
-                expected.switches(recorded),
-                expected.variables(recorded),
+                expected.extensionFlags(recorded),
+                expected.environmentVariables(recorded),
                 BuildVariant.NONE);
     variables.remove("PATH");
     compareMaps("variable", recorded.environment(), variables);
   }
 
-  private static <T> Map<String, String> byName(
-      Collection<T> all, Function<T, String> name, Function<T, String> value) {
-    return all.stream()
+  private static <T> Map<String, String> groupByName(
+      Collection<T> items, Function<T, String> name, Function<T, String> value) {
+    return items.stream()
         .collect(
             Collectors.groupingBy(name, Collectors.mapping(value, Collectors.joining(" and "))));
   }
 
-  private void compare(String input, Object theirs, Object ours) {
-    if (!theirs.equals(ours)) {
-      found.add(new Mismatch(input, theirs.toString(), ours.toString()));
+  private void compare(String input, Object recordedValue, Object expectedValue) {
+    if (!recordedValue.equals(expectedValue)) {
+      mismatches.add(new Mismatch(input, recordedValue.toString(), expectedValue.toString()));
     }
   }
 
-  private void compareMaps(String kind, Map<String, ?> theirs, Map<String, ?> ours) {
-    SortedSet<String> names = new TreeSet<>(theirs.keySet());
-    names.addAll(ours.keySet());
-    names.removeIf(name -> Objects.equals(theirs.get(name), ours.get(name)));
+  private void compareMaps(String kind, Map<String, ?> recordedValues, Map<String, ?> expectedValues) {
+    SortedSet<String> names = new TreeSet<>(recordedValues.keySet());
+    names.addAll(expectedValues.keySet());
+    names.removeIf(name -> Objects.equals(recordedValues.get(name), expectedValues.get(name)));
     names.forEach(name ->
-        found.add(
+        mismatches.add(
             new Mismatch(
                 kind + " " + name,
-                Objects.toString(theirs.get(name), ""),
-                Objects.toString(ours.get(name), ""))));
+                Objects.toString(recordedValues.get(name), ""),
+                Objects.toString(expectedValues.get(name), ""))));
   }
 
-  private void compareLists(String kind, List<String> theirs, List<String> ours) {
-    if (Set.copyOf(theirs).equals(Set.copyOf(ours))) {
-      compare(kind + " order", theirs, ours);
+  private void compareLists(String kind, List<String> recordedValues, List<String> expectedValues) {
+    if (Set.copyOf(recordedValues).equals(Set.copyOf(expectedValues))) {
+      compare(kind + " order", recordedValues, expectedValues);
     }
-    theirs.stream()
-        .filter(one -> !ours.contains(one))
-        .forEach(one -> found.add(new Mismatch(kind, one, "")));
-    ours.stream()
-        .filter(one -> !theirs.contains(one))
-        .forEach(one -> found.add(new Mismatch(kind, "", one)));
+    recordedValues.stream()
+        .filter(value -> !expectedValues.contains(value))
+        .forEach(value -> mismatches.add(new Mismatch(kind, value, "")));
+    expectedValues.stream()
+        .filter(value -> !recordedValues.contains(value))
+        .forEach(value -> mismatches.add(new Mismatch(kind, "", value)));
   }
 }

@@ -27,62 +27,63 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 
-/// What the user's own files say that a wheel is built from.
+/// The inputs that a wheel should have been built from, according to the user's locks and settings.
 ///
-/// @param file the user's lock or requirements file, or else their `pyproject.toml`
-/// @param line the line of that file that asks for the wheel
-/// @param locked its entry in asaman's lock
+/// @param file the application's lock or requirements file, or else the user's `pyproject.toml`
+/// @param line the requirement in `file` that the wheel satisfies
+/// @param lockedPins the wheel's entry in the build lock
 public record ExpectedBuildInputs(
     WheelName wheel,
     Path file,
     Optional<RequirementLine> line,
-    Optional<PinSource.Locked> locked,
+    Optional<PinSource.Locked> lockedPins,
     InstallerConfig installer) {
-  /// For a dependency.
-  public static ExpectedBuildInputs of(
+  /// Looks up a dependency's wheel in the requirements of `file` and in their build lock.
+  public static ExpectedBuildInputs forDependency(
       WheelName wheel,
       Path file,
       List<RequirementLine> lines,
       Optional<BuildLock> lock,
       InstallerConfig installer) {
     List<LockedPackage> entries =
-        lock.filter(one -> one.canProduce(wheel)).stream()
-            .flatMap(one -> one.requestedPackages().stream())
-            .filter(one -> one.release().name().equals(wheel.name()))
+        lock.filter(buildLock -> buildLock.canProduce(wheel)).stream()
+            .flatMap(buildLock -> buildLock.requestedPackages().stream())
+            .filter(candidate -> candidate.release().name().equals(wheel.name()))
             .toList();
     Optional<LockedPackage> entry =
         entries.stream()
-            .filter(one -> SpecifierSet.pinnedTo(one.release().version()).contains(wheel.version()))
-            .min(Comparator.comparing(one -> !one.release().equals(wheel.release())));
+            .filter(candidate -> SpecifierSet.pinnedTo(candidate.release().version()).contains(wheel.version()))
+            .min(Comparator.comparing(candidate -> !candidate.release().equals(wheel.release())));
     Optional<RequirementLine> line =
         lines.stream()
-            .filter(one ->
-                one.target().allows(wheel.version())
-                    && !(one.target() instanceof RequirementTarget.OwnProject))
-            .filter(one ->
+            .filter(requirement ->
+                requirement.target().allows(wheel.version())
+                    && !(requirement.target() instanceof RequirementTarget.OwnProject))
+            .filter(requirement ->
                 entry
-                    .map(found -> found.matchesName(one))
-                    // A line without a version means the one that the lock has for it.
+                    .map(lockEntry -> lockEntry.matchesName(requirement))
+                    // An unpinned requirement that has a lock entry matches only the locked
+                    // version.
                     .orElseGet(() ->
-                        one.project().equals(Optional.of(wheel.name()))
-                            && entries.stream().noneMatch(other -> other.satisfies(one))))
-            .min(Comparator.comparing(one -> entry.filter(found -> found.satisfies(one)).isEmpty()));
-    PinFile pins = PinFile.strict(BuildLockFile.pathFor(file), PinFile.Kind.REQUIREMENTS_LOCK);
+                        requirement.project().equals(Optional.of(wheel.name()))
+                            && entries.stream().noneMatch(lockEntry -> lockEntry.satisfies(requirement))))
+            .min(Comparator.comparing(requirement -> entry.filter(lockEntry -> lockEntry.satisfies(requirement)).isEmpty()));
+    PinFile pinFile = PinFile.strict(BuildLockFile.pathFor(file), PinFile.Kind.REQUIREMENTS_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         file,
         line,
         entry
             .filter(_ -> line.isPresent())
-            .map(found -> new PinSource.Locked(pins, lock.orElseThrow(), found)),
+            .map(lockEntry -> new PinSource.Locked(pinFile, lock.orElseThrow(), lockEntry)),
         installer);
   }
 
-  /// For any other wheel. If it is one of the project in this folder, the project's lock pins its
-  /// tools.
-  public static ExpectedBuildInputs in(
+  /// Returns the expected inputs of a wheel that is not a dependency. If the wheel belongs to the
+  /// project in `folder`, that project's build lock pins its build tools.
+  public static ExpectedBuildInputs forProjectFolder(
       Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
-    PinFile pins = PinFile.strict(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK);
+    PinFile pinFile = PinFile.strict(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         folder.resolve("pyproject.toml"),
@@ -92,114 +93,119 @@ public record ExpectedBuildInputs(
             .flatMap(_ -> BuildLockFile.readProject(folder))
             .map(lock -> lock.bestMatch(wheel, record))
             .filter(lock -> lock.canProduce(wheel))
-            .map(lock -> new PinSource.Locked(pins, lock, lock.projectEntry())),
+            .map(lock -> new PinSource.Locked(pinFile, lock, lock.projectEntry())),
         installer);
   }
 
-  /// If several files or Pythons have a wheel, asaman's locks come first, and then those that its
-  /// record fits.
-  public static Comparator<ExpectedBuildInputs> bestFor(Optional<BuildRecord> record) {
-    return Comparator.comparing((ExpectedBuildInputs one) -> one.locked().isEmpty())
+  /// Ranks the candidates when several files or Pythons list the same wheel. Candidates with a
+  /// build lock come first, and ties go to the one with the fewest differences from the build
+  /// record.
+  public static Comparator<ExpectedBuildInputs> bestMatchFirst(Optional<BuildRecord> record) {
+    return Comparator.comparing((ExpectedBuildInputs inputs) -> inputs.lockedPins().isEmpty())
         .thenComparing(
-            one -> record.map(claim -> one.differences(claim.inputs()).size()).orElse(0));
+            inputs -> record.map(buildRecord -> inputs.findMismatches(buildRecord.inputs()).size()).orElse(0));
   }
 
-  /// Answers "was this wheel built from this lock?" without a build. It was if nothing differs, and
-  /// if its record is true: only a rebuild shows that.
-  public List<BuildRecordComparison.Mismatch> differences(BuildRecord.Inputs recorded) {
-    return new BuildRecordComparison(this, recorded).mismatches();
+  /// Returns the recorded inputs that differ from the expected ones, without building. An empty
+  /// list means that the wheel was built from this lock, provided that its record is truthful,
+  /// which only a rebuild can show.
+  public List<BuildRecordComparison.Mismatch> findMismatches(BuildRecord.Inputs recorded) {
+    return new BuildRecordComparison(this, recorded).findMismatches();
   }
 
-  /// The settings that an option of the builder overrode, such as `source-date-epoch`.
-  public List<BuildRecordComparison.Mismatch> overriddenSettings(BuildRecord.Inputs recorded) {
-    return new BuildRecordComparison(this, recorded).overriddenSettings();
+  /// Returns the user's settings, such as `source-date-epoch`, that the builder overrode with an
+  /// option.
+  public List<BuildRecordComparison.Mismatch> findOverriddenSettings(BuildRecord.Inputs recorded) {
+    return new BuildRecordComparison(this, recorded).findOverriddenSettings();
   }
 
-  /// The error for such differences, if there are any.
-  public Optional<Problem.Outdated> problem(
+  /// Returns an error that lists the differences, or empty if there are none.
+  public Optional<Problem.Outdated> toProblem(
       Path wheelFile, List<BuildRecordComparison.Mismatch> differences) {
     return Optional.of(differences)
-        .filter(found -> !found.isEmpty())
-        .map(found ->
+        .filter(mismatches -> !mismatches.isEmpty())
+        .map(mismatches ->
             new Problem.Outdated(
                 wheelFile.toString(),
                 isPinned()
-                    ? "was not built from " + deciding()
+                    ? "was not built from " + authoritativeFile()
                     : "was built with extra settings, or lacks yours",
-                found.stream().map(Object::toString).toList(),
+                mismatches.stream().map(Object::toString).toList(),
                 isPinned()
                     ? "delete it, and run asaman build"
                     : "run this in the project that it was built for"));
   }
 
-  /// Whether it is a wheel of the user's own project, which has a lock. Then the project's folder
-  /// is its source.
-  public boolean isOfProject() {
-    return line.isEmpty() && locked.isPresent();
+  /// Returns true if the wheel belongs to the user's own project, and that project has a build
+  /// lock. The project folder is then the wheel's source.
+  public boolean isLocalProject() {
+    return line.isEmpty() && lockedPins.isPresent();
   }
 
-  /// The file that says the most about the wheel.
-  public Path deciding() {
-    return locked.map(PinSource.Locked::file).orElse(file);
+  /// Returns the build lock if it pins the wheel, and the user's input file otherwise.
+  public Path authoritativeFile() {
+    return lockedPins.map(PinSource.Locked::file).orElse(file);
   }
 
-  /// Whether a lock of the user has the wheel.
+  /// Returns true if the user's requirements or build lock list the wheel.
   public boolean isPinned() {
-    return line.isPresent() || locked.isPresent();
+    return line.isPresent() || lockedPins.isPresent();
   }
 
-  /// The user's settings over asaman's defaults. Without a lock, the record names the build rules.
-  PackageConfig config(BuildRecord.Inputs recorded) {
-    PackageConfig named = installer.config().forDependency(wheel.release(), line);
+  /// Returns the user's package settings merged over asaman's defaults. The defaults depend on the
+  /// build rules, which come from the lock or else from the build record.
+  PackageConfig effectiveConfig(BuildRecord.Inputs recorded) {
+    PackageConfig userConfig = installer.config().forDependency(wheel.release(), line);
     PackageConfig config =
-        isOfProject()
-            ? named
-            : locked
+        isLocalProject()
+            ? userConfig
+            : lockedPins
                 .map(pins -> pins.lock().defaults())
-                .orElseGet(() -> toolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
-                .mergeWithUserConfig(named, settings(), wheel.release());
-    return locked
-        .filter(_ -> !isOfProject())
+                .orElseGet(() -> recordedToolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
+                .mergeWithUserConfig(userConfig, installerSettings(), wheel.release());
+    return lockedPins
+        .filter(_ -> !isLocalProject())
         .map(pins -> new LockOrderSorter(pins.entry().settings()).applyTo(config))
         .orElse(config);
   }
 
-  static HermeticBuildRules rules(BuildRecord.Inputs recorded) {
-    return toolchain(recorded).map(ToolchainSpec::rules).orElse(HermeticBuildRules.FIRST);
+  static HermeticBuildRules recordedRules(BuildRecord.Inputs recorded) {
+    return recordedToolchain(recorded).map(ToolchainSpec::rules).orElse(HermeticBuildRules.FIRST);
   }
 
-  static Optional<ToolchainSpec> toolchain(BuildRecord.Inputs recorded) {
-    // A rebuild refuses a record whose toolchain is malformed.
+  static Optional<ToolchainSpec> recordedToolchain(BuildRecord.Inputs recorded) {
+    // A malformed toolchain can be ignored here, because the rebuild rejects such a record.
     return recorded
         .pinnedToolchain()
-        .flatMap(pinned -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(pinned.spec())));
+        .flatMap(toolchain -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(toolchain.spec())));
   }
 
-  /// The installer's settings. The lock decides, if there is one.
-  InstallerSettings settings() {
-    return locked.map(one -> one.entry().installer()).orElseGet(() -> installer.forPackage(wheel.name()));
+  /// Returns the pip or uv settings. Locked settings take precedence over the current ones.
+  InstallerSettings installerSettings() {
+    return lockedPins.map(pins -> pins.entry().installer()).orElseGet(() -> installer.forPackage(wheel.name()));
   }
 
-  SortedMap<String, String> variables(BuildRecord.Inputs recorded) {
-    return PackageConfig.mergeMaps(settings().variables(), config(recorded).environment());
+  SortedMap<String, String> environmentVariables(BuildRecord.Inputs recorded) {
+    return PackageConfig.mergeMaps(installerSettings().variables(), effectiveConfig(recorded).environment());
   }
 
-  /// The switches of a hermetic build. Without a lock the record names them, and its rebuild checks
-  /// them with the source.
-  List<String> switches(BuildRecord.Inputs recorded) {
-    return locked
-        .map(one -> one.entry().pins().switches())
+  /// Returns the environment variables that enable optional extension modules in a hermetic build,
+  /// such as `USE_CYTHON`. Without a lock they come from the build record, and the rebuild checks
+  /// them against the source.
+  List<String> extensionFlags(BuildRecord.Inputs recorded) {
+    return lockedPins
+        .map(pins -> pins.entry().pins().switches())
         .orElseGet(() ->
             recorded.environment().keySet().stream()
                 .filter(name ->
                     BuildRecordComparison.isHermetic(recorded)
                         && name.matches(PackagePins.SWITCH_REGEX)
-                        && !variables(recorded).containsKey(name))
+                        && !environmentVariables(recorded).containsKey(name))
                 .toList());
   }
 
-  public Optional<Problem> staleSettings() {
-    return locked.flatMap(
-        one -> LockedSettingsCheck.findMismatch(one.pinFile(), one.entry(), installer.forPackage(wheel.name())));
+  public Optional<Problem> findStaleSettings() {
+    return lockedPins.flatMap(
+        pins -> LockedSettingsCheck.findMismatch(pins.pinFile(), pins.entry(), installer.forPackage(wheel.name())));
   }
 }

@@ -14,58 +14,60 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// The rebuild of a wheel that has a build record.
+/// Describes how to rebuild a wheel that has a build record.
 ///
-/// @param inputs the user's locks, which name the indexes
+/// @param inputs the user's lock or requirements files, which configure the indexes
 public record RecordedWheelRebuild(
     WheelWithBuildRecord wheel,
     ExpectedBuildInputs expected,
     BuildRequest request,
     List<RequirementsInput> inputs) {
-  /// What the wheels of one run must have in common.
-  public record Batch(BuildRequest request, Path decidedBy, Optional<PinnedToolchain> toolchain) {}
+  /// Groups rebuilds: wheels with equal keys can be rebuilt in the same run.
+  public record BatchKey(BuildRequest request, Path authoritativeFile, Optional<PinnedToolchain> toolchain) {}
 
-  /// A rebuild with the one of these `pythons` that is nearest to the builder's.
+  /// Creates a rebuild that uses the interpreter closest to the one that built the wheel.
   public static RecordedWheelRebuild of(
       WheelWithBuildRecord wheel,
       ExpectedBuildInputs expected,
       BuildRequest request,
       List<Interpreter> pythons,
-      List<RequirementsInput> files) {
-    BuildRecord.Inputs inputs = wheel.record().inputs();
+      List<RequirementsInput> inputs) {
+    BuildRecord.Inputs recordedInputs = wheel.record().inputs();
     String version =
         expected
-            .locked()
-            .map(one -> one.lock().interpreter().version())
-            .orElse(inputs.python().version());
-    PythonName locked = new PythonName(version, wheel.name().isFreeThreaded());
-    Interpreter python = nearest(pythons, locked, inputs.python().version());
-    return new RecordedWheelRebuild(wheel, expected, request.withPython(python.executable()), files);
+            .lockedPins()
+            .map(pins -> pins.lock().interpreter().version())
+            .orElse(recordedInputs.python().version());
+    PythonName lockedPython = new PythonName(version, wheel.name().isFreeThreaded());
+    Interpreter python = closestPython(pythons, lockedPython, recordedInputs.python().version());
+    return new RecordedWheelRebuild(wheel, expected, request.withPython(python.executable()), inputs);
   }
 
-  /// The Python with the minor version of the `locked` one, and if possible the `used` version.
-  public static Interpreter nearest(List<Interpreter> pythons, PythonName locked, String used) {
+  /// Returns the best match among `pythons`. Prefers the locked minor version, then the same
+  /// free-threading mode, then the exact recorded version.
+  public static Interpreter closestPython(List<Interpreter> pythons, PythonName lockedPython, String recordedVersion) {
     return Collections.min(
         pythons,
         Comparator.comparing(
-                (Interpreter one) -> !one.minorVersion().equals(locked.languageVersion()))
-            .thenComparing(one -> one.isFreeThreaded() != locked.freeThreaded())
-            .thenComparing(one -> !one.version().equals(used)));
+                (Interpreter python) -> !python.minorVersion().equals(lockedPython.languageVersion()))
+            .thenComparing(python -> python.isFreeThreaded() != lockedPython.freeThreaded())
+            .thenComparing(python -> !python.version().equals(recordedVersion)));
   }
 
-  public Batch batch() {
-    return new Batch(request, expected.deciding(), plan().toolchain());
+  public BatchKey batchKey() {
+    return new BatchKey(request, expected.authoritativeFile(), plan().toolchain());
   }
 
-  /// A dependency from git, a URL or a path has no release to compare with a repository.
+  /// Returns true if the source is a release on an index. A Git, URL or path dependency has no
+  /// release to compare with a repository.
   public boolean isFromIndex() {
     return expected
         .line()
         .map(line -> line.target() instanceof RequirementTarget.Named)
-        .orElse(!expected.isOfProject());
+        .orElse(!expected.isLocalProject());
   }
 
   public PackagePlan plan() {
-    return wheel.plan(expected);
+    return wheel.planRebuild(expected);
   }
 }

@@ -29,77 +29,82 @@ import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.wheel.WheelName;
 
-/// The files that say what the user's own wheels are built from: those that the command names, or
-/// else those of the project that it runs in. Files that came with the wheels have no say.
+/// Finds the lock and requirements files that specify how the user's own wheels are built: the
+/// files on the command line, or else those of the current project. Files that came with the wheels
+/// are ignored.
 public final class UserLockFinder {
   private final BuildRequest request;
 
   private final List<Interpreter> pythons;
-  private final List<Source> sources = new ArrayList<>();
-  private final Lazy<InstallerConfig> settings;
+  private final List<InputWithLock> inputs = new ArrayList<>();
+  private final Lazy<InstallerConfig> installerConfig;
 
-  /// A lock or requirements file, with asaman's lock for one Python.
-  private record Source(RequirementsInput input, Optional<BuildLock> lock) {
-    ExpectedBuildInputs of(WheelName wheel) {
-      return ExpectedBuildInputs.of(wheel, input.path(), input.lines(), lock, input.installer());
+  /// An application's lock or requirements file, with its build lock for one Python.
+  private record InputWithLock(RequirementsInput input, Optional<BuildLock> lock) {
+    ExpectedBuildInputs expectedInputs(WheelName wheel) {
+      return ExpectedBuildInputs.forDependency(wheel, input.path(), input.lines(), lock, input.installer());
     }
   }
 
-  /// Reads the files. `pythons` are those that a verification may run, the default first.
+  /// Finds and reads the user's lock and requirements files.
+  ///
+  /// @param pythons the interpreters that a verification may run, with the default one first
   public UserLockFinder(
       BuildRequest request, List<Interpreter> pythons, Map<String, String> environment) {
     this.request = request;
     this.pythons = pythons;
 
-    this.settings =
+    this.installerConfig =
         new Lazy<>(() ->
             InstallerConfigReader.readForProject(Path.of(""), environment, pythons.getFirst().markers()));
     for (Path file :
-        request.requirements().isEmpty() ? filesIn(project()) : request.requirements()) {
+        request.requirements().isEmpty() ? findInputFiles(findProjectFolder()) : request.requirements()) {
       List<BuildLock> targets = BuildLockFile.read(file).map(MultiTargetLock::locks).orElse(List.of());
       for (BuildLock lock : targets) {
-        sources.add(
-            new Source(
-                read(file, lock.interpreter().markers(pythons::getFirst), environment),
+        inputs.add(
+            new InputWithLock(
+                readRequirements(file, lock.interpreter().markers(pythons::getFirst), environment),
                 Optional.of(lock)));
       }
       if (targets.isEmpty()) {
-        sources.add(
-            new Source(
-                read(file, VerificationInterpreters.fitting(List.of(file), pythons).markers(), environment),
+        inputs.add(
+            new InputWithLock(
+                readRequirements(file, VerificationInterpreters.firstCompatible(List.of(file), pythons).markers(), environment),
                 Optional.empty()));
       }
     }
   }
 
-  /// The current folder, or the nearest one above it in its repository that has a lock.
-  private static Path project() {
+  /// Returns the nearest folder with a lock or requirements file, searching from the current folder
+  /// up to the repository root. Defaults to the current folder.
+  private static Path findProjectFolder() {
     return ProjectPythonFinder.projectFolders(Path.of("pyproject.toml")).stream()
         .map(Path.of("").toAbsolutePath()::relativize)
-        .filter(folder -> !filesIn(folder).isEmpty())
+        .filter(folder -> !findInputFiles(folder).isEmpty())
         .findFirst()
         .orElse(Path.of(""));
   }
 
-  /// Whether `asaman build` wrote into a folder, or would if it ran in this project.
-  public static boolean isOutput(Path folder) {
-    Path project = project();
-    Optional<String> named = FileOwnership.readConfigBeside(project.resolve("pyproject.toml")).option("--output");
-    return hasRecords(folder)
+  /// Returns true if `asaman build` has written to the folder, or would do so in this project.
+  public static boolean isOutputFolder(Path folder) {
+    Path projectFolder = findProjectFolder();
+    Optional<String> configuredOutput = FileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml")).option("--output");
+    return hasBuildRecords(folder)
         || RealPath.of(folder)
-            .equals(RealPath.of(named.map(Path::of).orElse(project.resolve(Config.NONE.output()))));
+            .equals(RealPath.of(configuredOutput.map(Path::of).orElse(projectFolder.resolve(Config.NONE.output()))));
   }
 
-  /// The same, unless it may hold downloads: nothing shows that the project builds its wheels.
-  public static boolean holdsOwnWheels(Path folder) {
-    return hasRecords(folder) || (!BuildLockFile.findLockedInputs(project()).isEmpty() && isOutput(folder));
+  /// Like [#isOutputFolder], but also requires build records or a build lock. Without either, the
+  /// folder may just contain downloaded wheels.
+  public static boolean containsBuiltWheels(Path folder) {
+    return hasBuildRecords(folder) || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty() && isOutputFolder(folder));
   }
 
-  public static boolean hasRecords(Path folder) {
+  public static boolean hasBuildRecords(Path folder) {
     return !ProjectFiles.glob(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
   }
 
-  private static List<Path> filesIn(Path folder) {
+  private static List<Path> findInputFiles(Path folder) {
     return Stream.of(DependencyFileFinder.find(folder), BuildLockFile.findLockedInputs(folder))
         .flatMap(List::stream)
         .distinct()
@@ -107,39 +112,40 @@ public final class UserLockFinder {
         .toList();
   }
 
-  /// Reads all groups and extras. If one of them cannot be built, the user's selection counts.
-  private RequirementsInput read(
+  /// Reads the requirements of all groups and extras. Falls back to the user's selection if some of
+  /// them cannot be built.
+  private RequirementsInput readRequirements(
       Path file, Map<String, String> markers, Map<String, String> environment) {
-    InputFileCache all =
+    InputFileCache allGroupsCache =
         new InputFileCache(environment, DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras());
-    InputFileCache selected = new InputFileCache(environment, request.packages().selection());
-    return ExceptionTranslator.get(() -> all.selectAllowingUnhashed(file, markers))
-        .orElseGet(() -> selected.selectAllowingUnhashed(file, markers));
+    InputFileCache selectedGroupsCache = new InputFileCache(environment, request.packages().selection());
+    return ExceptionTranslator.get(() -> allGroupsCache.selectAllowingUnhashed(file, markers))
+        .orElseGet(() -> selectedGroupsCache.selectAllowingUnhashed(file, markers));
   }
 
   public boolean isEmpty() {
-    return sources.isEmpty();
+    return inputs.isEmpty();
   }
 
-  /// What the files say of a wheel.
-  public ExpectedBuildInputs expected(WheelName wheel, Optional<BuildRecord> record) {
-    return sources.stream()
-        .map(source -> source.of(wheel))
-        .filter(one -> one.line().isPresent())
-        .min(ExpectedBuildInputs.bestFor(record))
-        .orElseGet(() -> ExpectedBuildInputs.in(Path.of(""), wheel, record, settings.get()));
+  /// Returns the inputs that the wheel should have been built from, according to the best matching
+  /// file.
+  public ExpectedBuildInputs expectedInputs(WheelName wheel, Optional<BuildRecord> record) {
+    return inputs.stream()
+        .map(inputWithLock -> inputWithLock.expectedInputs(wheel))
+        .filter(candidate -> candidate.line().isPresent())
+        .min(ExpectedBuildInputs.bestMatchFirst(record))
+        .orElseGet(() -> ExpectedBuildInputs.forProjectFolder(Path.of(""), wheel, record, installerConfig.get()));
   }
 
-  /// How a wheel is rebuilt.
-  public RecordedWheelRebuild build(WheelWithBuildRecord wheel) {
-    ExpectedBuildInputs expected = expected(wheel.name(), Optional.of(wheel.record()));
+  public RecordedWheelRebuild planRebuild(WheelWithBuildRecord wheel) {
+    ExpectedBuildInputs expected = expectedInputs(wheel.name(), Optional.of(wheel.record()));
     return RecordedWheelRebuild.of(
         wheel,
         expected,
-        request.withRequirementsAndSettings(List.of(), wheel.settings(request.settings(), expected)),
+        request.withRequirementsAndSettings(List.of(), wheel.rebuildSettings(request.settings(), expected)),
         pythons,
-        sources.stream()
-            .map(Source::input)
+        inputs.stream()
+            .map(InputWithLock::input)
             .filter(input -> expected.line().isEmpty() || input.path().equals(expected.file()))
             .toList());
   }

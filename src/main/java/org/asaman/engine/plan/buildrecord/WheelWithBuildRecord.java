@@ -44,47 +44,47 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// A wheel with the record beside it. The record is only a claim.
+/// A wheel and the build record next to it. The record is an unverified claim.
 ///
-/// @param named whether the user named the wheel, and not its folder
-public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record, boolean named) {
+/// @param explicitlyNamed true if the user passed the wheel itself, rather than its folder
+public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record, boolean explicitlyNamed) {
   public WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record) {
-    this(wheel, digest, record, /* named= */ false);
+    this(wheel, digest, record, /* explicitlyNamed= */ false);
   }
 
-  public WheelWithBuildRecord withNamed(boolean isNamed) {
-    return new WheelWithBuildRecord(wheel, digest, record, isNamed);
+  public WheelWithBuildRecord withExplicitlyNamed(boolean isExplicitlyNamed) {
+    return new WheelWithBuildRecord(wheel, digest, record, isExplicitlyNamed);
   }
 
-  /// Reads the record of a wheel, and compares the wheel with it.
+  /// Reads a wheel's build record, and throws unless the wheel has the recorded hash.
   public static WheelWithBuildRecord read(Path wheel) {
-    WheelWithBuildRecord read = claimed(wheel);
-    if (!read.hasRecordedHash()) {
+    WheelWithBuildRecord result = readWithoutHashCheck(wheel);
+    if (!result.matchesRecordedHash()) {
       throw new AsamanException(
           new Problem.HashMismatch(
               wheel.toString(),
-              List.of("sha256:" + read.record.wheel().sha256()),
-              "sha256:" + read.digest.hash()));
+              List.of("sha256:" + result.record.wheel().sha256()),
+              "sha256:" + result.digest.hash()));
     }
-    return read;
+    return result;
   }
 
-  public boolean hasRecordedHash() {
+  public boolean matchesRecordedHash() {
     return record.wheel().sha256().equals(digest.hash());
   }
 
-  /// The same for a wheel that may have changed since its record was written.
-  public static WheelWithBuildRecord claimed(Path wheel) {
+  /// Like [#read], but accepts a wheel that has changed since its record was written.
+  public static WheelWithBuildRecord readWithoutHashCheck(Path wheel) {
     LfsPointer.rejectPointer(wheel);
-    Path file = Path.of(wheel + BuildRecord.SUFFIX);
-    if (!Files.isRegularFile(file)) {
+    Path recordFile = Path.of(wheel + BuildRecord.SUFFIX);
+    if (!Files.isRegularFile(recordFile)) {
       throw AsamanException.badFile(
           wheel,
           "has no record beside it",
           "build it again, or rebuild its source with asaman stress");
     }
-    BuildRecord record = BuildRecord.read(file);
-    Digest digest = digest(wheel);
+    BuildRecord record = BuildRecord.read(recordFile);
+    Digest digest = hashWheel(wheel);
     if (!record.wheel().filename().equals(String.valueOf(wheel.getFileName()))) {
       throw AsamanException.badFile(
           wheel,
@@ -98,28 +98,28 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
     }
 
     try {
-      WheelWithBuildRecord read = new WheelWithBuildRecord(wheel, digest, record);
-      if (!read.name().release().isBuildOf(read.release())) {
+      WheelWithBuildRecord result = new WheelWithBuildRecord(wheel, digest, record);
+      if (!result.name().release().isBuildOf(result.release())) {
         throw AsamanException.badFile(
             wheel, "has the build record of another release", "build it again");
       }
-      // This parses every field that a rebuild can use.
+      // Validate the record by planning a rebuild, which parses every field that a rebuild can use.
       PackagePlan _ =
-          read.plan(
+          result.planRebuild(
               new ExpectedBuildInputs(
-                  read.name(), file, Optional.empty(), Optional.empty(), InstallerConfig.NONE));
-      return read;
+                  result.name(), recordFile, Optional.empty(), Optional.empty(), InstallerConfig.NONE));
+      return result;
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new AsamanException(
-          new Problem.BadFile(file.toString(), "is not a build record", "build the wheel again"),
+          new Problem.BadFile(recordFile.toString(), "is not a build record", "build the wheel again"),
           e);
     }
   }
 
-  /// Whether the user's index states the hash of the sdist that the record names, for this release.
-  public boolean isListed(IndexClient index) {
+  /// Returns true if the user's index lists the recorded sdist, with its hash, for this release.
+  public boolean isSdistOnIndex(IndexClient index) {
     return index
-        .locateFile(release().name(), sdist())
+        .locateFile(release().name(), recordedSdist())
         .filter(file -> !file.hashes().isEmpty() && !file.isWheel())
         .flatMap(file -> file.version(release().name()))
         .equals(Optional.of(release().version()));
@@ -134,59 +134,60 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
         ProjectName.of(record.inputs().name()), Version.parse(record.inputs().version()));
   }
 
-  public static Digest digest(Path wheel) {
+  public static Digest hashWheel(Path wheel) {
     return ExceptionTranslator.read(wheel, () -> Digest.ofFile(wheel));
   }
 
-  /// Its rebuild. The record only fills in what the user's files leave open.
-  public PackagePlan plan(ExpectedBuildInputs expected) {
+  /// Returns the plan to rebuild this wheel. The build record supplies only the inputs that the
+  /// user's files do not specify.
+  public PackagePlan planRebuild(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
     if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > BuildSettings.MAX_EPOCH) {
       throw new IllegalArgumentException("a time that no wheel has");
     }
-    Path file = Path.of(wheel + BuildRecord.SUFFIX);
+    Path recordFile = Path.of(wheel + BuildRecord.SUFFIX);
     InstallerConfig installer = expected.installer();
-    Optional<PinSource.Locked> locked = expected.locked().filter(_ -> expected.line().isPresent());
+    Optional<PinSource.Locked> lockedPins = expected.lockedPins().filter(_ -> expected.line().isPresent());
     RequirementLine line =
         expected
             .line()
             .orElseGet(() ->
                 new RequirementLine(
-                    new LineLocation(file.toString(), 0),
+                    new LineLocation(recordFile.toString(), 0),
                     new RequirementTarget.Named(Requirement.parse(release().toString())),
                     List.of(),
                     Map.of()));
     Optional<DistributionFile> sdist =
-        locked
-            .map(one -> one.entry().sdist())
-            .or(() -> Optional.of(sdist()).filter(_ -> line.target() instanceof RequirementTarget.Named));
-    List<PinnedBuildRequirement> tools = inputs.buildRequirements().stream().map(WheelWithBuildRecord::pin).toList();
-    // A record cannot pin a tool that is no wheel of the index. Then asaman chooses all tools, as a
-    // build does.
-    boolean ofIndex =
+        lockedPins
+            .map(pins -> pins.entry().sdist())
+            .or(() -> Optional.of(recordedSdist()).filter(_ -> line.target() instanceof RequirementTarget.Named));
+    List<PinnedBuildRequirement> tools = inputs.buildRequirements().stream().map(WheelWithBuildRecord::toPin).toList();
+    // A build record can only pin build tools that are wheels from the index. If any tool is not,
+    // asaman resolves all of them, as in a normal build.
+    boolean allToolsFromIndex =
         inputs.buildRequirements().stream()
                 .allMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
             && tools.stream()
                 .map(PinnedBuildRequirement::name)
                 .noneMatch(name ->
                     installer.nonIndexSources().containsKey(name)
-                        || expected.settings().isNoBinary(name));
-    PinSource recorded =
+                        || expected.installerSettings().isNoBinary(name));
+    PinSource recordedPins =
         new PinSource.Recorded(
-            new PinFile(file, PinFile.Kind.RECORD_OR_RECIPE),
-            Optional.of(tools).filter(_ -> ofIndex),
+            new PinFile(recordFile, PinFile.Kind.RECORD_OR_RECIPE),
+            Optional.of(tools).filter(_ -> allToolsFromIndex),
             inputs.buildSystem().dynamicRequires(),
             new LockedCrates(
                 inputs.crates().stream().map(Crate::parse).toList(), inputs.cargoLocks()),
             inputs
                 .pinnedToolchain()
-                .map(pinned -> PinnedToolchain.parse(pinned.spec(), pinned.packages())),
+                .map(toolchain -> PinnedToolchain.parse(toolchain.spec(), toolchain.packages())),
             new PackagePins(
                 List.of(),
-                expected.switches(inputs),
+                expected.extensionFlags(inputs),
                 inputs
                     .wraps()
-                    .filter(_ -> ExpectedBuildInputs.rules(inputs).pinsMesonWraps())
+                    .filter(_ -> ExpectedBuildInputs.recordedRules(inputs).pinsMesonWraps())
                     .orElse(List.of())
                     .stream()
                     .map(WrapFile::parse)
@@ -197,35 +198,38 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
             : installer.config().withAutoBuildTag(name().hasAutoBuildTag());
     return new PackagePlan(
         new SdistRequest.Line(line, config, sdist),
-        locked.isPresent() ? locked.get() : recorded,
+        lockedPins.isPresent() ? lockedPins.get() : recordedPins,
         installer);
   }
 
-  /// A run's settings, with the options that the record names.
-  public BuildSettings settings(BuildSettings run, ExpectedBuildInputs expected) {
-    return run.forRebuild(
-        wheel.resolveSibling(""), record.inputs().sourceDateEpoch(), buildDeps(expected), repair());
+  /// Returns the run's settings, overridden with the options in the build record.
+  public BuildSettings rebuildSettings(BuildSettings runSettings, ExpectedBuildInputs expected) {
+    return runSettings.forRebuild(
+        wheel.resolveSibling(""), record.inputs().sourceDateEpoch(), buildDepsMode(expected), repairSettings());
   }
 
-  /// What the builder asked for. A hermetic build repairs unasked.
-  public WheelRepairSettings repair() {
+  /// Returns the repair options that the builder passed explicitly. The automatic repair of a
+  /// hermetic build does not count.
+  public WheelRepairSettings repairSettings() {
     return record
         .inputs()
         .repair()
-        .map(done ->
+        .map(repair ->
             new WheelRepairSettings(
-                done.asked()
+                repair.asked()
                     .filter(tag ->
                         !tag.equals(WheelRepairSettings.AUTO) || !BuildRecordComparison.isHermetic(record.inputs())),
-                done.strip()))
+                repair.strip()))
         .orElse(WheelRepairSettings.NONE);
   }
 
-  /// A lock for tools from source also serves a build with their wheels.
-  public BuildDepsMode buildDeps(ExpectedBuildInputs expected) {
+  /// Returns `SOURCE` if both the lock and the record say that the build tools are built from
+  /// source. The lock alone is not enough, because it also allows a build with the tools' published
+  /// wheels.
+  public BuildDepsMode buildDepsMode(ExpectedBuildInputs expected) {
     return expected
-                .locked()
-                .filter(one -> one.lock().fromSource() && expected.line().isPresent())
+                .lockedPins()
+                .filter(pins -> pins.lock().fromSource() && expected.line().isPresent())
                 .isPresent()
             && record.inputs().buildRequirements().stream()
                 .noneMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
@@ -233,11 +237,10 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
         : BuildDepsMode.BINARY;
   }
 
-  /// The options of `asaman build` that the record names, and that neither a lock nor a setting
-  /// pins.
-  public List<String> ownOptions(ExpectedBuildInputs expected) {
+  /// Returns the recorded `asaman build` options that neither a lock nor a setting pins.
+  public List<String> unpinnedOptions(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
-    Optional<String> platform = repair().platform();
+    Optional<String> platform = repairSettings().platform();
     return Stream.of(
             Optional.of("--source-date-epoch=" + inputs.sourceDateEpoch())
                 .filter(_ -> inputs.sourceDateEpoch() != BuildSettings.DEFAULT_EPOCH),
@@ -246,14 +249,14 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
             inputs.repair().filter(BuildRecord.Repair::strip).map(_ -> "--strip"),
             inputs
                 .pinnedToolchain()
-                .filter(_ -> expected.locked().isEmpty())
-                .map(pinned -> "--toolchain=" + pinned.spec()))
+                .filter(_ -> expected.lockedPins().isEmpty())
+                .map(toolchain -> "--toolchain=" + toolchain.spec()))
         .flatMap(Optional::stream)
-        .filter(word -> !expected.installer().config().options().contains(word))
+        .filter(option -> !expected.installer().config().options().contains(option))
         .toList();
   }
 
-  private DistributionFile sdist() {
+  private DistributionFile recordedSdist() {
     BuildRecord.Sdist sdist = record.inputs().sdist();
     BuildRecord.Run run = record.run();
     return new DistributionFile(
@@ -264,11 +267,12 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
         OptionalLong.of(sdist.size()));
   }
 
-  /// The one file that was installed stands for a build requirement, and no other of its version.
-  private static PinnedBuildRequirement pin(BuildRecord.Requirement installed) {
+  /// Pins a build requirement to the exact file that was installed, excluding other files of the
+  /// same version.
+  private static PinnedBuildRequirement toPin(BuildRecord.Requirement tool) {
     return new PinnedBuildRequirement(
-        ProjectName.of(installed.name()),
-        Version.parse(installed.version()),
-        List.of(Hash.sha256(installed.sha256())));
+        ProjectName.of(tool.name()),
+        Version.parse(tool.version()),
+        List.of(Hash.sha256(tool.sha256())));
   }
 }

@@ -22,7 +22,7 @@ final class BuildRunnerTest {
   @TempDir Path folder;
 
   @Test
-  void aBugThatOnePackageMeetsStopsNoOther() throws Exception {
+  void buildsOtherPackagesAfterUnexpectedException() throws Exception {
 
     ProgressListener listener =
         event -> {
@@ -34,23 +34,23 @@ final class BuildRunnerTest {
     assertThat(outcomes.getFirst())
         .isInstanceOfSatisfying(
             PackageOutcome.Failed.class,
-            o ->
-                assertThat(((Problem.Located) o.problem()).problem())
+            failure ->
+                assertThat(((Problem.Located) failure.problem()).problem())
                     .isInstanceOf(Problem.Bug.class));
     assertThat(outcomes.getLast()).isInstanceOf(PackageOutcome.Wheel.class);
   }
 
   @Test
-  void aPackageThatNeedsAllMemoryStopsNoOther() throws Exception {
+  void buildsOtherPackagesAfterOutOfMemoryError() throws Exception {
 
     ProgressListener listener =
         event -> {
-          boolean reads = event instanceof ProgressEvent.Waiting one && one.subject().contains("huge");
-          boolean checks =
-              event instanceof ProgressEvent.Phase one
-                  && one.subject().contains("large")
-                  && one.phase().equals("check");
-          if (reads || checks) {
+          boolean failsWhileReading = event instanceof ProgressEvent.Waiting waiting && waiting.subject().contains("huge");
+          boolean failsWhileChecking =
+              event instanceof ProgressEvent.Phase phaseEvent
+                  && phaseEvent.subject().contains("large")
+                  && phaseEvent.phase().equals("check");
+          if (failsWhileReading || failsWhileChecking) {
             throw new OutOfMemoryError("as if");
           }
         };
@@ -60,7 +60,7 @@ final class BuildRunnerTest {
             assertThat(outcome)
                 .isInstanceOfSatisfying(
                     PackageOutcome.Failed.class,
-                    o -> assertThat(ProblemFormatter.oneLine(o.problem())).contains("too large")));
+                    failure -> assertThat(ProblemFormatter.oneLine(failure.problem())).contains("too large")));
     assertThat(outcomes.getLast()).isInstanceOf(PackageOutcome.Wheel.class);
   }
 

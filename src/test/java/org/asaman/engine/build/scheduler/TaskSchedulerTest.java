@@ -23,43 +23,43 @@ final class TaskSchedulerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 8})
-  void everyTaskRunsOnceAfterThoseBeforeIt(int jobs) throws InterruptedException {
+  void runsEachTaskOnceAfterItsPrerequisites(int jobs) throws InterruptedException {
     Random random = new Random(jobs);
-    List<Set<Integer>> before = new ArrayList<>();
+    List<Set<Integer>> prerequisites = new ArrayList<>();
     for (int task = 0; task < 200; task++) {
-      Set<Integer> earlier = new HashSet<>();
+      Set<Integer> taskPrerequisites = new HashSet<>();
       for (int i = 0; task > 0 && i < random.nextInt(4); i++) {
-        earlier.add(random.nextInt(task));
+        taskPrerequisites.add(random.nextInt(task));
       }
-      before.add(earlier);
+      prerequisites.add(taskPrerequisites);
     }
-    List<Integer> done = new CopyOnWriteArrayList<>();
+    List<Integer> finishedTasks = new CopyOnWriteArrayList<>();
 
-    released(before, _ -> 0)
+    readyScheduler(prerequisites, _ -> 0)
         .run(
             jobs,
             task -> {
-              assertThat(done).containsAll(before.get(task));
-              done.add(task);
+              assertThat(finishedTasks).containsAll(prerequisites.get(task));
+              finishedTasks.add(task);
             });
 
-    assertThat(done).hasSize(200).doesNotHaveDuplicates();
+    assertThat(finishedTasks).hasSize(200).doesNotHaveDuplicates();
   }
 
   @Test
-  void theLongestChainStartsFirst() throws InterruptedException {
+  void startsLongestDependencyChainFirst() throws InterruptedException {
     List<Integer> order = Collections.synchronizedList(new ArrayList<>());
 
-    released(List.of(Set.of(), Set.of(), Set.of(1), Set.of(2), Set.of()), _ -> 0)
+    readyScheduler(List.of(Set.of(), Set.of(), Set.of(1), Set.of(2), Set.of()), _ -> 0)
         .run(1, order::add);
 
     assertThat(order).containsExactly(1, 2, 0, 3, 4);
   }
 
   @Test
-  void aBugInOneTaskEndsTheRun() {
+  void abortsRunWhenTaskThrows() {
     assertThatThrownBy(() ->
-            released(List.of(Set.of(), Set.of(0), Set.of()), _ -> 0)
+            readyScheduler(List.of(Set.of(), Set.of(0), Set.of()), _ -> 0)
                 .run(
                     2,
                     task -> {
@@ -69,14 +69,14 @@ final class TaskSchedulerTest {
   }
 
   @Test
-  void anInterruptionReachesEveryTaskAndAllThatWait() throws Exception {
+  void interruptStopsRunningAndWaitingWorkers() throws Exception {
     CountDownLatch started = new CountDownLatch(1);
     AtomicBoolean interrupted = new AtomicBoolean();
     Thread runner =
         Thread.ofPlatform()
             .start(() -> {
               try {
-                released(List.of(Set.of(), Set.of(0)), _ -> 0)
+                readyScheduler(List.of(Set.of(), Set.of(0)), _ -> 0)
                     .run(
                         2,
                         task -> {
@@ -95,63 +95,63 @@ final class TaskSchedulerTest {
   }
 
   @Test
-  void nothingToDoIsDoneAtOnce() throws InterruptedException {
-    released(List.of(), _ -> 0).run(4, task -> fail("runs " + task));
+  void returnsImmediatelyWithoutTasks() throws InterruptedException {
+    readyScheduler(List.of(), _ -> 0).run(4, task -> fail("runs " + task));
   }
 
   @Test
-  void effortDecidesBetweenChainsOfOneLength() throws InterruptedException {
+  void breaksTiesByHighestCost() throws InterruptedException {
     List<Integer> order = new CopyOnWriteArrayList<>();
-    List<Long> efforts = List.of(1L, 5L, 0L, 3L, 5L);
+    List<Long> costs = List.of(1L, 5L, 0L, 3L, 5L);
 
-    released(List.of(Set.of(), Set.of(), Set.of(), Set.of(2), Set.of()), efforts::get)
+    readyScheduler(List.of(Set.of(), Set.of(), Set.of(), Set.of(2), Set.of()), costs::get)
         .run(1, order::add);
 
     assertThat(order).containsExactly(2, 1, 4, 3, 0);
   }
 
-  private static TaskScheduler released(List<Set<Integer>> before, ToLongFunction<Integer> effort) {
-    TaskScheduler schedule = new TaskScheduler(before, 1);
-    for (int task = 0; task < before.size(); task++) {
-      schedule.release(task, effort.applyAsLong(task), /* isWide= */ false);
+  private static TaskScheduler readyScheduler(List<Set<Integer>> prerequisites, ToLongFunction<Integer> cost) {
+    TaskScheduler scheduler = new TaskScheduler(prerequisites, 1);
+    for (int task = 0; task < prerequisites.size(); task++) {
+      scheduler.markReady(task, cost.applyAsLong(task), /* isMultiCore= */ false);
     }
-    return schedule;
+    return scheduler;
   }
 
   @Test
-  void aTaskThatIsNotReadyKeepsNoOtherWaiting() throws InterruptedException {
+  void unreadyTaskDoesNotBlockOthers() throws InterruptedException {
     List<Integer> order = new CopyOnWriteArrayList<>();
-    TaskScheduler schedule = new TaskScheduler(List.of(Set.of(), Set.of(2), Set.of()), 1);
-    schedule.release(1, 0, /* isWide= */ false);
-    schedule.skip(2);
+    TaskScheduler scheduler = new TaskScheduler(List.of(Set.of(), Set.of(2), Set.of()), 1);
+    scheduler.markReady(1, 0, /* isMultiCore= */ false);
+    scheduler.skip(2);
 
-    schedule.run(
+    scheduler.run(
         1,
         task -> {
           order.add(task);
-          schedule.release(0, 9, /* isWide= */ false);
+          scheduler.markReady(0, 9, /* isMultiCore= */ false);
         });
 
     assertThat(order).containsExactly(1, 0);
   }
 
   @Test
-  void tasksThatUseAllProcessorsTakeTurnsWhileOthersRun() throws InterruptedException {
-    TaskScheduler schedule = new TaskScheduler(Collections.nCopies(3, Set.of()), 1);
-    schedule.release(0, 9, /* isWide= */ true);
-    schedule.release(1, 8, /* isWide= */ true);
-    schedule.release(2, 0, /* isWide= */ false);
-    CountDownLatch narrowEnded = new CountDownLatch(1);
+  void limitsMultiCoreTasksWithoutBlockingOthers() throws InterruptedException {
+    TaskScheduler scheduler = new TaskScheduler(Collections.nCopies(3, Set.of()), 1);
+    scheduler.markReady(0, 9, /* isMultiCore= */ true);
+    scheduler.markReady(1, 8, /* isMultiCore= */ true);
+    scheduler.markReady(2, 0, /* isMultiCore= */ false);
+    CountDownLatch singleCoreTaskFinished = new CountDownLatch(1);
     List<Integer> order = new CopyOnWriteArrayList<>();
 
-    schedule.run(
+    scheduler.run(
         3,
         task -> {
           if (task == 0) {
-            narrowEnded.await();
+            singleCoreTaskFinished.await();
           }
           order.add(task);
-          narrowEnded.countDown();
+          singleCoreTaskFinished.countDown();
         });
 
     assertThat(order).containsExactly(2, 0, 1);

@@ -381,8 +381,8 @@ final class CondaPinResolverTest {
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return IndexClients.of(
-            new BuildPlanner(context, DependencySelection.BUILD_DEFAULTS, _ -> {}).withoutPackages(request), context, _ -> {})
-        .sdists();
+            new BuildPlanner(context, DependencySelection.BUILD_DEFAULTS, _ -> {}).planWithoutPackages(request), context, _ -> {})
+        .sdistIndex();
   }
 
   @ParameterizedTest

@@ -1,0 +1,130 @@
+package org.asaman.engine.build.loadtest;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.build.frontend.BuildActionFactory;
+import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.resource.Resource;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Creates the action that runs `load.py` to import a wheel in a sandbox. In a hermetic build the
+/// action gets only the shared root file system, without the package's own compilers and libraries.
+public record LoadTestActionFactory(CacheStore store, TargetSystem system, BuildActionFactory buildActionFactory) {
+  static final String RESPONSE_FILE = "load.json";
+  private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(2);
+
+  /// Matches the libraries that every Linux system is assumed to have: glibc, GCC's runtime
+  /// libraries and zlib.
+  private static final String BASE_LIBRARY_PATTERN =
+      "(ld-linux.*|lib(c|m|mvec|anl|dl|rt|util|pthread|resolv|gcc_s|stdc\\+\\+|z))\\.so[.0-9]*";
+
+  /// Libraries that any wheel may load from the system: GPU drivers, and `libnsl`, which manylinux
+  /// guarantees.
+  private static final List<String> SYSTEM_LIBRARIES =
+      List.of("libGL.so*", "libEGL.so*", "libOpenCL.so*", "libvulkan.so*", "libnsl.so.1");
+
+  /// Further libraries that manylinux guarantees, but that the test's root file system may lack.
+  private static final List<String> MANYLINUX_LIBRARIES =
+      Stream.of(
+              "X11",
+              "Xext",
+              "Xrender",
+              "ICE",
+              "SM",
+              "glib-2.0",
+              "gobject-2.0",
+              "gthread-2.0",
+              "expat",
+              "atomic")
+          .map("lib%s.so*"::formatted)
+          .toList();
+
+  /// The wheel to import.
+  ///
+  /// @param copiedBinaries native files that the build only copied from the sdist, and that may
+  ///   target other platforms
+  /// @param selfContained true if the wheel must bundle every library that is not a system library
+  record WheelUnderTest(
+      Release release,
+      Digest digest,
+      List<String> copiedBinaries,
+      boolean selfContained,
+      List<String> systemLibraries) {
+    static WheelUnderTest ofBuilt(BuiltWheel wheel, TargetSystem system) {
+      return new WheelUnderTest(
+          wheel.release(),
+          wheel.digest(),
+          wheel.prebuiltBinaries(),
+          system.bundlesLibraries(),
+          system.unbundledLibraryPatterns(wheel.source()));
+    }
+
+    static WheelUnderTest ofPublished(Release release, Digest wheel) {
+      return new WheelUnderTest(
+          release,
+          wheel,
+          /* copiedBinaries= */ List.of(),
+          /* selfContained= */ false,
+          Stream.concat(MANYLINUX_LIBRARIES.stream(), Stream.of("libcuda.so*", "libnvidia-*")).toList());
+    }
+  }
+
+  Action create(
+      WheelUnderTest wheel,
+      CompletedWheels.Dependencies dependencies,
+      Optional<List<String>> imports,
+      SystemToolchain toolchain) {
+    Map<String, Object> request = new TreeMap<>();
+    request.put("imports", imports);
+    request.put("host", CompletedWheels.pluginHost(wheel.release()));
+    request.put("copied", wheel.copiedBinaries());
+    request.put("lacks-dependencies", !dependencies.missing().isEmpty());
+    request.put("every-linux", wheel.selfContained() ? BASE_LIBRARY_PATTERN : "");
+    request.put(
+        "system-libraries",
+        Stream.concat(wheel.systemLibraries().stream(), SYSTEM_LIBRARIES.stream()).toList());
+    request.put("python", system.buildStrategy().loadTestPython());
+    request.put("emulator", system.buildStrategy().emulatorCommand());
+    request.put("seconds", IMPORT_TIMEOUT.toSeconds());
+    String workingDirectory = BuildEnvironmentVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
+    MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
+    inputRoot.file(workingDirectory + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)));
+    for (String script : List.of("load.py", "imports.py")) {
+      inputRoot.file(workingDirectory + "/" + script, store.putText(Resource.text("engine/load/" + script)));
+    }
+    inputRoot.file(workingDirectory + "/own.whl", wheel.digest());
+    dependencies.available().forEach((name, file) -> inputRoot.file(workingDirectory + "/dependencies/" + name, file));
+    ActionCommand command =
+        new ActionCommand(
+            system
+                .buildStrategy()
+                .wrapCommand(List.of(system.python().binary().toString(), "-I", "-B", "load.py")),
+            system
+                .python()
+                .libraryPath()
+                .addTo(buildActionFactory.variables().baseVariables(wheel.release(), BuildVariant.NONE)),
+            workingDirectory,
+            List.of(BuildActionFactory.OUTPUT_DIRECTORY));
+    return new Action(
+        store.put(command.toBytes()),
+        inputRoot.store(store),
+        buildActionFactory.salt(toolchain),
+        buildActionFactory.executionProperties(PackagePins.NONE, BuildVariant.NONE),
+        IMPORT_TIMEOUT.multipliedBy(5));
+  }
+}
