@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Map;
 import org.asaman.engine.index.IndexPageFuzzTarget;
 import org.asaman.engine.lock.file.BuildLockReader;
-import org.asaman.engine.execution.remote.ResultFuzz;
+import org.asaman.engine.execution.remote.ActionResultFuzzTarget;
 import org.asaman.formats.archive.ArchiveFuzz;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -100,11 +100,11 @@ enum Reader {
   }
 
   private static final class Server {
-    static final ResultFuzz RESULTS = make();
+    static final ActionResultFuzzTarget RESULTS = make();
 
-    private static ResultFuzz make() {
+    private static ActionResultFuzzTarget make() {
       try {
-        return new ResultFuzz(Folder.PATH);
+        return new ActionResultFuzzTarget(Folder.PATH);
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
       }

@@ -26,7 +26,7 @@ public record IndexClients(
   /// Returns the plan's Python if it is installed on the host, in which case its pip configuration
   /// applies.
   static Optional<Interpreter> hostPython(BuildPlan plan) {
-    return Optional.of(plan.python()).filter(python -> python.site().isHost());
+    return Optional.of(plan.python()).filter(python -> python.context().isHost());
   }
 
   static IndexClients of(

@@ -66,7 +66,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 findActiveVenvPython()
                     .filter(_ -> onHost)
                     .flatMap(executable ->
-                        PythonRequest.ofEnvironment(executable.resolveSibling("").resolveSibling(""))))
+                        PythonRequest.fromVirtualEnvironment(executable.resolveSibling("").resolveSibling(""))))
             .map(request -> findBestMatch(request, candidates));
     selectedPython.ifPresent(python ->
         requests.stream()
@@ -74,7 +74,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
             .forEach(request ->
                 listener.warn(
                     "%s asks for %s, and this run is for Python %s; choose with --python"
-                        .formatted(request.file(), request.name(), python.name().minor()))));
+                        .formatted(request.file(), request.displayName(), python.name().minor()))));
     return selectedPython;
   }
 
@@ -85,7 +85,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .orElseThrow(() ->
             AsamanException.badFile(
                 request.file(),
-                "asks for " + request.name() + ", which was not found",
+                "asks for " + request.displayName() + ", which was not found",
                 "install it, or name an interpreter with --python"));
   }
 
@@ -101,7 +101,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
             .orElse(".venv");
     folders.stream()
         .limit(DependencyFileReader.isLock(input) ? 1 : folders.size())
-        .flatMap(folder -> PythonRequest.ofEnvironment(folder.resolve(venvName)).stream())
+        .flatMap(folder -> PythonRequest.fromVirtualEnvironment(folder.resolve(venvName)).stream())
         .findFirst()
         .ifPresent(requests::add);
     DependencyFileReader.preferredPython(input)
@@ -113,7 +113,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .filter(Files::isRegularFile)
         .findFirst()
         .ifPresent(file ->
-            PythonRequest.ofVersionFile(file)
+            PythonRequest.fromVersionFile(file)
                 .ifPresentOrElse(
                     requests::add,
                     () ->

@@ -116,7 +116,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
             .filter(lock::isFor)
             .min(Comparator.comparing(python -> python.isFreeThreaded() != lockedPython.freeThreaded()))
             .map(SupportedTags::of)
-            .orElseGet(() -> SupportedTags.of(pythons.get().getFirst()).with(lockedPython.name()));
-    return Stream.concat(Stream.of(hostTags), hostTags.onEachRelease());
+            .orElseGet(() -> SupportedTags.of(pythons.get().getFirst()).withPython(lockedPython.name()));
+    return Stream.concat(Stream.of(hostTags), hostTags.acrossOsReleases());
   }
 }

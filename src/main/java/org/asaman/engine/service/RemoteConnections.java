@@ -53,7 +53,7 @@ final class RemoteConnections implements AutoCloseable {
       clusters.add(
           RemoteCluster.connect(
               withDefaultCaCertificates(server.connection(), context.environment()),
-              new RemoteCluster.Use(server.executes(), cachePolicy, server.jobs()),
+              new RemoteCluster.Usage(server.executes(), cachePolicy, server.jobs()),
               context.program(),
               context.store(),
               listener::warn));
@@ -71,8 +71,8 @@ final class RemoteConnections implements AutoCloseable {
   /// Adds the CA certificates that are used for package indexes, if a TLS server has none
   /// configured.
   private static RemoteConnectionOptions withDefaultCaCertificates(RemoteConnectionOptions options, Map<String, String> environment) {
-    return options.address().tls() && options.authorities().isEmpty()
-        ? options.withAuthorities(
+    return options.address().tls() && options.caCertificates().isEmpty()
+        ? options.withCaCertificates(
             PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment).caCertificates().findBundle(environment))
         : options;
   }
@@ -95,8 +95,8 @@ final class RemoteConnections implements AutoCloseable {
               Locale.ROOT,
               "%s: %.1f MB sent, %.1f MB received",
               cluster.name(),
-              cluster.sent() / 1e6,
-              cluster.received() / 1e6);
+              cluster.bytesSent() / 1e6,
+              cluster.bytesReceived() / 1e6);
       listener.note(transferSummary);
     }
     disconnect();

@@ -53,12 +53,12 @@ record HostSystem(
 
   @Override
   public SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
-    return cluster.map(remote -> remote.toolchains(workerRequirements(PackagePins.NONE))).orElseGet(hostToolchain);
+    return cluster.map(remote -> remote.toolchain(workerRequirements(PackagePins.NONE))).orElseGet(hostToolchain);
   }
 
   @Override
   public LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
-    return LocalExecutor.start(store, sandbox, python.paths(), hostToolchain.get(), environment);
+    return LocalExecutor.start(store, sandbox, python.installationPaths(), hostToolchain.get(), environment);
   }
 
   @Override

@@ -48,7 +48,7 @@ import org.asaman.formats.problem.PinFile;
 public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, PinnedToolchainSystem, HermeticSystem {
   /// Returns the system that the interpreter belongs to: the host or a container image.
   static TargetSystem of(Interpreter python, BuildContext context, SandboxKind sandbox) {
-    return python.site() instanceof RootfsExecutionContext image
+    return python.context() instanceof RootfsExecutionContext image
         ? new ContainerImageSystem(python, image, new Lazy<>(new RootfsInfoReader(image.root())::read))
         : new HostSystem(
             python,
@@ -174,13 +174,13 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
 
   /// Returns the interpreter files or the rootfs that remote workers must have in common with this
   /// machine.
-  default RemoteCluster.Expected workerRequirements(PackagePins pins) {
+  default RemoteCluster.WorkerRequirements workerRequirements(PackagePins pins) {
     Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsExecutionContext::root);
     List<Path> files =
         rootfs.isPresent()
             ? List.of()
             : Stream.concat(Stream.of(python().binary()), python().libraries().stream()).toList();
-    return new RemoteCluster.Expected(python().binary().toString(), python().libraryPath(), files, rootfs);
+    return new RemoteCluster.WorkerRequirements(python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 
   /// Returns true if wheels must bundle their shared libraries, because users' systems lack them.

@@ -223,7 +223,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     Stream<Interpreter> named =
         builds.rebuilders().stream()
             .map(RecipeRebuilder::interpreter)
-            .filter(python -> python.site().isHost() && !options.request().pythons().isEmpty());
+            .filter(python -> python.context().isHost() && !options.request().pythons().isEmpty());
     return new BasePython(
         environment, Stream.concat(named, service.installedPythons().stream()).toList());
   }

@@ -66,7 +66,7 @@ public record InstallTarget(
         .ifPresent(wanted -> {
           throw AsamanException.usage(
               "UV_PYTHON asks for "
-                  + wanted.name()
+                  + wanted.displayName()
                   + ", so uv run would replace this environment of Python "
                   + python.name().minor(),
               request.kind().minorVersions().contains(wanted.minor()) && environment.exists()

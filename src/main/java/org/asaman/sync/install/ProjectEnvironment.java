@@ -74,7 +74,7 @@ public record ProjectEnvironment(
   /// Whether the environment exists. A partly created environment does not count.
   boolean exists() {
     return place
-        .flatMap(PythonRequest::ofEnvironment)
+        .flatMap(PythonRequest::fromVirtualEnvironment)
         .filter(python ->
             OperatingSystem.isWindows()
                 || FileSnapshot.isDirectory(

@@ -180,7 +180,7 @@ public record CommandLineOptions(
                 "%s asks for %s, which %s lacks; to switch, run asaman sync --python %s"
                     .formatted(
                         python.file().getFileName(),
-                        python.name(),
+                        python.displayName(),
                         request.lockFile(),
                         python.minor())));
   }
@@ -191,7 +191,7 @@ public record CommandLineOptions(
         Stream.concat(
                 environment
                     .get()
-                    .flatMap(PythonRequest::ofEnvironment)
+                    .flatMap(PythonRequest::fromVirtualEnvironment)
                     .filter(_ -> request.installer() != PackageManager.UV)
                     .stream(),
                 pythons().requested())
@@ -203,7 +203,7 @@ public record CommandLineOptions(
           !python.implementation().equals("cpython"),
           python.file()
               + " asks for "
-              + python.name()
+              + python.displayName()
               + ", and hermetic builds support only CPython",
           "first run asaman lock --python PATH, which uses the compilers of this machine");
       return python.minor();

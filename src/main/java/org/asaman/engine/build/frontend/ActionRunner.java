@@ -44,11 +44,11 @@ public final class ActionRunner {
       BuildEnvironmentFactory environmentFactory,
       ProgressListener listener) {
     this.system = system;
-    this.executionCluster = cluster.filter(RemoteCluster::executes);
+    this.executionCluster = cluster.filter(RemoteCluster::executesActions);
     this.sourceFetcher = sourceFetcher;
     this.environmentFactory = environmentFactory;
     this.listener = listener;
-    this.cache = new ActionCache(sourceFetcher.store(), cluster.map(RemoteCluster::results));
+    this.cache = new ActionCache(sourceFetcher.store(), cluster.map(RemoteCluster::actionCache));
     this.systemToolchain = new Lazy<>(() -> system.unpinnedTools(executionCluster));
   }
 

@@ -75,7 +75,7 @@ public final class BuildActionFactory {
         interpreter.fingerprint()
             + (settings.isolation()
                 ? ""
-                : "\nwith its own packages\n" + interpreter.installed(context.environment()))
+                : "\nwith its own packages\n" + interpreter.listInstalledPackages(context.environment()))
             + (sandbox == SandboxKind.NONE ? "\nwithout a sandbox\n" : "");
   }
 

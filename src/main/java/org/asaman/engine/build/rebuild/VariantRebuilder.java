@@ -94,7 +94,7 @@ public record VariantRebuilder(
   public BuildRecord createRecord(BuiltWheel wheel, RemoteCluster cluster) {
     return wheelBuilder
         .recordFactory()
-        .create(wheel, () -> cluster.toolchains(system.workerRequirements(wheel.source().pins())));
+        .create(wheel, () -> cluster.toolchain(system.workerRequirements(wheel.source().pins())));
   }
 
   /// Rebuilds a wheel under the variant's conditions. Successful results are cached by action
@@ -177,7 +177,7 @@ public record VariantRebuilder(
               "run asaman stress without --remote"));
     }
 
-    SystemToolchain remoteToolchain = cluster.toolchains(system.workerRequirements(wheel.source().pins()));
+    SystemToolchain remoteToolchain = cluster.toolchain(system.workerRequirements(wheel.source().pins()));
     ActionExecutor executor = cluster.executor(system.workerRequirements(wheel.source().pins()));
     runner.offerInputs(executor, wheel.source(), wheel.attempt().environment());
     ActionResult result =

@@ -42,7 +42,7 @@ public record RepairTools(
     Interpreter interpreter = system.python();
     String subject = PINS.getFirst().name() + " " + PINS.getFirst().version();
     if (Version.parse(interpreter.version()).compareTo(MIN_PYTHON_VERSION) < 0) {
-      throw interpreter.refusal(
+      throw interpreter.unsuitableError(
           "is too old for --repair: " + subject + " needs Python " + MIN_PYTHON_VERSION,
           "build without --repair, or with a newer --python");
     }

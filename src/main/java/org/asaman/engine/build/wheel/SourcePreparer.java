@@ -171,7 +171,7 @@ public record SourcePreparer(
         .ifPresent(specifier -> {
           throw system
               .python()
-              .refusal(
+              .unsuitableError(
                   "is Python " + pythonVersion + ", but " + source.subject() + " requires " + specifier,
                   "pass another one with --python");
         });

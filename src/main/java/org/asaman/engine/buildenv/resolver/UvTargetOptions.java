@@ -23,7 +23,7 @@ final class UvTargetOptions {
   private UvTargetOptions() {}
 
   static List<String> forInterpreter(Interpreter interpreter) {
-    if (interpreter.site().isHost()) {
+    if (interpreter.context().isHost()) {
       return List.of("--python", interpreter.binary().toString());
     }
     if (!isCpython(interpreter)) {
@@ -37,7 +37,7 @@ final class UvTargetOptions {
   /// the common markers.
   static boolean describesExactly(Interpreter interpreter) {
     Matcher glibc = GLIBC_PATTERN.matcher(interpreter.libc());
-    return interpreter.site().isHost()
+    return interpreter.context().isHost()
         || (isCpython(interpreter)
             && machine(interpreter).matches(SUPPORTED_MACHINES_REGEX)
             && glibc.matches()
@@ -69,6 +69,6 @@ final class UvTargetOptions {
   }
 
   private static AsamanException unsupportedError(Interpreter interpreter, String message) {
-    return interpreter.refusal(message, "name another root or another --python");
+    return interpreter.unsuitableError(message, "name another root or another --python");
   }
 }

@@ -151,7 +151,7 @@ final class BuildToolInstaller {
         .filter(Files::isRegularFile)
         .findFirst()
         .orElseThrow(() ->
-            interpreter.refusal(
+            interpreter.unsuitableError(
                 "cannot make a virtual environment", "pass a complete CPython with --python"));
   }
 
@@ -166,7 +166,7 @@ final class BuildToolInstaller {
         ZipArchive.open(file, WHEEL_LIMITS).close();
         wheelNames.add(wheel.fileName());
       }
-      ExecutionContext context = interpreter.site();
+      ExecutionContext context = interpreter.context();
       ChildProcess.ProcessResult result =
           uv.install(context, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
       if (result.exitCode() != 0) {

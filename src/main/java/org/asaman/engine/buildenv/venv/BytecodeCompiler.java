@@ -34,7 +34,7 @@ final class BytecodeCompiler {
   ///
   /// @return false if the process failed, in which case output files may be incomplete
   boolean compile(Path folder, List<String> modules, Path outputFolder) throws IOException {
-    ExecutionContext context = interpreter.site();
+    ExecutionContext context = interpreter.context();
     String batch =
         context.toGuestPath(folder) + "\0" + context.toGuestPath(outputFolder) + "\0" + String.join("\0", modules) + "\0\0";
     if (context.isHost()) {

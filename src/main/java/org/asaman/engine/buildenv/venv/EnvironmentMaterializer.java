@@ -88,7 +88,7 @@ final class EnvironmentMaterializer {
                     "checked tools 1",
                     subset.digest().toString(),
                     interpreter.fingerprint(),
-                    interpreter.site().fingerprint(),
+                    interpreter.context().fingerprint(),
                     String.join("\0", mountPoints)))
             .hash();
     return folders.get(

@@ -7,43 +7,43 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Results of actions, remembered under the digests of the actions, and those that a server shares.
+/// Caches action results by action digest, locally and optionally on a remote server.
 ///
-/// What came from elsewhere is remembered apart from what came about here, by where it came from: a
-/// run that does not use that server takes nothing of it.
-public record ActionCache(CacheStore store, Optional<RemoteActionCache> shared) {
-  /// The remembered result, if there is one and all that it names is still in the store; else the
-  /// shared one, if there is one.
+/// Results from a server are cached under keys specific to that server, so they never reach a run
+/// that does not use the server.
+public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) {
+  /// Returns the locally cached result if its log and outputs are all still cached, and otherwise
+  /// queries the remote cache.
   public Optional<ActionResult> get(Action action) throws InterruptedException {
-    Optional<ActionResult> own = remembered(action.digest());
-    if (own.isPresent() || shared.isEmpty()) {
-      return own;
+    Optional<ActionResult> localResult = readCached(action.digest());
+    if (localResult.isPresent() || remote.isEmpty()) {
+      return localResult;
     }
-    Optional<ActionResult> earlier = remembered(elsewhere(action));
-    if (earlier.isPresent()) {
-      return earlier;
+    Optional<ActionResult> cachedRemoteResult = readCached(remoteResultKey(action));
+    if (cachedRemoteResult.isPresent()) {
+      return cachedRemoteResult;
     }
-    // Every action of ours leaves something; a result without anything is nobody's.
-    Optional<ActionResult> others =
-        shared.get().get(action).filter(result -> !result.outputs().isEmpty());
-    others.ifPresent(result -> store.putValue(elsewhere(action), result.toMessage().toByteArray()));
-    return others;
+    // Every action of asaman has outputs, so a result without any is invalid.
+    Optional<ActionResult> remoteResult =
+        remote.get().get(action).filter(result -> !result.outputs().isEmpty());
+    remoteResult.ifPresent(result -> store.putValue(remoteResultKey(action), result.toMessage().toByteArray()));
+    return remoteResult;
   }
 
   public void put(Action action, ActionResult result) throws InterruptedException {
-    boolean here = !result.worker().equals(ActionResult.ELSEWHERE);
-    Digest key = here ? action.digest() : elsewhere(action);
+    boolean ranLocally = !result.worker().equals(ActionResult.ELSEWHERE);
+    Digest key = ranLocally ? action.digest() : remoteResultKey(action);
     store.putValue(key, result.toMessage().toByteArray());
-    if (shared.isPresent()) {
-      shared.get().put(action, result);
+    if (remote.isPresent()) {
+      remote.get().put(action, result);
     }
   }
 
-  private Digest elsewhere(Action action) {
-    return Digest.ofUtf8("result of " + shared.orElseThrow().from() + "\n" + action.digest());
+  private Digest remoteResultKey(Action action) {
+    return Digest.ofUtf8("result of " + remote.orElseThrow().serverIdentity() + "\n" + action.digest());
   }
 
-  private Optional<ActionResult> remembered(Digest key) {
+  private Optional<ActionResult> readCached(Digest key) {
     return store
         .findValue(key)
         .flatMap(ActionCache::parse)

@@ -12,100 +12,100 @@ import org.asaman.engine.execution.action.DigestProtos;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Takes results as servers have them, which are untrusted.
+/// Validates a server's untrusted action results and downloads their files.
 ///
-/// Of an output folder the regular files directly in it count, as they do of a build here.
-record ActionResultDownloader(CacheStore store, CasClient cas, GrpcRetrier retry) {
-  private static final long OUTPUT_LIMIT = 4L << 30;
-  private static final int OUTPUT_FILES = 4096;
-  private static final int OUTPUT_FOLDERS = 16;
-  private static final int KEPT_LOG = 16 << 20;
-  private static final long TREE_LIMIT = 16L << 20;
-  private static final long LONGEST = 31_536_000;
+/// As in a local build, only the regular files directly inside an output folder count as outputs.
+record ActionResultDownloader(CacheStore store, CasClient cas, GrpcRetrier retrier) {
+  private static final long MAX_OUTPUT_BYTES = 4L << 30;
+  private static final int MAX_OUTPUT_FILES = 4096;
+  private static final int MAX_OUTPUT_FOLDERS = 16;
+  private static final int MAX_LOG_BYTES = 16 << 20;
+  private static final long MAX_TREE_BYTES = 16L << 20;
+  private static final long MAX_DURATION_SECONDS = 31_536_000;
 
-  /// Brings all that a result names into the store.
+  /// Downloads the outputs and logs of a result into the local cache.
   ///
-  /// @throws MissingBlob when the server does not have some of it
-  ActionResult take(Reapi.ActionResult told) throws InterruptedException {
-    if (told.getOutputDirectoriesCount() > OUTPUT_FOLDERS) {
-      throw nonsense("more output than a build may write");
+  /// @throws MissingBlobException if the server lacks one of the blobs
+  ActionResult download(Reapi.ActionResult remoteResult) throws InterruptedException {
+    if (remoteResult.getOutputDirectoriesCount() > MAX_OUTPUT_FOLDERS) {
+      throw invalidResponse("more output than a build may write");
     }
     Map<String, OutputFile> outputs = new TreeMap<>();
-    for (Reapi.OutputFile file : told.getOutputFilesList()) {
-      add(outputs, file.getPath(), digest(file.getDigest()), file.getIsExecutable());
+    for (Reapi.OutputFile file : remoteResult.getOutputFilesList()) {
+      addOutput(outputs, file.getPath(), parseDigest(file.getDigest()), file.getIsExecutable());
     }
-    for (Reapi.OutputDirectory folder : told.getOutputDirectoriesList()) {
-      for (Reapi.FileNode file : directory(folder).getFilesList()) {
+    for (Reapi.OutputDirectory folder : remoteResult.getOutputDirectoriesList()) {
+      for (Reapi.FileNode file : downloadDirectoryListing(folder).getFilesList()) {
         String path = folder.getPath() + "/" + file.getName();
-        add(outputs, path, digest(file.getDigest()), file.getIsExecutable());
+        addOutput(outputs, path, parseDigest(file.getDigest()), file.getIsExecutable());
       }
     }
-    ByteString output = told.hasStdoutDigest() ? log(told.getStdoutDigest()) : told.getStdoutRaw();
-    ByteString errors = told.hasStderrDigest() ? log(told.getStderrDigest()) : told.getStderrRaw();
-    cas.fetch(outputs.values().stream().map(OutputFile::digest).toList());
+    ByteString stdout = remoteResult.hasStdoutDigest() ? downloadLog(remoteResult.getStdoutDigest()) : remoteResult.getStdoutRaw();
+    ByteString stderr = remoteResult.hasStderrDigest() ? downloadLog(remoteResult.getStderrDigest()) : remoteResult.getStderrRaw();
+    cas.download(outputs.values().stream().map(OutputFile::digest).toList());
     return new ActionResult(
         List.copyOf(outputs.values()),
-        told.getExitCode(),
-        store.put(output.concat(errors).toByteArray()),
+        remoteResult.getExitCode(),
+        store.put(stdout.concat(stderr).toByteArray()),
         ActionResult.ELSEWHERE,
-        seconds(told.getExecutionMetadata()));
+        durationSeconds(remoteResult.getExecutionMetadata()));
   }
 
-  private void add(
+  private void addOutput(
       Map<String, OutputFile> outputs, String path, Digest digest, boolean executable) {
-    for (String name : path.split("/", -1)) {
-      if (name.isEmpty() || name.equals(".") || name.equals("..") || name.indexOf('\0') >= 0) {
-        throw nonsense("an output file that lies nowhere: " + path);
+    for (String segment : path.split("/", -1)) {
+      if (segment.isEmpty() || segment.equals(".") || segment.equals("..") || segment.indexOf('\0') >= 0) {
+        throw invalidResponse("an output file that lies nowhere: " + path);
       }
     }
     outputs.put(path, new OutputFile(path, digest, executable));
-    long size = outputs.values().stream().mapToLong(file -> file.digest().size()).sum();
-    if (outputs.size() > OUTPUT_FILES || digest.size() > OUTPUT_LIMIT || size > OUTPUT_LIMIT) {
-      throw nonsense("more output than a build may write");
+    long totalBytes = outputs.values().stream().mapToLong(file -> file.digest().size()).sum();
+    if (outputs.size() > MAX_OUTPUT_FILES || digest.size() > MAX_OUTPUT_BYTES || totalBytes > MAX_OUTPUT_BYTES) {
+      throw invalidResponse("more output than a build may write");
     }
   }
 
-  private Reapi.Directory directory(Reapi.OutputDirectory folder) throws InterruptedException {
-    Digest tree = digest(folder.getTreeDigest());
-    if (tree.size() > TREE_LIMIT) {
-      throw nonsense("more output than a build may write");
+  private Reapi.Directory downloadDirectoryListing(Reapi.OutputDirectory folder) throws InterruptedException {
+    Digest treeDigest = parseDigest(folder.getTreeDigest());
+    if (treeDigest.size() > MAX_TREE_BYTES) {
+      throw invalidResponse("more output than a build may write");
     }
-    cas.fetch(List.of(tree));
+    cas.download(List.of(treeDigest));
     try {
-      return Reapi.Tree.parseFrom(store.read(tree)).getRoot();
+      return Reapi.Tree.parseFrom(store.read(treeDigest)).getRoot();
     } catch (InvalidProtocolBufferException _) {
-      throw nonsense("an output folder that is none: " + folder.getPath());
+      throw invalidResponse("an output folder that is none: " + folder.getPath());
     }
   }
 
-  /// What went to standard output or error; of much the end.
-  private ByteString log(Reapi.Digest message) throws InterruptedException {
-    Digest digest = digest(message);
-    if (digest.size() > KEPT_LOG) {
-      return ByteString.copyFrom(cas.streams().end(digest, KEPT_LOG));
+  /// Downloads an action's stdout or stderr, truncated to the last [#MAX_LOG_BYTES] bytes.
+  private ByteString downloadLog(Reapi.Digest digestProto) throws InterruptedException {
+    Digest digest = parseDigest(digestProto);
+    if (digest.size() > MAX_LOG_BYTES) {
+      return ByteString.copyFrom(cas.byteStreamClient().readTail(digest, MAX_LOG_BYTES));
     }
-    cas.fetch(List.of(digest));
+    cas.download(List.of(digest));
     return ByteString.copyFrom(store.read(digest));
   }
 
-  private static long seconds(Reapi.ExecutedActionMetadata metadata) {
+  private static long durationSeconds(Reapi.ExecutedActionMetadata metadata) {
     long seconds =
         metadata.hasVirtualExecutionDuration()
             ? metadata.getVirtualExecutionDuration().getSeconds()
             : metadata.getExecutionCompletedTimestamp().getSeconds()
                 - metadata.getExecutionStartTimestamp().getSeconds();
-    return Math.clamp(seconds, 0, LONGEST);
+    return Math.clamp(seconds, 0, MAX_DURATION_SECONDS);
   }
 
-  private Digest digest(Reapi.Digest message) {
+  private Digest parseDigest(Reapi.Digest digestProto) {
     try {
-      return DigestProtos.digest(message);
+      return DigestProtos.digest(digestProto);
     } catch (InvalidProtocolBufferException _) {
-      throw nonsense("a digest that is none");
+      throw invalidResponse("a digest that is none");
     }
   }
 
-  private RuntimeException nonsense(String what) {
-    return retry.problem("answers with " + what, "do not use this server");
+  private RuntimeException invalidResponse(String description) {
+    return retrier.serverError("answers with " + description, "do not use this server");
   }
 }

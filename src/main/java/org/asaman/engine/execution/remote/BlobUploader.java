@@ -17,79 +17,79 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Brings to a server what it lacks: content is asked for and sent once in a run, however many
-/// actions need it.
+/// Uploads the blobs that a server lacks. Each blob is checked and uploaded once per run, however
+/// many actions need it.
 final class BlobUploader {
   private final CasClient cas;
   private final CacheStore store;
 
-  /// One thread sends at a time, in many calls: most of it the others need too.
-  private final ReentrantLock sending = new ReentrantLock();
+  /// Lets one thread upload at a time, because actions share most of their blobs. That thread still
+  /// makes concurrent calls.
+  private final ReentrantLock uploadLock = new ReentrantLock();
 
-  /// Content that the server has.
-  private final Set<Digest> known = ConcurrentHashMap.newKeySet();
+  private final Set<Digest> blobsOnServer = ConcurrentHashMap.newKeySet();
 
-  /// Folders of which it has all that is in them.
-  private final Set<Digest> whole = ConcurrentHashMap.newKeySet();
+  /// Digests of the folders that the server is known to have with all their descendants.
+  private final Set<Digest> treesOnServer = ConcurrentHashMap.newKeySet();
 
   BlobUploader(CasClient cas, CacheStore store) {
     this.cas = cas;
     this.store = store;
   }
 
-  /// Returns when the server has all of it.
-  void ensure(Collection<UploadBlob> blobs) throws InterruptedException {
-    sending.lockInterruptibly();
+  /// Uploads the blobs that the server lacks, and blocks until it has them all.
+  void uploadMissing(Collection<UploadBlob> blobs) throws InterruptedException {
+    uploadLock.lockInterruptibly();
     try {
-      Map<Digest, UploadBlob> unknown = new LinkedHashMap<>();
+      Map<Digest, UploadBlob> uncheckedBlobs = new LinkedHashMap<>();
       for (UploadBlob blob : blobs) {
-        if (blob.digest().size() > 0 && !known.contains(blob.digest())) {
-          unknown.put(blob.digest(), blob);
+        if (blob.digest().size() > 0 && !blobsOnServer.contains(blob.digest())) {
+          uncheckedBlobs.put(blob.digest(), blob);
         }
       }
-      cas.send(cas.missing(unknown.values()));
-      known.addAll(unknown.keySet());
+      cas.upload(cas.findMissing(uncheckedBlobs.values()));
+      blobsOnServer.addAll(uncheckedBlobs.keySet());
     } finally {
-      sending.unlock();
+      uploadLock.unlock();
     }
   }
 
-  /// Returns when the server has all that an action needs: its command, its input root and the root
-  /// file system, where that travels.
+  /// Uploads whatever the server lacks of an action, its command, its input root and its rootfs.
   ///
-  /// @param sent the action's bytes, as the server gets them
-  void ensure(Action action, UploadBlob sent, Optional<RootfsManifest> root) throws InterruptedException {
-    List<UploadBlob> needed = new ArrayList<>(List.of(sent, UploadBlob.of(action.command(), store)));
-    Set<Digest> folders = new HashSet<>();
-    add(action.inputRoot(), Map.of(), needed, folders);
-    if (root.isPresent()) {
-      add(root.get().root().digest(), root.get().places(), needed, folders);
+  /// @param actionBlob the action as serialized for this server
+  /// @param rootfs empty if no rootfs is uploaded with the action
+  void uploadAction(Action action, UploadBlob actionBlob, Optional<RootfsManifest> rootfs) throws InterruptedException {
+    List<UploadBlob> blobs = new ArrayList<>(List.of(actionBlob, UploadBlob.of(action.command(), store)));
+    Set<Digest> visitedFolders = new HashSet<>();
+    collectBlobs(action.inputRoot(), Map.of(), blobs, visitedFolders);
+    if (rootfs.isPresent()) {
+      collectBlobs(rootfs.get().rootfs().digest(), rootfs.get().pathsByDigest(), blobs, visitedFolders);
     }
-    ensure(needed);
-    whole.addAll(folders);
+    uploadMissing(blobs);
+    treesOnServer.addAll(visitedFolders);
   }
 
-  private void add(
-      Digest folder, Map<Digest, Path> places, List<UploadBlob> needed, Set<Digest> folders) {
-    if (whole.contains(folder) || !folders.add(folder)) {
+  private void collectBlobs(
+      Digest folder, Map<Digest, Path> pathsByDigest, List<UploadBlob> blobs, Set<Digest> visitedFolders) {
+    if (treesOnServer.contains(folder) || !visitedFolders.add(folder)) {
       return;
     }
-    needed.add(UploadBlob.of(folder, store));
+    blobs.add(UploadBlob.of(folder, store));
     for (Node node : new MerkleTreeStore(store).read(folder).values()) {
       switch (node) {
         case Node.File(Digest content, boolean _) -> {
-          Path place = places.get(content);
-          needed.add(place == null ? UploadBlob.of(content, store) : UploadBlob.of(content, place));
+          Path path = pathsByDigest.get(content);
+          blobs.add(path == null ? UploadBlob.of(content, store) : UploadBlob.of(content, path));
         }
-        case Node.Folder(Digest inner) -> add(inner, places, needed, folders);
+        case Node.Folder(Digest subfolder) -> collectBlobs(subfolder, pathsByDigest, blobs, visitedFolders);
         case Node.Link _ -> {}
       }
     }
   }
 
-  /// Takes nothing for known any more: the server lost some of it.
-  void forget() {
-    known.clear();
-    whole.clear();
+  /// Makes later uploads check every blob again. Call this after the server has lost a blob.
+  void invalidate() {
+    blobsOnServer.clear();
+    treesOnServer.clear();
   }
 }

@@ -27,130 +27,131 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.BulkInputStream;
 import org.asaman.formats.digest.Digest;
 
-/// Large content, over the byte streams of a server; a download that breaks goes on where it was.
-record ByteStreamClient(GrpcConnection connection, RemoteCapabilities facts, CacheStore store) {
-  /// The least that a call brings in its time.
-  private static final long ENOUGH = 1_000_000;
+/// Transfers large blobs through the gRPC ByteStream API, and resumes interrupted downloads.
+record ByteStreamClient(GrpcConnection connection, RemoteCapabilities capabilities, CacheStore store) {
+  /// A download call that times out counts as a failure only if it delivered fewer bytes than this.
+  private static final long MIN_BYTES_PER_CALL = 1_000_000;
 
-  /// What the name of content begins with.
-  private String prefix() {
+  private String resourcePrefix() {
     return connection.instance().isEmpty() ? "" : connection.instance() + "/";
   }
 
-  /// Sends content, compressed where the server takes that and nothing went wrong before.
-  void send(UploadBlob blob) throws InterruptedException {
+  /// Uploads a blob, with retries. Only the first attempt uses zstd, if the server supports it.
+  void upload(UploadBlob blob) throws InterruptedException {
     for (int failures = 0; ; ) {
       try {
-        send(blob, facts.zstdStreams() && failures == 0);
-        connection.sent.add(blob.digest().size());
-        connection.retry.answered();
+        uploadOnce(blob, capabilities.supportsZstd() && failures == 0);
+        connection.bytesSent.add(blob.digest().size());
+        connection.retrier.recordSuccess();
         return;
       } catch (StatusRuntimeException e) {
         if (e.getStatus().getCode() == Status.Code.ALREADY_EXISTS) {
           return;
         }
-        connection.retry.failed("the content that a build needs", e, ++failures);
+        connection.retrier.backOffOrThrow("the content that a build needs", e, ++failures);
       } catch (IOException e) {
-        throw CasClient.unreadable(e);
+        throw CasClient.cacheReadError(e);
       }
     }
   }
 
-  private void send(UploadBlob blob, boolean compressed) throws IOException {
-    String form = compressed ? "/compressed-blobs/zstd/" : "/blobs/";
-    String resource = prefix() + "uploads/" + UUID.randomUUID() + form + blob.digest();
-    WriteCall call = new WriteCall(connection, resource);
+  private void uploadOnce(UploadBlob blob, boolean compressed) throws IOException {
+    String pathSegment = compressed ? "/compressed-blobs/zstd/" : "/blobs/";
+    String resourceName = resourcePrefix() + "uploads/" + UUID.randomUUID() + pathSegment + blob.digest();
+    WriteCall call = new WriteCall(connection, resourceName);
     try (InputStream in = blob.content().get()) {
       OutputStream out = compressed ? new ZstdOutputStream(call) : call;
       in.transferTo(out);
       out.close();
-      // Who has the content already answers -1, and of what was compressed the size of either form.
+      // A server that already has the blob may report -1. Compressed uploads are not checked,
+      // because servers report either the compressed or the uncompressed size.
       long size = blob.digest().size();
-      if (!compressed && call.committed != size && call.committed != -1) {
-        throw GrpcRetrier.failure(
-            Status.DATA_LOSS, "it kept " + call.committed + " of " + size + " bytes");
+      if (!compressed && call.committedSize != size && call.committedSize != -1) {
+        throw GrpcRetrier.statusException(
+            Status.DATA_LOSS, "it kept " + call.committedSize + " of " + size + " bytes");
       }
     } finally {
       call.cancel();
     }
   }
 
-  /// Brings content into the store.
+  /// Downloads a blob into the local cache and verifies its digest.
   ///
-  /// No call may last longer than a small answer does. One that brought enough by then is followed
-  /// by the next, and any other has failed: so a server that sends next to nothing is left soon.
-  void fetch(Digest digest) throws InterruptedException {
+  /// Each call gets only the base timeout, whatever the blob's size, so a stalled server is
+  /// detected soon. A call that times out after delivering at least [#MIN_BYTES_PER_CALL] is
+  /// resumed without counting as a failure.
+  void download(Digest digest) throws InterruptedException {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path file = folder.resolve("content");
-      boolean compressed = facts.zstdStreams();
+      boolean compressed = capabilities.supportsZstd();
       for (int failures = 0; ; ) {
-        long before = Files.exists(file) ? Files.size(file) : 0;
+        long offset = Files.exists(file) ? Files.size(file) : 0;
         try {
-          append(digest, compressed, before, file);
+          resumeDownload(digest, compressed, offset, file);
           if (store.putFile(file).equals(digest)) {
-            connection.received.add(digest.size());
-            connection.retry.answered();
+            connection.bytesReceived.add(digest.size());
+            connection.retrier.recordSuccess();
             return;
           }
           Files.delete(file);
-          throw CasClient.otherBytes(digest);
+          throw CasClient.digestMismatch(digest);
         } catch (StatusRuntimeException e) {
           Status.Code code = e.getStatus().getCode();
           if (code == Status.Code.NOT_FOUND) {
             throw new MissingBlobException(digest.toString());
           }
           compressed = false;
-          if (code != Status.Code.DEADLINE_EXCEEDED || Files.size(file) - before < ENOUGH) {
-            connection.retry.failed("content", e, ++failures);
+          if (code != Status.Code.DEADLINE_EXCEEDED || Files.size(file) - offset < MIN_BYTES_PER_CALL) {
+            connection.retrier.backOffOrThrow("content", e, ++failures);
           }
         }
       }
     } catch (IOException e) {
-      throw CasClient.unreadable(e);
+      throw CasClient.cacheReadError(e);
     }
   }
 
-  /// Appends to a file what it lacks of some content, and at most one byte more, so that too much
-  /// shows.
-  private void append(Digest digest, boolean compressed, long offset, Path file)
+  /// Appends the rest of a blob to a partly downloaded file. Reads at most one extra byte, so that
+  /// an oversized response fails the digest check.
+  private void resumeDownload(Digest digest, boolean compressed, long offset, Path file)
       throws IOException {
-    String resource = prefix() + (compressed ? "compressed-blobs/zstd/" : "blobs/") + digest;
-    byte[] piece = new byte[64 << 10];
+    String resourceName = resourcePrefix() + (compressed ? "compressed-blobs/zstd/" : "blobs/") + digest;
+    byte[] buffer = new byte[64 << 10];
     try (OutputStream out =
             Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        ReadCall call = new ReadCall(connection, resource, offset, 0);
+        ReadCall call = new ReadCall(connection, resourceName, offset, 0);
         InputStream in = compressed ? new ZstdInputStream(call) : call) {
-      for (long left = digest.size() + 1 - offset; left > 0; ) {
-        int count = read(in, piece, (int) Math.min(piece.length, left));
-        if (count < 0 && left > 1) {
-          throw GrpcRetrier.failure(Status.DATA_LOSS, "a stream of it ended too early");
+      for (long remaining = digest.size() + 1 - offset; remaining > 0; ) {
+        int count = read(in, buffer, (int) Math.min(buffer.length, remaining));
+        if (count < 0 && remaining > 1) {
+          throw GrpcRetrier.statusException(Status.DATA_LOSS, "a stream of it ended too early");
         }
         if (count < 0) {
           return;
         }
-        out.write(piece, 0, count);
-        left -= count;
+        out.write(buffer, 0, count);
+        remaining -= count;
       }
     }
   }
 
-  private static int read(InputStream in, byte[] piece, int most) {
+  private static int read(InputStream in, byte[] buffer, int maxBytes) {
     try {
-      return in.read(piece, 0, most);
+      return in.read(buffer, 0, maxBytes);
     } catch (IOException | MalformedInputException _) {
-      throw GrpcRetrier.failure(Status.DATA_LOSS, "it sends what is not zstd");
+      throw GrpcRetrier.statusException(Status.DATA_LOSS, "it sends what is not zstd");
     }
   }
 
-  /// The end of content that only a reader looks at, such as a log: at most so many bytes, which
-  /// are not checked.
-  byte[] end(Digest digest, int most) throws InterruptedException {
-    long from = Math.max(0, digest.size() - most);
-    return connection.retry.of(
+  /// Returns the last `maxBytes` bytes of a blob. They are not verified against the digest, so use
+  /// this only for text to display, such as a log.
+  byte[] readTail(Digest digest, int maxBytes) throws InterruptedException {
+    long offset = Math.max(0, digest.size() - maxBytes);
+    return connection.retrier.execute(
         "a log",
         () -> {
-          try (ReadCall call = new ReadCall(connection, prefix() + "blobs/" + digest, from, most)) {
-            return call.readNBytes(most);
+          try (ReadCall call = new ReadCall(connection, resourcePrefix() + "blobs/" + digest, offset, maxBytes)) {
+            return call.readNBytes(maxBytes);
           } catch (IOException e) {
             throw new IllegalStateException(e);
           } catch (StatusRuntimeException e) {
@@ -161,28 +162,30 @@ record ByteStreamClient(GrpcConnection connection, RemoteCapabilities facts, Cac
         });
   }
 
-  /// What one ByteStream.Read call sends; a failed call is a status that reading throws.
+  /// Adapts one `ByteStream.Read` call to an input stream. Reading throws [StatusRuntimeException]
+  /// if the call fails.
   private static final class ReadCall extends BulkInputStream {
     private final BlockingClientCall<?, ReadResponse> call;
-    private InputStream piece = InputStream.nullInputStream();
+    private InputStream chunk = InputStream.nullInputStream();
 
-    /// @param bytes as many as the call is given time for
-    ReadCall(GrpcConnection connection, String resource, long offset, long bytes) {
+    /// @param expectedBytes extends the call's timeout by the time needed to transfer this many
+    ///   bytes
+    ReadCall(GrpcConnection connection, String resourceName, long offset, long expectedBytes) {
       ReadRequest request =
-          ReadRequest.newBuilder().setResourceName(resource).setReadOffset(offset).build();
-      this.call = connection.stub(ByteStreamGrpc::newBlockingV2Stub, bytes).read(request);
+          ReadRequest.newBuilder().setResourceName(resourceName).setReadOffset(offset).build();
+      this.call = connection.stub(ByteStreamGrpc::newBlockingV2Stub, expectedBytes).read(request);
     }
 
     @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      int count = piece.read(target, offset, length);
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+      int count = chunk.read(buffer, offset, length);
       while (count < 0) {
-        ReadResponse answer = WriteCall.await(call::read);
-        if (answer == null) {
+        ReadResponse response = WriteCall.await(call::read);
+        if (response == null) {
           return -1;
         }
-        piece = answer.getData().newInput();
-        count = piece.read(target, offset, length);
+        chunk = response.getData().newInput();
+        count = chunk.read(buffer, offset, length);
       }
       return count;
     }
@@ -193,25 +196,26 @@ record ByteStreamClient(GrpcConnection connection, RemoteCapabilities facts, Cac
     }
   }
 
-  /// What is written goes over one ByteStream.Write call. It waits where the server is slower, but
-  /// for each piece and for the answer no longer than for a small answer.
+  /// Adapts one `ByteStream.Write` call to an output stream. Writing throws
+  /// [StatusRuntimeException] if the call fails.
   ///
-  /// A failed call is a status that writing throws.
+  /// Writes block while the server is not ready. The call timeout applies separately to each chunk
+  /// and to the response.
   private static final class WriteCall extends OutputStream {
-    private static final int PIECE = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
-    private final String resource;
-    private final long limitMillis;
+    private final String resourceName;
+    private final long timeoutMillis;
     private final BlockingClientCall<WriteRequest, WriteResponse> call;
-    private final ByteString.Output piece = ByteString.newOutput(PIECE);
+    private final ByteString.Output chunk = ByteString.newOutput(CHUNK_BYTES);
     private long offset;
 
-    /// How many bytes the server said that it has.
-    long committed;
+    /// The number of bytes that the server reports having stored. Set by [#close].
+    long committedSize;
 
-    WriteCall(GrpcConnection connection, String resource) {
-      this.resource = resource;
-      this.limitMillis = connection.patience.answer().toMillis();
+    WriteCall(GrpcConnection connection, String resourceName) {
+      this.resourceName = resourceName;
+      this.timeoutMillis = connection.retryPolicy.callTimeout().toMillis();
       this.call = connection.stub(ByteStreamGrpc::newBlockingV2Stub).write();
     }
 
@@ -221,51 +225,53 @@ record ByteStreamClient(GrpcConnection connection, RemoteCapabilities facts, Cac
     }
 
     @Override
-    public void write(byte[] bytes, int from, int count) {
-      for (int at = from; at < from + count; ) {
-        if (piece.size() == PIECE) {
-          send(/* last= */ false);
+    public void write(byte[] bytes, int start, int count) {
+      for (int position = start; position < start + count; ) {
+        if (chunk.size() == CHUNK_BYTES) {
+          sendChunk(/* last= */ false);
         }
-        int some = Math.min(from + count - at, PIECE - piece.size());
-        piece.write(bytes, at, some);
-        at += some;
+        int length = Math.min(start + count - position, CHUNK_BYTES - chunk.size());
+        chunk.write(bytes, position, length);
+        position += length;
       }
     }
 
-    /// Sends the piece, or nothing if the server has answered already: it has the content then.
-    private void send(boolean last) {
+    /// Sends the buffered chunk. The chunk is dropped if the server has responded early because it
+    /// already has the blob.
+    private void sendChunk(boolean last) {
       WriteRequest request =
           WriteRequest.newBuilder()
-              .setResourceName(resource)
+              .setResourceName(resourceName)
               .setWriteOffset(offset)
               .setFinishWrite(last)
-              .setData(piece.toByteString())
+              .setData(chunk.toByteString())
               .build();
-      offset += piece.size();
-      piece.reset();
-      boolean _ = await(() -> call.write(request, limitMillis, TimeUnit.MILLISECONDS));
+      offset += chunk.size();
+      chunk.reset();
+      boolean _ = await(() -> call.write(request, timeoutMillis, TimeUnit.MILLISECONDS));
     }
 
-    /// Sends the rest, and waits for the answer.
+    /// Sends the last chunk and waits for the server's response.
     @Override
     public void close() {
-      send(/* last= */ true);
+      sendChunk(/* last= */ true);
       call.halfClose();
-      committed =
+      committedSize =
           await(() -> {
-            WriteResponse answer = call.read(limitMillis, TimeUnit.MILLISECONDS);
-            return answer == null ? 0 : answer.getCommittedSize();
+            WriteResponse response = call.read(timeoutMillis, TimeUnit.MILLISECONDS);
+            return response == null ? 0 : response.getCommittedSize();
           });
     }
 
-    interface Step<T> {
-      T make() throws InterruptedException, TimeoutException, StatusException;
+    interface BlockingOperation<T> {
+      T run() throws InterruptedException, TimeoutException, StatusException;
     }
 
-    /// What a step of a call gives; a failure is a status without a check.
-    static <T> T await(Step<T> step) {
+    /// Runs a blocking gRPC operation and converts its checked exceptions to
+    /// [StatusRuntimeException].
+    static <T> T await(BlockingOperation<T> operation) {
       try {
-        return step.make();
+        return operation.run();
       } catch (StatusException e) {
         throw e.getStatus().asRuntimeException();
       } catch (TimeoutException _) {

@@ -32,89 +32,89 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// The content-addressed storage of a server: what it lacks, sending that, fetching; small content
-/// in batches, large content as streams.
+/// A client for a server's content-addressable storage (CAS). Transfers small blobs in batches and
+/// streams large ones.
 ///
-/// Everything that comes from it is checked against its digest.
-record CasClient(GrpcConnection connection, RemoteCapabilities facts, CacheStore store) {
-  /// As many digests as one question holds: 1.5 MB.
-  private static final int ASKED_AT_ONCE = 20_000;
+/// Every downloaded blob is verified against its digest.
+record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, CacheStore store) {
+  /// Limits a `FindMissingBlobs` request to about 1.5 MB.
+  private static final int MAX_DIGESTS_PER_REQUEST = 20_000;
 
-  /// What a digest and its frames take in a batch beside its content.
-  private static final long FRAME = 160;
+  /// The space that a blob's digest and protobuf framing take in a batch.
+  private static final long BATCH_ENTRY_OVERHEAD_BYTES = 160;
 
-  private static final int CALLS_AT_ONCE = 8;
+  private static final int MAX_CONCURRENT_CALLS = 8;
 
-  /// Below this size nothing is gained by compression.
-  private static final long WORTH_COMPRESSING = 512;
+  /// Smaller blobs gain nothing from compression.
+  private static final long MIN_BYTES_TO_COMPRESS = 512;
 
-  ByteStreamClient streams() {
-    return new ByteStreamClient(connection, facts, store);
+  ByteStreamClient byteStreamClient() {
+    return new ByteStreamClient(connection, capabilities, store);
   }
 
-  /// What of this the server does not have.
-  List<UploadBlob> missing(Collection<UploadBlob> blobs) throws InterruptedException {
-    Set<Reapi.Digest> missing = new HashSet<>();
-    for (List<UploadBlob> some : blobs.stream().gather(Gatherers.windowFixed(ASKED_AT_ONCE)).toList()) {
+  /// Returns the blobs that the server does not have.
+  List<UploadBlob> findMissing(Collection<UploadBlob> blobs) throws InterruptedException {
+    Set<Reapi.Digest> missingDigests = new HashSet<>();
+    for (List<UploadBlob> batch : blobs.stream().gather(Gatherers.windowFixed(MAX_DIGESTS_PER_REQUEST)).toList()) {
       List<Reapi.Digest> digests =
-          some.stream().map(blob -> DigestProtos.message(blob.digest())).toList();
+          batch.stream().map(blob -> DigestProtos.message(blob.digest())).toList();
       Reapi.FindMissingBlobsRequest request =
           Reapi.FindMissingBlobsRequest.newBuilder()
               .setInstanceName(connection.instance())
               .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
               .addAllBlobDigests(digests)
               .build();
-      Reapi.FindMissingBlobsResponse answer =
-          connection.retry.of(
+      Reapi.FindMissingBlobsResponse response =
+          connection.retrier.execute(
               "what content it has",
               () -> stub(request.getSerializedSize()).findMissingBlobs(request));
-      missing.addAll(answer.getMissingBlobDigestsList());
+      missingDigests.addAll(response.getMissingBlobDigestsList());
     }
     return blobs.stream()
-        .filter(blob -> missing.contains(DigestProtos.message(blob.digest())))
+        .filter(blob -> missingDigests.contains(DigestProtos.message(blob.digest())))
         .toList();
   }
 
-  void send(Collection<UploadBlob> blobs) throws InterruptedException {
+  void upload(Collection<UploadBlob> blobs) throws InterruptedException {
     for (UploadBlob blob : blobs) {
       long size = blob.digest().size();
-      if (facts.largestBlob() > 0 && size > facts.largestBlob()) {
-        throw connection.retry.problem(
-            "takes no content of " + size + " bytes, only up to " + facts.largestBlob(),
+      if (capabilities.maxBlobBytes() > 0 && size > capabilities.maxBlobBytes()) {
+        throw connection.retrier.serverError(
+            "takes no content of " + size + " bytes, only up to " + capabilities.maxBlobBytes(),
             "ask who runs it");
       }
     }
-    move(blobs, UploadBlob::digest, streams()::send, this::sendBatch);
+    transferAll(blobs, UploadBlob::digest, byteStreamClient()::upload, this::uploadBatch);
   }
 
-  private void sendBatch(List<UploadBlob> blobs) throws InterruptedException {
+  private void uploadBatch(List<UploadBlob> blobs) throws InterruptedException {
     Reapi.BatchUpdateBlobsRequest.Builder request =
         Reapi.BatchUpdateBlobsRequest.newBuilder()
             .setInstanceName(connection.instance())
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256);
     for (UploadBlob blob : blobs) {
-      request.addRequests(request(blob));
+      request.addRequests(toBatchEntry(blob));
     }
-    long size = blobs.stream().mapToLong(blob -> blob.digest().size()).sum();
+    long totalBytes = blobs.stream().mapToLong(blob -> blob.digest().size()).sum();
     var _ =
-        connection.retry.of(
+        connection.retrier.execute(
             "the content that a build needs",
             () -> {
-              var answer = stub(size).batchUpdateBlobs(request.build());
-              answer.getResponsesList().forEach(one -> requireOk(one.getStatus()));
-              return answer;
+              var response = stub(totalBytes).batchUpdateBlobs(request.build());
+              response.getResponsesList().forEach(entry -> requireOk(entry.getStatus()));
+              return response;
             });
-    connection.sent.add(size);
+    connection.bytesSent.add(totalBytes);
   }
 
-  private Reapi.BatchUpdateBlobsRequest.Request request(UploadBlob blob) {
-    boolean compressed = facts.zstdBatches() && blob.digest().size() >= WORTH_COMPRESSING;
+  private Reapi.BatchUpdateBlobsRequest.Request toBatchEntry(UploadBlob blob) {
+    boolean compressed = capabilities.supportsZstdBatchUploads() && blob.digest().size() >= MIN_BYTES_TO_COMPRESS;
     ByteString.Output data = ByteString.newOutput();
     try (InputStream in = blob.content().get();
         OutputStream out = compressed ? new ZstdOutputStream(data) : data) {
       in.transferTo(out);
     } catch (IOException e) {
-      throw unreadable(e);
+      throw cacheReadError(e);
     }
     return Reapi.BatchUpdateBlobsRequest.Request.newBuilder()
         .setDigest(DigestProtos.message(blob.digest()))
@@ -125,112 +125,114 @@ record CasClient(GrpcConnection connection, RemoteCapabilities facts, CacheStore
 
   private static void requireOk(com.google.rpc.Status status) {
     if (status.getCode() != 0) {
-      throw GrpcRetrier.failure(Status.fromCodeValue(status.getCode()), status.getMessage());
+      throw GrpcRetrier.statusException(Status.fromCodeValue(status.getCode()), status.getMessage());
     }
   }
 
-  /// Brings content into the store, unless it is there.
+  /// Downloads the blobs that are not yet in the local cache.
   ///
-  /// @throws MissingBlob when the server does not have some of it
-  void fetch(Collection<Digest> digests) throws InterruptedException {
-    Digest _ = store.put(new byte[0]); // which no server need have
-    List<Digest> needed = digests.stream().distinct().filter(each -> !store.has(each)).toList();
-    move(needed, digest -> digest, streams()::fetch, this::fetchBatch);
+  /// @throws MissingBlobException if the server lacks one of the blobs
+  void download(Collection<Digest> digests) throws InterruptedException {
+    Digest _ = store.put(new byte[0]); // Servers need not store the empty blob.
+    List<Digest> uncachedDigests = digests.stream().distinct().filter(digest -> !store.has(digest)).toList();
+    transferAll(uncachedDigests, digest -> digest, byteStreamClient()::download, this::downloadBatch);
   }
 
-  private void fetchBatch(List<Digest> digests) throws InterruptedException {
-    Map<Reapi.Digest, Digest> left = new HashMap<>();
-    digests.forEach(digest -> left.put(DigestProtos.message(digest), digest));
+  private void downloadBatch(List<Digest> digests) throws InterruptedException {
+    Map<Reapi.Digest, Digest> pendingDigests = new HashMap<>();
+    digests.forEach(digest -> pendingDigests.put(DigestProtos.message(digest), digest));
     Reapi.BatchReadBlobsRequest.Builder request =
         Reapi.BatchReadBlobsRequest.newBuilder()
             .setInstanceName(connection.instance())
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
-            .addAllDigests(left.keySet());
-    if (facts.zstdStreams()) {
+            .addAllDigests(pendingDigests.keySet());
+    if (capabilities.supportsZstd()) {
       request.addAcceptableCompressors(Reapi.Compressor.Value.ZSTD);
     }
-    long size = digests.stream().mapToLong(Digest::size).sum();
+    long totalBytes = digests.stream().mapToLong(Digest::size).sum();
     var _ =
-        connection.retry.of(
+        connection.retrier.execute(
             "content",
             () -> {
-              var answer = stub(size).batchReadBlobs(request.build());
-              answer.getResponsesList().forEach(one -> keep(one, left));
-              return answer;
+              var response = stub(totalBytes).batchReadBlobs(request.build());
+              response.getResponsesList().forEach(entry -> verifyAndStore(entry, pendingDigests));
+              return response;
             });
-    if (!left.isEmpty()) {
-      throw new MissingBlobException(left.values().iterator().next().toString());
+    if (!pendingDigests.isEmpty()) {
+      throw new MissingBlobException(pendingDigests.values().iterator().next().toString());
     }
-    connection.received.add(size);
+    connection.bytesReceived.add(totalBytes);
   }
 
-  /// Content that is not what its digest promises is asked for again, like any failed call.
-  private void keep(Reapi.BatchReadBlobsResponse.Response one, Map<Reapi.Digest, Digest> left) {
-    Digest digest = left.get(one.getDigest());
+  /// Caches one blob of a batch response and removes it from `pendingDigests`. A digest mismatch is
+  /// retried like any other failed call.
+  private void verifyAndStore(Reapi.BatchReadBlobsResponse.Response entry, Map<Reapi.Digest, Digest> pendingDigests) {
+    Digest digest = pendingDigests.get(entry.getDigest());
     if (digest == null) {
       return;
     }
-    if (one.getStatus().getCode() == Status.Code.NOT_FOUND.value()) {
+    if (entry.getStatus().getCode() == Status.Code.NOT_FOUND.value()) {
       throw new MissingBlobException(digest.toString());
     }
-    requireOk(one.getStatus());
-    boolean compressed = one.getCompressor() == Reapi.Compressor.Value.ZSTD;
-    InputStream data = one.getData().newInput();
+    requireOk(entry.getStatus());
+    boolean compressed = entry.getCompressor() == Reapi.Compressor.Value.ZSTD;
+    InputStream data = entry.getData().newInput();
     try (InputStream in = compressed ? new ZstdInputStream(data) : data) {
-      // One byte more than was promised shows that it is something else.
+      // Read one extra byte, so that an oversized blob fails the digest check.
       byte[] content = in.readNBytes((int) digest.size() + 1);
       if (!Digest.of(content).equals(digest)) {
-        throw otherBytes(digest);
+        throw digestMismatch(digest);
       }
       Digest _ = store.put(content);
     } catch (IOException | MalformedInputException _) {
-      throw otherBytes(digest);
+      throw digestMismatch(digest);
     }
-    left.remove(one.getDigest());
+    pendingDigests.remove(entry.getDigest());
   }
 
-  /// What a call fails with that brought other bytes than it should: it is made again.
-  static StatusRuntimeException otherBytes(Digest digest) {
-    return GrpcRetrier.failure(Status.DATA_LOSS, "it sends other bytes than those of " + digest.hash());
+  /// Returns a retryable error for a download that does not match its digest.
+  static StatusRuntimeException digestMismatch(Digest digest) {
+    return GrpcRetrier.statusException(Status.DATA_LOSS, "it sends other bytes than those of " + digest.hash());
   }
 
-  private interface Move<T> {
-    void of(T content) throws InterruptedException;
+  private interface Transfer<T> {
+    void run(T item) throws InterruptedException;
   }
 
-  /// Moves content in many calls at once, each a stream or a batch; the first failure ends all.
-  private <T> void move(
-      Collection<T> all, Function<T, Digest> digest, Move<T> stream, Move<List<T>> batch)
+  /// Groups small blobs into batches, streams each large one, and runs these calls concurrently.
+  /// The first failure cancels the remaining calls.
+  private <T> void transferAll(
+      Collection<T> blobs, Function<T, Digest> digestOf, Transfer<T> streamTransfer, Transfer<List<T>> batchTransfer)
       throws InterruptedException {
     List<Callable<Boolean>> calls = new ArrayList<>();
-    List<T> small = new ArrayList<>();
-    long room = facts.batchBytes();
-    for (T each : all) {
-      long size = digest.apply(each).size() + FRAME;
-      if (size > facts.batchBytes()) {
-        calls.add(call(stream, each));
+    List<T> currentBatch = new ArrayList<>();
+    long freeBytes = capabilities.maxBatchBytes();
+    for (T blob : blobs) {
+      long size = digestOf.apply(blob).size() + BATCH_ENTRY_OVERHEAD_BYTES;
+      if (size > capabilities.maxBatchBytes()) {
+        calls.add(toCallable(streamTransfer, blob));
         continue;
       }
-      if (size > room) {
-        calls.add(call(batch, List.copyOf(small)));
-        small.clear();
-        room = facts.batchBytes();
+      if (size > freeBytes) {
+        calls.add(toCallable(batchTransfer, List.copyOf(currentBatch)));
+        currentBatch.clear();
+        freeBytes = capabilities.maxBatchBytes();
       }
-      small.add(each);
-      room -= size;
+      currentBatch.add(blob);
+      freeBytes -= size;
     }
-    if (!small.isEmpty()) {
-      calls.add(call(batch, small));
+    if (!currentBatch.isEmpty()) {
+      calls.add(toCallable(batchTransfer, currentBatch));
     }
-    ExecutorService threads =
-        Executors.newFixedThreadPool(CALLS_AT_ONCE, Thread.ofVirtual().factory());
+    ExecutorService executor =
+        Executors.newFixedThreadPool(MAX_CONCURRENT_CALLS, Thread.ofVirtual().factory());
     try {
-      CompletionService<Boolean> ended = new ExecutorCompletionService<>(threads);
+      CompletionService<Boolean> completionService = new ExecutorCompletionService<>(executor);
       for (Callable<Boolean> call : calls) {
-        var _ = ended.submit(call);
+        var _ = completionService.submit(call);
       }
       for (var _ : calls) {
-        boolean _ = ended.take().get();
+        boolean _ = completionService.take().get();
       }
     } catch (ExecutionException e) {
       switch (e.getCause()) {
@@ -239,23 +241,23 @@ record CasClient(GrpcConnection connection, RemoteCapabilities facts, CacheStore
         case null, default -> throw new IllegalStateException(e.getCause());
       }
     } finally {
-      var _ = threads.shutdownNow();
-      threads.close();
+      var _ = executor.shutdownNow();
+      executor.close();
     }
   }
 
-  private static <T> Callable<Boolean> call(Move<T> move, T content) {
+  private static <T> Callable<Boolean> toCallable(Transfer<T> transfer, T item) {
     return () -> {
-      move.of(content);
+      transfer.run(item);
       return true;
     };
   }
 
-  private ContentAddressableStorageBlockingStub stub(long bytes) {
-    return connection.stub(ContentAddressableStorageGrpc::newBlockingStub, bytes);
+  private ContentAddressableStorageBlockingStub stub(long expectedBytes) {
+    return connection.stub(ContentAddressableStorageGrpc::newBlockingStub, expectedBytes);
   }
 
-  static AsamanException unreadable(IOException e) {
+  static AsamanException cacheReadError(IOException e) {
     return AsamanException.badFile("the cache", "cannot be read", e, "run the command again");
   }
 }

@@ -24,88 +24,87 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// A connection to one server: its channel, the headers of every call, and what a failed call
-/// becomes.
+/// A gRPC channel to one server, with the headers, timeouts and retry handling for its calls.
 final class GrpcConnection implements AutoCloseable {
-  /// A slow line still carries this many bytes a second.
-  private static final long SLOWEST = 64 << 10;
+  /// The throughput of a slow network, used to scale timeouts with the size of a transfer.
+  private static final long MIN_BYTES_PER_SECOND = 64 << 10;
 
-  /// No message is larger, nor any batch.
-  private static final int LARGEST_MESSAGE = 64 << 20;
+  /// The size limit for inbound messages, including batches of blobs.
+  private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
-  final RemoteConnectionOptions access;
-  final RetryPolicy patience;
-  final GrpcRetrier retry;
+  final RemoteConnectionOptions options;
+  final RetryPolicy retryPolicy;
+  final GrpcRetrier retrier;
   private final ManagedChannel channel;
-  private final Channel calls;
+  private final Channel channelWithHeaders;
 
-  /// How many bytes of content went there and came from there, as it was before any compression.
-  final LongAdder sent = new LongAdder();
+  /// The total size of the uploaded blobs. Like [#bytesReceived], it counts uncompressed bytes.
+  final LongAdder bytesSent = new LongAdder();
 
-  final LongAdder received = new LongAdder();
+  final LongAdder bytesReceived = new LongAdder();
 
-  GrpcConnection(RemoteConnectionOptions access, String program, RetryPolicy patience) {
-    this.access = access;
-    this.patience = patience;
-    this.channel = channel(access);
-    this.retry =
+  GrpcConnection(RemoteConnectionOptions options, String program, RetryPolicy retryPolicy) {
+    this.options = options;
+    this.retryPolicy = retryPolicy;
+    this.channel = openChannel(options);
+    this.retrier =
         new GrpcRetrier(
-            access.toString(), patience, access.headers().values(), channel::resetConnectBackoff);
-    this.calls =
+            options.toString(), retryPolicy, options.headers().values(), channel::resetConnectBackoff);
+    this.channelWithHeaders =
         ClientInterceptors.intercept(
-            channel, MetadataUtils.newAttachHeadersInterceptor(headers(access, program)));
+            channel, MetadataUtils.newAttachHeadersInterceptor(buildHeaders(options, program)));
   }
 
-  private static ManagedChannel channel(RemoteConnectionOptions access) {
+  private static ManagedChannel openChannel(RemoteConnectionOptions options) {
     try {
       return Grpc.newChannelBuilderForAddress(
-              access.address().host(), access.address().port(), credentials(access))
-          .maxInboundMessageSize(LARGEST_MESSAGE)
+              options.address().host(), options.address().port(), loadCredentials(options))
+          .maxInboundMessageSize(MAX_MESSAGE_BYTES)
           .disableRetry()
           .build();
     } catch (IOException
         | IllegalArgumentException
         | ManagedChannelRegistry.ProviderNotFoundException e) {
-      String why = e instanceof IOException io ? ProblemFormatter.why(io) : String.valueOf(e.getMessage());
+      String reason = e instanceof IOException io ? ProblemFormatter.why(io) : String.valueOf(e.getMessage());
       throw new AsamanException(
           new Problem.RemoteFailed(
-              access.toString(),
-              "its certificates cannot be used (" + why.lines().findFirst().orElse("") + ")",
+              options.toString(),
+              "its certificates cannot be used (" + reason.lines().findFirst().orElse("") + ")",
               "name PEM files with --remote-ca, --remote-cert and --remote-key"),
           e);
     }
   }
 
-  private static ChannelCredentials credentials(RemoteConnectionOptions access) throws IOException {
-    if (!access.address().tls()) {
+  private static ChannelCredentials loadCredentials(RemoteConnectionOptions options) throws IOException {
+    if (!options.address().tls()) {
       return InsecureChannelCredentials.create();
     }
     TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
-    if (access.authorities().isPresent()) {
-      builder.trustManager(access.authorities().get().toFile());
+    if (options.caCertificates().isPresent()) {
+      builder.trustManager(options.caCertificates().get().toFile());
     }
-    if (access.certificate().isPresent()) {
-      File key = access.key().or(access::certificate).map(Path::toFile).orElseThrow();
-      builder.keyManager(access.certificate().get().toFile(), key);
+    if (options.clientCertificate().isPresent()) {
+      File key = options.clientKey().or(options::clientCertificate).map(Path::toFile).orElseThrow();
+      builder.keyManager(options.clientCertificate().get().toFile(), key);
     }
     return builder.build();
   }
 
-  private static Metadata headers(RemoteConnectionOptions access, String program) {
+  private static Metadata buildHeaders(RemoteConnectionOptions options, String program) {
     Metadata headers = new Metadata();
-    for (var header : access.headers().entrySet()) {
+    for (var header : options.headers().entrySet()) {
       headers.put(
           Metadata.Key.of(header.getKey(), Metadata.ASCII_STRING_MARSHALLER), header.getValue());
     }
-    String[] words = program.split(" ", 2);
+    String[] nameAndVersion = program.split(" ", 2);
     headers.put(
         Metadata.Key.of(
             "build.bazel.remote.execution.v2.requestmetadata-bin", Metadata.BINARY_BYTE_MARSHALLER),
         Reapi.RequestMetadata.newBuilder()
             .setToolDetails(
                 Reapi.ToolDetails.newBuilder()
-                    .setToolName(words[0])
-                    .setToolVersion(words.length > 1 ? words[1] : ""))
+                    .setToolName(nameAndVersion[0])
+                    .setToolVersion(nameAndVersion.length > 1 ? nameAndVersion[1] : ""))
             .setToolInvocationId(UUID.randomUUID().toString())
             .build()
             .toByteArray());
@@ -113,18 +112,19 @@ final class GrpcConnection implements AutoCloseable {
   }
 
   String instance() {
-    return access.address().instance();
+    return options.address().instance();
   }
 
-  /// A stub that may be used without a time limit.
-  <S extends AbstractStub<S>> S stub(Function<Channel, S> maker) {
-    return maker.apply(calls);
+  /// Creates a stub without a deadline.
+  <S extends AbstractStub<S>> S stub(Function<Channel, S> stubFactory) {
+    return stubFactory.apply(channelWithHeaders);
   }
 
-  /// A stub for one call that moves so many bytes.
-  <S extends AbstractStub<S>> S stub(Function<Channel, S> maker, long bytes) {
-    Duration limit = patience.answer().plusSeconds(bytes / SLOWEST);
-    return maker.apply(calls).withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
+  /// Creates a stub for a single call, with a deadline that allows for transferring
+  /// `expectedBytes`.
+  <S extends AbstractStub<S>> S stub(Function<Channel, S> stubFactory, long expectedBytes) {
+    Duration timeout = retryPolicy.callTimeout().plusSeconds(expectedBytes / MIN_BYTES_PER_SECOND);
+    return stubFactory.apply(channelWithHeaders).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

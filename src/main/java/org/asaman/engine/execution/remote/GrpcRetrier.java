@@ -13,90 +13,94 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 
-/// Calls of one server, made again where that can help, and worded in one line where it cannot.
+/// Retries a server's gRPC calls after transient errors, and turns permanent failures into one-line
+/// error messages.
 final class GrpcRetrier {
-  /// Calls that got no answer in time are not made more often: each takes a minute or more.
-  private static final int MOST_SLOW = 2;
+  /// Timeouts get fewer attempts than other errors, because each takes a minute or more.
+  private static final int MAX_ATTEMPTS_ON_TIMEOUT = 2;
 
-  private static final int LONGEST_SAYING = 200;
+  private static final int MAX_MESSAGE_LENGTH = 200;
 
-  /// Shorter words are in every message.
-  private static final int SHORTEST_SECRET = 8;
+  /// Shorter strings are not redacted, because they would match ordinary words in any message.
+  private static final int MIN_SECRET_LENGTH = 8;
 
-  private final String server;
-  private final RetryPolicy patience;
+  private final String serverName;
+  private final RetryPolicy policy;
   private final List<String> secrets;
   private final Runnable reconnect;
 
-  /// Whether it did not answer for as long as all attempts take: nobody waits that long again.
-  private volatile boolean gone;
+  /// True once a call has given up on an unavailable server. Later calls then fail without retries,
+  /// until one succeeds.
+  private volatile boolean serverDown;
 
-  /// @param secrets what no message may show, whatever the server says
-  /// @param reconnect makes the next call try to connect at once, however often that failed
-  GrpcRetrier(String server, RetryPolicy patience, Collection<String> secrets, Runnable reconnect) {
-    this.server = server;
+  /// @param secrets values to redact from error messages, in case the server echoes them
+  /// @param reconnect resets the channel's backoff, so that the next call connects immediately
+  GrpcRetrier(String serverName, RetryPolicy policy, Collection<String> secrets, Runnable reconnect) {
+    this.serverName = serverName;
     this.secrets =
         secrets.stream()
             .flatMap(secret -> Stream.concat(Stream.of(secret), Stream.of(secret.split(" "))))
-            .filter(secret -> secret.length() >= SHORTEST_SECRET)
+            .filter(secret -> secret.length() >= MIN_SECRET_LENGTH)
             .toList();
-    this.patience = patience;
+    this.policy = policy;
     this.reconnect = reconnect;
   }
 
-  GrpcRetrier with(RetryPolicy other) {
-    return new GrpcRetrier(server, other, secrets, reconnect);
+  GrpcRetrier withPolicy(RetryPolicy newPolicy) {
+    return new GrpcRetrier(serverName, newPolicy, secrets, reconnect);
   }
 
-  /// What the call gives, within the attempts that there are. The status that it throws decides
-  /// whether another attempt follows.
-  <T> T of(String what, ValueOrProblem.Step<T> call) throws InterruptedException {
+  /// Runs a call, and retries it after transient errors as often as the policy allows.
+  ///
+  /// @param callDescription names the request in error messages, such as "its capabilities"
+  <T> T execute(String callDescription, ValueOrProblem.Step<T> call) throws InterruptedException {
     for (int failures = 1; ; failures++) {
       try {
-        T made = call.run();
-        answered();
-        return made;
+        T result = call.run();
+        recordSuccess();
+        return result;
       } catch (StatusRuntimeException e) {
-        failed(what, e, failures);
+        backOffOrThrow(callDescription, e, failures);
       }
     }
   }
 
-  /// The server did what it was asked for.
-  void answered() {
-    gone = false;
+  /// Marks the server as reachable, so that failed calls are retried again.
+  void recordSuccess() {
+    serverDown = false;
   }
 
-  /// Waits before the next attempt.
+  /// Handles a failed call by sleeping until the next attempt is due.
   ///
-  /// @throws AsamanException when no further attempt would help
-  void failed(String what, StatusRuntimeException e, int failures) throws InterruptedException {
+  /// @param failures the number of failed attempts, including this one
+  /// @throws AsamanException if the error is permanent or no attempts remain
+  void backOffOrThrow(String callDescription, StatusRuntimeException e, int failures) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    int most =
+    int maxAttempts =
         switch (e.getStatus().getCode()) {
-          case UNAVAILABLE -> patience.away();
-          case DEADLINE_EXCEEDED -> Math.min(MOST_SLOW, patience.attempts());
-          default -> patience.attempts();
+          case UNAVAILABLE -> policy.maxAttemptsIfUnavailable();
+          case DEADLINE_EXCEEDED -> Math.min(MAX_ATTEMPTS_ON_TIMEOUT, policy.maxAttempts());
+          default -> policy.maxAttempts();
         };
-    if (gone || failures >= most || !mayPass(e)) {
-      gone = e.getStatus().getCode() == Status.Code.UNAVAILABLE;
-      throw refusal(what, e);
+    if (serverDown || failures >= maxAttempts || !isTransient(e)) {
+      serverDown = e.getStatus().getCode() == Status.Code.UNAVAILABLE;
+      throw toUserError(callDescription, e);
     }
-    patience.pause(failures);
+    policy.backOff(failures);
     reconnect.run();
   }
 
-  /// What a call fails with whose answer is not what it should be.
-  static StatusRuntimeException failure(Status status, String why) {
-    return status.withDescription(why).asRuntimeException();
+  /// Creates a gRPC error for a bad response, so that it is handled like a failed call.
+  static StatusRuntimeException statusException(Status status, String reason) {
+    return status.withDescription(reason).asRuntimeException();
   }
 
-  /// Whether the same call may succeed a little later.
-  static boolean mayPass(StatusRuntimeException e) {
+  /// Returns true if a retry may succeed.
+  static boolean isTransient(StatusRuntimeException e) {
     return switch (e.getStatus().getCode()) {
-      case UNAVAILABLE -> !isAboutCertificates(e);
+      case UNAVAILABLE -> !isTlsError(e);
       case DEADLINE_EXCEEDED,
           ABORTED,
           RESOURCE_EXHAUSTED,
@@ -109,7 +113,7 @@ final class GrpcRetrier {
     };
   }
 
-  private static boolean isAboutCertificates(Throwable e) {
+  private static boolean isTlsError(Throwable e) {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof SSLException || cause instanceof CertificateException) {
         return true;
@@ -118,65 +122,67 @@ final class GrpcRetrier {
     return false;
   }
 
-  /// The one line for a call that failed for good.
-  AsamanException refusal(String what, StatusRuntimeException e) {
+  /// Converts a permanent gRPC failure into a one-line error for the user.
+  AsamanException toUserError(String callDescription, StatusRuntimeException e) {
     Status status = e.getStatus();
-    String said = said(status);
-    String reason = said.isEmpty() ? "" : " (" + said + ")";
+    String serverMessage = extractMessage(status);
+    String reason = serverMessage.isEmpty() ? "" : " (" + serverMessage + ")";
     return switch (status.getCode()) {
       case UNAVAILABLE ->
-          isAboutCertificates(e)
-              ? problem(
+          isTlsError(e)
+              ? serverError(
                   "no trusted connection" + reason,
                   "name the authority of its certificate with --remote-ca, and your own with"
                       + " --remote-cert and --remote-key if it asks for one",
                   e)
-              : problem(
+              : serverError(
                   "does not answer" + reason, "is it running, and is grpc or grpcs right?", e);
       case DEADLINE_EXCEEDED ->
-          problem("gave no answer in time when asked for " + what, "run the command again", e);
+          serverError("gave no answer in time when asked for " + callDescription, "run the command again", e);
       case UNAUTHENTICATED ->
-          problem(
+          serverError(
               "does not accept the credentials" + reason,
               "renew them: --remote-header, or --remote-cert and --remote-key",
               e);
       case PERMISSION_DENIED ->
-          problem("does not allow this: " + what + reason, "ask who runs it", e);
+          serverError("does not allow this: " + callDescription + reason, "ask who runs it", e);
       case RESOURCE_EXHAUSTED ->
-          problem("has no room for more: " + what + reason, "try later, or ask who runs it", e);
-      case UNIMPLEMENTED -> problem("does not offer " + what + reason, "name another server", e);
+          serverError("has no room for more: " + callDescription + reason, "try later, or ask who runs it", e);
+      case UNIMPLEMENTED -> serverError("does not offer " + callDescription + reason, "name another server", e);
       case INTERNAL, UNKNOWN, DATA_LOSS, CANCELLED ->
-          problem("failed when asked for " + what + reason, "ask who runs it", e);
-      default -> problem("refuses " + what + reason, "", e);
+          serverError("failed when asked for " + callDescription + reason, "ask who runs it", e);
+      default -> serverError("refuses " + callDescription + reason, "", e);
     };
   }
 
-  AsamanException problem(String what, String hint, Throwable cause) {
-    return new AsamanException(new Problem.RemoteFailed(server, what, hint), cause);
+  AsamanException serverError(String message, String hint, Throwable cause) {
+    return new AsamanException(new Problem.RemoteFailed(serverName, message, hint), cause);
   }
 
-  AsamanException problem(String what, String hint) {
-    return new AsamanException(new Problem.RemoteFailed(server, what, hint));
+  AsamanException serverError(String message, String hint) {
+    return new AsamanException(new Problem.RemoteFailed(serverName, message, hint));
   }
 
-  /// What the server says of its refusal: its first line.
-  private String said(Status status) {
-    String text = Objects.requireNonNullElse(status.getDescription(), "").strip();
+  /// Returns the sanitized description of a status, or its root cause's message if the description
+  /// is uninformative.
+  private String extractMessage(Status status) {
+    String description = Objects.requireNonNullElse(status.getDescription(), "").strip();
     Throwable cause = status.getCause();
     while (cause != null && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    boolean vague = text.isEmpty() || text.equals("io exception");
-    String said = vague && cause != null && cause.getMessage() != null ? cause.getMessage() : text;
-    return quoted(said);
+    boolean isGeneric = description.isEmpty() || description.equals("io exception");
+    String serverMessage = isGeneric && cause != null && cause.getMessage() != null ? cause.getMessage() : description;
+    return sanitize(serverMessage);
   }
 
-  /// What came from the server as it may be shown: its first line, not too long, without secrets.
-  String quoted(String text) {
+  /// Makes text from the server safe to print: keeps the first line, redacts secrets and limits the
+  /// length.
+  String sanitize(String text) {
     String line = text.lines().findFirst().orElse("");
     for (String secret : secrets) {
       line = line.replace(secret, "***");
     }
-    return PrintableText.cut(line, LONGEST_SAYING);
+    return PrintableText.cut(line, MAX_MESSAGE_LENGTH);
   }
 }

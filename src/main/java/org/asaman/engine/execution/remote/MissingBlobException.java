@@ -1,10 +1,10 @@
 package org.asaman.engine.execution.remote;
 
-/// A server does not have, or no longer has, content that is needed.
+/// Thrown if a server lacks a required blob, for example after evicting it.
 final class MissingBlobException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  MissingBlobException(String which) {
-    super(which);
+  MissingBlobException(String message) {
+    super(message);
   }
 }

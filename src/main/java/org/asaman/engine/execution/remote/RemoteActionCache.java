@@ -20,69 +20,69 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// The action cache of a server.
+/// Reads and writes a server's action cache.
 ///
-/// Where it only shares results a failure of it is told once, and the run goes on without it.
+/// If the server is used only as a cache, a failure causes one warning and the run continues
+/// without it.
 public final class RemoteActionCache {
   private final RemoteServer server;
-  private final boolean needed;
+  private final boolean required;
   private final Consumer<String> warnings;
-  private final AtomicBoolean unusable = new AtomicBoolean();
-  private final AtomicBoolean keepsOwn;
+  private final AtomicBoolean disabled = new AtomicBoolean();
+  private final AtomicBoolean readOnly;
 
-  /// Actions whose results the server has.
-  final Set<Digest> there = ConcurrentHashMap.newKeySet();
+  final Set<Digest> actionsCachedOnServer = ConcurrentHashMap.newKeySet();
 
-  /// @param needed whether the run cannot go on without the server
-  RemoteActionCache(RemoteServer server, boolean needed, Consumer<String> warnings) {
+  /// @param required true if a failed lookup should fail the run instead of causing a warning
+  RemoteActionCache(RemoteServer server, boolean required, Consumer<String> warnings) {
     this.server = server;
-    this.needed = needed;
+    this.required = required;
     this.warnings = warnings;
-    this.keepsOwn = new AtomicBoolean(!server.facts.takesResults());
+    this.readOnly = new AtomicBoolean(!server.capabilities.allowsCacheUpdates());
   }
 
-  /// What tells the server from others.
-  String from() {
-    RemoteConnectionOptions access = server.connection.access;
-    return access + "\n" + access.properties();
+  /// Returns the server's URL and platform properties, which identify it in local cache keys.
+  String serverIdentity() {
+    RemoteConnectionOptions options = server.connection.options;
+    return options + "\n" + options.platformProperties();
   }
 
-  /// The result of an action, if the server has one and all that it names could be had: that is in
-  /// the store then.
+  /// Looks up an action's result and downloads its files into the local cache. Returns empty if the
+  /// server has no successful result, or if its files are unavailable.
   Optional<ActionResult> get(Action action) throws InterruptedException {
-    if (unusable.get()) {
+    if (disabled.get()) {
       return Optional.empty();
     }
     try {
-      Digest digest = server.sent(action).digest();
-      Optional<Reapi.ActionResult> told = ask(digest);
-      if (told.isEmpty() || told.get().getExitCode() != 0) {
-        return Optional.empty(); // what failed there may succeed here
+      Digest actionDigest = server.serializeAction(action).digest();
+      Optional<Reapi.ActionResult> remoteResult = getActionResult(actionDigest);
+      if (remoteResult.isEmpty() || remoteResult.get().getExitCode() != 0) {
+        return Optional.empty(); // An action that failed elsewhere may succeed here.
       }
-      ActionResult result = server.results.take(told.get());
-      there.add(digest);
+      ActionResult result = server.resultDownloader.download(remoteResult.get());
+      actionsCachedOnServer.add(actionDigest);
       return Optional.of(result);
     } catch (MissingBlobException _) {
-      return Optional.empty(); // evicted: as if there were no result
+      return Optional.empty(); // Treat evicted outputs as a cache miss.
     } catch (AsamanException e) {
-      if (needed) {
+      if (required) {
         throw e;
       }
-      if (unusable.compareAndSet(false, true)) {
+      if (disabled.compareAndSet(false, true)) {
         warnings.accept("building without shared results: " + ProblemFormatter.oneLine(e.problem()));
       }
       return Optional.empty();
     }
   }
 
-  private Optional<Reapi.ActionResult> ask(Digest digest) throws InterruptedException {
+  private Optional<Reapi.ActionResult> getActionResult(Digest actionDigest) throws InterruptedException {
     Reapi.GetActionResultRequest request =
         Reapi.GetActionResultRequest.newBuilder()
             .setInstanceName(server.connection.instance())
-            .setActionDigest(DigestProtos.message(digest))
+            .setActionDigest(DigestProtos.message(actionDigest))
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
             .build();
-    return server.retry.of(
+    return server.retrier.execute(
         "a result",
         () -> {
           try {
@@ -96,28 +96,29 @@ public final class RemoteActionCache {
         });
   }
 
-  /// Shares a result with all that it names, where that can be.
+  /// Uploads a successful result and its files, if the server accepts results. A failed upload
+  /// causes one warning and disables further uploads.
   void put(Action action, ActionResult result) throws InterruptedException {
-    UploadBlob sent = server.sent(action);
-    if (keepsOwn.get() || unusable.get() || result.exitCode() != 0 || !there.add(sent.digest())) {
+    UploadBlob actionBlob = server.serializeAction(action);
+    if (readOnly.get() || disabled.get() || result.exitCode() != 0 || !actionsCachedOnServer.add(actionBlob.digest())) {
       return;
     }
     CacheStore store = server.store;
-    List<UploadBlob> content = new ArrayList<>(List.of(sent, UploadBlob.of(action.command(), store)));
-    content.add(UploadBlob.of(result.log(), store));
-    result.outputs().forEach(file -> content.add(UploadBlob.of(file.digest(), store)));
+    List<UploadBlob> blobs = new ArrayList<>(List.of(actionBlob, UploadBlob.of(action.command(), store)));
+    blobs.add(UploadBlob.of(result.log(), store));
+    result.outputs().forEach(file -> blobs.add(UploadBlob.of(file.digest(), store)));
     Reapi.UpdateActionResultRequest request =
         Reapi.UpdateActionResultRequest.newBuilder()
             .setInstanceName(server.connection.instance())
-            .setActionDigest(DigestProtos.message(sent.digest()))
+            .setActionDigest(DigestProtos.message(actionBlob.digest()))
             .setActionResult(result.toMessage())
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
             .build();
     try {
-      server.uploads.ensure(content);
-      var _ = server.retry.of("taking a result", () -> stub().updateActionResult(request));
+      server.uploader.uploadMissing(blobs);
+      var _ = server.retrier.execute("taking a result", () -> stub().updateActionResult(request));
     } catch (AsamanException e) {
-      if (keepsOwn.compareAndSet(false, true) && !unusable.get()) {
+      if (readOnly.compareAndSet(false, true) && !disabled.get()) {
         warnings.accept("results are not shared: " + ProblemFormatter.oneLine(e.problem()));
       }
     }

@@ -3,34 +3,34 @@ package org.asaman.engine.execution.remote;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/// Where a server of the Remote Execution API is: `grpc[s]://HOST:PORT[/INSTANCE]`.
+/// The URL of a Remote Execution API server: `grpc[s]://HOST:PORT[/INSTANCE]`.
 ///
-/// @param tls whether the connection is encrypted and the server's certificate checked
+/// @param tls true for `grpcs`, which encrypts the connection and verifies the server's certificate
 public record RemoteAddress(boolean tls, String host, int port, String instance) {
-  private static final String FORM = "write grpc://HOST:PORT or grpcs://HOST:PORT[/INSTANCE]";
+  private static final String FORMAT_HINT = "write grpc://HOST:PORT or grpcs://HOST:PORT[/INSTANCE]";
 
-  /// Reads an address.
+  /// Parses a server URL.
   ///
-  /// @throws IllegalArgumentException with what is wrong with it, in a few words
+  /// @throws IllegalArgumentException if the URL is invalid, with a short reason as its message
   public static RemoteAddress parse(String text) {
     URI uri;
     try {
       uri = new URI(text);
     } catch (URISyntaxException _) {
-      throw new IllegalArgumentException("is not an address: " + FORM);
+      throw new IllegalArgumentException("is not an address: " + FORMAT_HINT);
     }
     String scheme = String.valueOf(uri.getScheme());
     if (!scheme.equals("grpc") && !scheme.equals("grpcs")) {
-      throw new IllegalArgumentException("is not the address of such a server: " + FORM);
+      throw new IllegalArgumentException("is not the address of such a server: " + FORMAT_HINT);
     }
     if (uri.getRawUserInfo() != null) {
       throw new IllegalArgumentException("holds credentials: give them as a header");
     }
     if (uri.getHost() == null || uri.getPort() < 1 || uri.getPort() > 65_535) {
-      throw new IllegalArgumentException("has no host and port: " + FORM);
+      throw new IllegalArgumentException("has no host and port: " + FORMAT_HINT);
     }
     if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
-      throw new IllegalArgumentException("has more than an instance: " + FORM);
+      throw new IllegalArgumentException("has more than an instance: " + FORMAT_HINT);
     }
     String instance = uri.getPath().replaceAll("^/|/$", "");
     return new RemoteAddress(scheme.equals("grpcs"), uri.getHost(), uri.getPort(), instance);

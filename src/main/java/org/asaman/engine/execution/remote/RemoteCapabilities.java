@@ -4,65 +4,65 @@ import build.bazel.remote.execution.v2.CapabilitiesGrpc;
 import build.bazel.remote.execution.v2.Reapi;
 import build.bazel.semver.SemVer;
 
-/// What a server says that it can do (REAPI, GetCapabilities), as far as it matters here.
+/// The parts of a server's REAPI `GetCapabilities` response that asaman uses.
 ///
-/// @param batchBytes how much content a batch may hold
-/// @param zstdBatches whether uploads in batches may be
-/// @param takesResults whether clients may put results into its action cache
+/// @param maxBlobBytes 0 if there is no limit
+/// @param supportsZstd true if streams and batch downloads may be compressed
+/// @param allowsCacheUpdates true if clients may write to the action cache
 record RemoteCapabilities(
-    long batchBytes,
-    long largestBlob,
-    boolean zstdStreams,
-    boolean zstdBatches,
-    boolean takesResults) {
-  /// What a gRPC message may hold by default is 4 MiB; digests and their frames take some of it.
-  private static final long DEFAULT_BATCH = 4_000_000;
+    long maxBatchBytes,
+    long maxBlobBytes,
+    boolean supportsZstd,
+    boolean supportsZstdBatchUploads,
+    boolean allowsCacheUpdates) {
+  /// Leaves room for digests and framing below gRPC's default message limit of 4 MiB.
+  private static final long DEFAULT_BATCH_BYTES = 4_000_000;
 
-  /// Batches of more than this gain nothing.
-  private static final long LARGEST_BATCH = 16_000_000;
+  /// Caps the server's own limit, because larger batches gain nothing.
+  private static final long MAX_BATCH_BYTES = 16_000_000;
 
-  /// Asks a server, and refuses one that cannot serve.
+  /// Queries a server's capabilities, and throws unless it supports REAPI v2 and SHA-256.
   ///
-  /// @param executes whether it has to execute actions
-  static RemoteCapabilities ask(GrpcConnection connection, boolean executes) throws InterruptedException {
-    GrpcRetrier retry = connection.retry.with(connection.patience.hasty());
+  /// @param requireExecution true to also reject a server that is only a cache
+  static RemoteCapabilities query(GrpcConnection connection, boolean requireExecution) throws InterruptedException {
+    GrpcRetrier retrier = connection.retrier.withPolicy(connection.retryPolicy.failFast());
     Reapi.GetCapabilitiesRequest request =
         Reapi.GetCapabilitiesRequest.newBuilder().setInstanceName(connection.instance()).build();
-    Reapi.ServerCapabilities told =
-        retry.of(
+    Reapi.ServerCapabilities capabilities =
+        retrier.execute(
             "its capabilities",
             () -> connection.stub(CapabilitiesGrpc::newBlockingStub, 0).getCapabilities(request));
-    Reapi.CacheCapabilities cache = told.getCacheCapabilities();
-    if (!isVersion2(told)) {
-      throw retry.problem("does not support version 2 of the Remote Execution API", "");
+    Reapi.CacheCapabilities cache = capabilities.getCacheCapabilities();
+    if (!supportsVersion2(capabilities)) {
+      throw retrier.serverError("does not support version 2 of the Remote Execution API", "");
     }
     if (!cache.getDigestFunctionsList().contains(Reapi.DigestFunction.Value.SHA256)) {
-      throw retry.problem("does not support SHA-256", "name another server");
+      throw retrier.serverError("does not support SHA-256", "name another server");
     }
-    Reapi.ExecutionCapabilities execution = told.getExecutionCapabilities();
-    if (executes && !execution.getExecEnabled()) {
-      throw retry.problem(
+    Reapi.ExecutionCapabilities execution = capabilities.getExecutionCapabilities();
+    if (requireExecution && !execution.getExecEnabled()) {
+      throw retrier.serverError(
           "cannot build, it only shares results", "use it with --remote-cache instead");
     }
-    if (executes
+    if (requireExecution
         && execution.getDigestFunction() != Reapi.DigestFunction.Value.SHA256
         && !execution.getDigestFunctionsList().contains(Reapi.DigestFunction.Value.SHA256)) {
-      throw retry.problem("cannot build with SHA-256", "name another server");
+      throw retrier.serverError("cannot build with SHA-256", "name another server");
     }
-    long batch = cache.getMaxBatchTotalSizeBytes();
+    long serverBatchLimit = cache.getMaxBatchTotalSizeBytes();
     return new RemoteCapabilities(
-        batch <= 0 ? DEFAULT_BATCH : Math.min(batch, LARGEST_BATCH),
+        serverBatchLimit <= 0 ? DEFAULT_BATCH_BYTES : Math.min(serverBatchLimit, MAX_BATCH_BYTES),
         cache.getMaxCasBlobSizeBytes(),
         cache.getSupportedCompressorsList().contains(Reapi.Compressor.Value.ZSTD),
         cache.getSupportedBatchUpdateCompressorsList().contains(Reapi.Compressor.Value.ZSTD),
         cache.getActionCacheUpdateCapabilities().getUpdateEnabled());
   }
 
-  /// Servers that state no version are taken at their word that they speak this one.
-  private static boolean isVersion2(Reapi.ServerCapabilities told) {
-    SemVer low = told.getLowApiVersion();
-    SemVer high = told.getHighApiVersion();
-    return (!told.hasLowApiVersion() || low.getMajor() <= 2)
-        && (!told.hasHighApiVersion() || high.getMajor() >= 2);
+  /// Returns true if the server supports REAPI v2, which is assumed if it reports no version.
+  private static boolean supportsVersion2(Reapi.ServerCapabilities capabilities) {
+    SemVer low = capabilities.getLowApiVersion();
+    SemVer high = capabilities.getHighApiVersion();
+    return (!capabilities.hasLowApiVersion() || low.getMajor() <= 2)
+        && (!capabilities.hasHighApiVersion() || high.getMajor() >= 2);
   }
 }

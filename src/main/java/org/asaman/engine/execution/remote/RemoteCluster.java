@@ -13,47 +13,46 @@ import org.asaman.engine.toolchain.python.PythonLibraryPath;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 
-/// A server of the Remote Execution API with its workers, or only what it shares.
+/// A Remote Execution API server, used either to run actions on its workers or only as a cache.
 public final class RemoteCluster implements AutoCloseable {
   private final RemoteServer server;
-  private final Use use;
+  private final Usage usage;
   private final Consumer<String> warnings;
-  private final RemoteActionCache results;
-  private final OnceMap<Expected, Workplace> workplaces = new OnceMap<>();
+  private final RemoteActionCache actionCache;
+  private final OnceMap<WorkerRequirements, ProbedWorkers> probedWorkers = new OnceMap<>();
 
-  /// What a server is used for.
+  /// Describes how a run uses the server.
   ///
-  /// @param executes whether it evaluates actions, or only shares their results
-  /// @param cachePolicy whether it evaluates also what it has evaluated before
-  public record Use(boolean executes, CachePolicy cachePolicy, int jobs) {}
+  /// @param executesActions true for remote execution, false for remote caching only
+  /// @param cachePolicy decides whether the server may return a cached result instead of executing
+  public record Usage(boolean executesActions, CachePolicy cachePolicy, int jobs) {}
 
-  /// What the machines that evaluate actions have to have in common with this one.
+  /// The interpreter and files that remote workers must have in common with this machine.
   ///
-  /// @param files of this machine that they must have too, where no root travels with the actions
-  public record Expected(
-      String interpreter, PythonLibraryPath libraryPath, List<Path> files, Optional<RootfsDirectory> root) {}
+  /// @param files local files that must be identical on the workers if actions have no rootfs
+  public record WorkerRequirements(
+      String interpreter, PythonLibraryPath libraryPath, List<Path> files, Optional<RootfsDirectory> rootfs) {}
 
-  /// Workers that were looked at.
-  private record Workplace(ActionExecutor executor, SystemToolchain toolchains) {}
+  /// The executor and system toolchain of workers that passed the [RemoteWorkerProbe].
+  private record ProbedWorkers(ActionExecutor executor, SystemToolchain toolchain) {}
 
-  RemoteCluster(RemoteServer server, Use use, Consumer<String> warnings) {
+  RemoteCluster(RemoteServer server, Usage usage, Consumer<String> warnings) {
     this.server = server;
-    this.use = use;
+    this.usage = usage;
     this.warnings = warnings;
-    this.results = new RemoteActionCache(server, use.executes(), warnings);
+    this.actionCache = new RemoteActionCache(server, usage.executesActions(), warnings);
   }
 
-  /// Connects to a server and asks what it can do.
+  /// Connects to a server and checks its capabilities.
   ///
-  /// @param program name and version of this program, which the server is told
-  /// @param warnings gets what the user should know
+  /// @param program asaman's name and version, sent as request metadata
   public static RemoteCluster connect(
-      RemoteConnectionOptions access, Use use, String program, CacheStore store, Consumer<String> warnings)
+      RemoteConnectionOptions options, Usage usage, String program, CacheStore store, Consumer<String> warnings)
       throws InterruptedException {
-    GrpcConnection connection = new GrpcConnection(access, program, RetryPolicy.USUAL);
+    GrpcConnection connection = new GrpcConnection(options, program, RetryPolicy.DEFAULT);
     try {
-      RemoteCapabilities facts = RemoteCapabilities.ask(connection, use.executes());
-      return new RemoteCluster(new RemoteServer(connection, facts, store), use, warnings);
+      RemoteCapabilities capabilities = RemoteCapabilities.query(connection, usage.executesActions());
+      return new RemoteCluster(new RemoteServer(connection, capabilities, store), usage, warnings);
     } catch (RuntimeException | InterruptedException e) {
       connection.close();
       throw e;
@@ -61,55 +60,56 @@ public final class RemoteCluster implements AutoCloseable {
   }
 
   public String name() {
-    return server.connection.access.toString();
+    return server.connection.options.toString();
   }
 
-  public long sent() {
-    return server.connection.sent.sum();
+  public long bytesSent() {
+    return server.connection.bytesSent.sum();
   }
 
-  public long received() {
-    return server.connection.received.sum();
+  public long bytesReceived() {
+    return server.connection.bytesReceived.sum();
   }
 
-  public RemoteActionCache results() {
-    return results;
+  public RemoteActionCache actionCache() {
+    return actionCache;
   }
 
-  /// Whether it evaluates actions; else that is done here.
-  public boolean executes() {
-    return use.executes();
+  /// Returns true if actions run on the server, and false if it is only a cache.
+  public boolean executesActions() {
+    return usage.executesActions();
   }
 
-  public ActionExecutor executor(Expected expected) {
-    return (action, phases) -> look(expected).executor().execute(action, phases);
+  public ActionExecutor executor(WorkerRequirements requirements) {
+    return (action, observer) -> probeWorkers(requirements).executor().execute(action, observer);
   }
 
-  /// What identifies all that native builds use of the workers' own system.
-  public SystemToolchain toolchains(Expected expected) {
-    return look(expected).toolchains();
+  /// Returns the identity of the workers' system toolchain, which native builds depend on.
+  public SystemToolchain toolchain(WorkerRequirements requirements) {
+    return probeWorkers(requirements).toolchain();
   }
 
-  /// Once in a run for each interpreter and root, before anything is built there.
-  private Workplace look(Expected expected) {
-    return workplaces.get(
-        expected,
+  /// Checks that the workers meet the requirements before anything is built on them. The probe runs
+  /// once per run for each interpreter and rootfs.
+  private ProbedWorkers probeWorkers(WorkerRequirements requirements) {
+    return probedWorkers.get(
+        requirements,
         () -> {
-          Optional<RootfsManifest> root =
-              expected.root().map(folder -> RootfsManifest.read(folder, server.store));
+          Optional<RootfsManifest> rootfs =
+              requirements.rootfs().map(folder -> RootfsManifest.read(folder, server.store));
           try {
-            SystemToolchain toolchains =
-                new RemoteWorkerProbe(server, executor(root, CachePolicy.REFRESH), warnings)
-                    .look(expected, root);
-            return new Workplace(executor(root, use.cachePolicy()), toolchains);
+            SystemToolchain toolchain =
+                new RemoteWorkerProbe(server, createExecutor(rootfs, CachePolicy.REFRESH), warnings)
+                    .probe(requirements, rootfs);
+            return new ProbedWorkers(createExecutor(rootfs, usage.cachePolicy()), toolchain);
           } catch (InterruptedException _) {
             throw ParallelTasks.cancelled("interrupted while workers were looked at");
           }
         });
   }
 
-  private ActionExecutor executor(Optional<RootfsManifest> root, CachePolicy cachePolicy) {
-    return new RemoteExecutor(server, root, results, cachePolicy, use.jobs());
+  private ActionExecutor createExecutor(Optional<RootfsManifest> rootfs, CachePolicy cachePolicy) {
+    return new RemoteExecutor(server, rootfs, actionCache, cachePolicy, usage.jobs());
   }
 
   @Override

@@ -4,23 +4,23 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/// How a server is reached: where it is, and what it is shown.
+/// The URL, credentials and platform properties for a Remote Execution API server.
 ///
 /// @param headers sent with every call; their values are secrets and are never printed
-/// @param authorities the certificates that the server's is checked against; empty for those that
-///   the Java platform trusts
-/// @param certificate the client's own certificate, and `key` its private key, both as PEM
-/// @param properties platform properties that every action gets on its way there
+/// @param caCertificates used to verify the server's certificate; empty for Java's trust store
+/// @param clientCertificate a PEM file for mutual TLS
+/// @param clientKey the PEM file with the private key of `clientCertificate`
+/// @param platformProperties added to every action that is sent to the server
 public record RemoteConnectionOptions(
     RemoteAddress address,
     SortedMap<String, String> headers,
-    Optional<Path> authorities,
-    Optional<Path> certificate,
-    Optional<Path> key,
-    SortedMap<String, String> properties) {
+    Optional<Path> caCertificates,
+    Optional<Path> clientCertificate,
+    Optional<Path> clientKey,
+    SortedMap<String, String> platformProperties) {
 
-  public RemoteConnectionOptions withAuthorities(Optional<Path> others) {
-    return new RemoteConnectionOptions(address, headers, others, certificate, key, properties);
+  public RemoteConnectionOptions withCaCertificates(Optional<Path> newCaCertificates) {
+    return new RemoteConnectionOptions(address, headers, newCaCertificates, clientCertificate, clientKey, platformProperties);
   }
 
   @Override

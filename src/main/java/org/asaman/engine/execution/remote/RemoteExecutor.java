@@ -11,53 +11,55 @@ import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.digest.Digest;
 
-/// Evaluates actions on the workers of a server.
+/// Executes actions on a server's workers.
 ///
-/// @param cachePolicy whether what the server has evaluated before is evaluated again
-/// @param jobs how many actions may wait for each other
+/// @param cachePolicy decides whether the server may return a cached result instead of executing
+/// @param jobs the number of concurrent actions; they may queue behind each other, so a queued
+///   action gets this multiple of its timeout
 record RemoteExecutor(
     RemoteServer server,
-    Optional<RootfsManifest> root,
-    RemoteActionCache results,
+    Optional<RootfsManifest> rootfs,
+    RemoteActionCache actionCache,
     CachePolicy cachePolicy,
     int jobs)
     implements ActionExecutor {
 
   @Override
-  public ActionResult execute(Action action, ActionExecutor.Observer phases) throws InterruptedException {
-    UploadBlob sent = server.sent(action);
-    Optional<RootfsManifest> sentRoot = root.filter(_ -> server.sendsRoot(action));
-    Duration limit = action.timeout();
-    boolean again = cachePolicy == CachePolicy.REFRESH;
+  public ActionResult execute(Action action, ActionExecutor.Observer observer) throws InterruptedException {
+    UploadBlob actionBlob = server.serializeAction(action);
+    Optional<RootfsManifest> rootfsToUpload = rootfs.filter(_ -> server.needsRootfsUpload(action));
+    Duration timeout = action.timeout();
+    boolean skipCacheLookup = cachePolicy == CachePolicy.REFRESH;
     for (int failures = 1; ; failures++) {
       try {
-        phases.phase("upload");
-        server.uploads.ensure(action, sent, sentRoot);
-        RemoteOperation execution =
+        observer.phase("upload");
+        server.uploader.uploadAction(action, actionBlob, rootfsToUpload);
+        RemoteOperation operation =
             new RemoteOperation(
-                server.connection, sent.digest(), again, limit, limit.multipliedBy(jobs), phases);
-        Optional<Reapi.ExecuteResponse> response = execution.run();
+                server.connection, actionBlob.digest(), skipCacheLookup, timeout, timeout.multipliedBy(jobs), observer);
+        Optional<Reapi.ExecuteResponse> response = operation.run();
         if (response.isEmpty()) {
-          Digest log = server.store.put(new byte[0]);
-          return new ActionResult(List.of(), TIMED_OUT, log, ActionResult.ELSEWHERE, 0);
+          Digest emptyLog = server.store.put(new byte[0]);
+          return new ActionResult(List.of(), TIMED_OUT, emptyLog, ActionResult.ELSEWHERE, 0);
         }
         if (response.get().getResult().getExitCode() != 0
             && response.get().getCachedResult()
-            && !again) {
-          again = true; // what failed once may have failed for want of memory
+            && !skipCacheLookup) {
+          // Re-execute a cached failure, since the worker may just have run out of memory.
+          skipCacheLookup = true;
           continue;
         }
-        phases.phase("download");
-        ActionResult result = server.results.take(response.get().getResult());
-        results.there.add(sent.digest());
+        observer.phase("download");
+        ActionResult result = server.resultDownloader.download(response.get().getResult());
+        actionCache.actionsCachedOnServer.add(actionBlob.digest());
         return result;
       } catch (MissingBlobException e) {
-        // Content was there when it was asked for, and is not any more.
-        server.uploads.forget();
-        again = true;
-        server.retry.failed(
+        // The server has lost a blob that it had earlier, so upload and execute again.
+        server.uploader.invalidate();
+        skipCacheLookup = true;
+        server.retrier.backOffOrThrow(
             "content that it had a moment ago",
-            GrpcRetrier.failure(Status.ABORTED, String.valueOf(e.getMessage())),
+            GrpcRetrier.statusException(Status.ABORTED, String.valueOf(e.getMessage())),
             failures);
       }
     }

@@ -24,68 +24,68 @@ import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.action.DigestProtos;
 import org.asaman.formats.digest.Digest;
 
-/// One action on its way through a server: Execute, and WaitExecution whenever the stream breaks or
-/// falls silent, until the operation is done or its time is over.
+/// Tracks the remote execution of one action until it finishes or times out. Starts it with
+/// `Execute`, and reattaches with `WaitExecution` whenever the stream breaks or goes idle.
 final class RemoteOperation {
-  /// A stream that lived this long was a good one: failures before it do not count any more.
-  private static final Duration GOOD = Duration.ofMinutes(1);
+  /// A stream that stays open longer than this resets the failure count.
+  private static final Duration HEALTHY_STREAM_DURATION = Duration.ofMinutes(1);
 
-  private static final Metadata.Key<com.google.rpc.Status> DETAILS =
+  private static final Metadata.Key<com.google.rpc.Status> STATUS_DETAILS_KEY =
       Metadata.Key.of(
           "grpc-status-details-bin",
           ProtoLiteUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
 
-  private static final String RESPONSE = "build.bazel.remote.execution.v2.ExecuteResponse";
+  private static final String EXECUTE_RESPONSE_TYPE = "build.bazel.remote.execution.v2.ExecuteResponse";
 
   private final GrpcConnection connection;
-  private final Digest action;
-  private final boolean anew;
-  private final ActionExecutor.Observer phases;
-  private final Duration limit;
-  private final Duration limitWithQueue;
+  private final Digest actionDigest;
+  private final boolean skipCacheLookup;
+  private final ActionExecutor.Observer observer;
+  private final Duration executionTimeout;
+  private final Duration timeoutIncludingQueue;
 
-  private String name = "";
+  private String operationName = "";
   private String phase = "";
   private int failures;
   private int restarts;
   private Instant deadline;
   private boolean executing;
 
-  /// @param anew whether a result that the server has already is no answer
-  /// @param limitWithQueue how long it may take where the server does not say when it runs
+  /// @param executionTimeout counts from when the server reports that the action is executing
+  /// @param timeoutIncludingQueue applies until that report, which some servers never send
   RemoteOperation(
       GrpcConnection connection,
-      Digest action,
-      boolean anew,
-      Duration limit,
-      Duration limitWithQueue,
-      ActionExecutor.Observer phases) {
+      Digest actionDigest,
+      boolean skipCacheLookup,
+      Duration executionTimeout,
+      Duration timeoutIncludingQueue,
+      ActionExecutor.Observer observer) {
     this.connection = connection;
-    this.action = action;
-    this.anew = anew;
-    this.phases = phases;
-    this.limit = limit;
-    this.limitWithQueue = limitWithQueue;
-    this.deadline = Instant.now().plus(limitWithQueue);
+    this.actionDigest = actionDigest;
+    this.skipCacheLookup = skipCacheLookup;
+    this.observer = observer;
+    this.executionTimeout = executionTimeout;
+    this.timeoutIncludingQueue = timeoutIncludingQueue;
+    this.deadline = Instant.now().plus(timeoutIncludingQueue);
   }
 
-  /// What the server answers; empty when the action's time was over.
+  /// Executes the action and returns the server's response, or empty if the action timed out.
   ///
-  /// @throws MissingBlob when the server lacks some of the action's content
+  /// @throws MissingBlobException if the server lacks one of the action's inputs
   Optional<Reapi.ExecuteResponse> run() throws InterruptedException {
     try {
       while (Instant.now().isBefore(deadline)) {
-        Instant began = Instant.now();
+        Instant startTime = Instant.now();
         try {
-          Optional<Reapi.ExecuteResponse> response = follow();
+          Optional<Reapi.ExecuteResponse> response = awaitResponse();
           if (response.isPresent()) {
-            return response.filter(answer -> answer.getStatus().getCode() == 0);
+            return response.filter(reply -> reply.getStatus().getCode() == 0);
           }
-          if (name.isEmpty() && Instant.now().isBefore(deadline)) {
-            throw GrpcRetrier.failure(Status.UNAVAILABLE, "it says nothing of the build");
+          if (operationName.isEmpty() && Instant.now().isBefore(deadline)) {
+            throw GrpcRetrier.statusException(Status.UNAVAILABLE, "it says nothing of the build");
           }
         } catch (StatusRuntimeException e) {
-          failed(e, began);
+          handleFailure(e, startTime);
         }
       }
       return Optional.empty();
@@ -94,30 +94,31 @@ final class RemoteOperation {
     }
   }
 
-  private BlockingClientCall<?, Operation> open() {
+  private BlockingClientCall<?, Operation> openStream() {
     ExecutionGrpc.ExecutionBlockingV2Stub stub = connection.stub(ExecutionGrpc::newBlockingV2Stub);
-    return name.isEmpty()
+    return operationName.isEmpty()
         ? stub.execute(
             Reapi.ExecuteRequest.newBuilder()
                 .setInstanceName(connection.instance())
-                .setActionDigest(DigestProtos.message(action))
-                .setSkipCacheLookup(anew)
+                .setActionDigest(DigestProtos.message(actionDigest))
+                .setSkipCacheLookup(skipCacheLookup)
                 .build())
-        : stub.waitExecution(Reapi.WaitExecutionRequest.newBuilder().setName(name).build());
+        : stub.waitExecution(Reapi.WaitExecutionRequest.newBuilder().setName(operationName).build());
   }
 
-  /// Reads a stream until the operation is done; empty when it fell silent.
-  private Optional<Reapi.ExecuteResponse> follow() throws InterruptedException {
-    BlockingClientCall<?, Operation> stream = open();
+  /// Opens a stream and reads updates until the operation is done. Returns empty if the stream goes
+  /// idle or the deadline passes.
+  private Optional<Reapi.ExecuteResponse> awaitResponse() throws InterruptedException {
+    BlockingClientCall<?, Operation> stream = openStream();
     try {
       while (true) {
-        Operation operation = next(stream);
-        name = operation.getName();
-        connection.retry.answered();
-        tell(operation);
+        Operation operation = readUpdate(stream);
+        operationName = operation.getName();
+        connection.retrier.recordSuccess();
+        trackStage(operation);
         if (operation.getDone()) {
-          name = ""; // there is nothing left of it to wait for, or to end
-          return Optional.of(response(operation));
+          operationName = ""; // A finished operation must not be resumed or cancelled.
+          return Optional.of(parseResponse(operation));
         }
       }
     } catch (TimeoutException _) {
@@ -127,14 +128,14 @@ final class RemoteOperation {
     }
   }
 
-  private Operation next(BlockingClientCall<?, Operation> stream)
+  private Operation readUpdate(BlockingClientCall<?, Operation> stream)
       throws InterruptedException, TimeoutException {
-    long left = Duration.between(Instant.now(), deadline).toMillis();
-    long silence = connection.patience.silence().toMillis();
+    long remainingMillis = Duration.between(Instant.now(), deadline).toMillis();
+    long idleTimeoutMillis = connection.retryPolicy.idleTimeout().toMillis();
     try {
-      Operation operation = stream.read(Math.min(left, silence), TimeUnit.MILLISECONDS);
+      Operation operation = stream.read(Math.min(remainingMillis, idleTimeoutMillis), TimeUnit.MILLISECONDS);
       if (operation == null) {
-        throw GrpcRetrier.failure(
+        throw GrpcRetrier.statusException(
             Status.UNAVAILABLE, "it ended the connection before the build had ended");
       }
       return operation;
@@ -143,103 +144,106 @@ final class RemoteOperation {
     }
   }
 
-  private void tell(Operation operation) {
+  /// Reports phase changes to the observer, and starts the execution timeout once the action runs.
+  private void trackStage(Operation operation) {
     Reapi.ExecutionStage.Value stage;
     try {
       stage =
           Reapi.ExecuteOperationMetadata.parseFrom(operation.getMetadata().getValue()).getStage();
     } catch (InvalidProtocolBufferException _) {
-      return; // metadata of another kind
+      return; // Ignore metadata of an unknown type.
     }
     if (stage == Reapi.ExecutionStage.Value.EXECUTING && !executing) {
       executing = true;
-      deadline = Instant.now().plus(limit);
+      deadline = Instant.now().plus(executionTimeout);
     }
-    String now =
+    String newPhase =
         switch (stage) {
           case CACHE_CHECK, QUEUED -> "queue";
           default -> ActionExecutor.RUNS;
         };
-    if (!now.equals(phase)) {
-      phase = now;
-      phases.phase(now);
+    if (!newPhase.equals(phase)) {
+      phase = newPhase;
+      observer.phase(newPhase);
     }
   }
 
-  private Reapi.ExecuteResponse response(Operation operation) {
+  private Reapi.ExecuteResponse parseResponse(Operation operation) {
     if (operation.hasError()) {
-      throw status(operation.getError());
+      throw toException(operation.getError());
     }
     Reapi.ExecuteResponse response;
     try {
       response = Reapi.ExecuteResponse.parseFrom(operation.getResponse().getValue());
-      if (!operation.getResponse().getTypeUrl().endsWith("/" + RESPONSE)) {
-        throw nonsense();
+      if (!operation.getResponse().getTypeUrl().endsWith("/" + EXECUTE_RESPONSE_TYPE)) {
+        throw invalidResponse();
       }
     } catch (InvalidProtocolBufferException _) {
-      throw nonsense();
+      throw invalidResponse();
     }
     int code = response.getStatus().getCode();
     if (code != 0 && code != Status.Code.DEADLINE_EXCEEDED.value()) {
-      throw status(response.getStatus());
+      throw toException(response.getStatus());
     }
     if (code == 0 && !response.hasResult()) {
-      throw nonsense();
+      throw invalidResponse();
     }
     return response;
   }
 
-  private static StatusRuntimeException nonsense() {
-    return GrpcRetrier.failure(Status.INTERNAL, "its answer is not the result of a build");
+  private static StatusRuntimeException invalidResponse() {
+    return GrpcRetrier.statusException(Status.INTERNAL, "its answer is not the result of a build");
   }
 
-  private static StatusRuntimeException status(com.google.rpc.Status status) {
+  private static StatusRuntimeException toException(com.google.rpc.Status status) {
     Metadata trailers = new Metadata();
-    trailers.put(DETAILS, status);
+    trailers.put(STATUS_DETAILS_KEY, status);
     return Status.fromCodeValue(status.getCode())
         .withDescription(status.getMessage())
         .asRuntimeException(trailers);
   }
 
-  private void failed(StatusRuntimeException e, Instant began) throws InterruptedException {
+  private void handleFailure(StatusRuntimeException e, Instant startTime) throws InterruptedException {
     Status.Code code = e.getStatus().getCode();
-    if (isAboutMissingContent(e)) {
+    if (isMissingBlobError(e)) {
       throw new MissingBlobException(String.valueOf(e.getStatus().getDescription()));
     }
-    if (Duration.between(began, Instant.now()).compareTo(GOOD) > 0) {
+    if (Duration.between(startTime, Instant.now()).compareTo(HEALTHY_STREAM_DURATION) > 0) {
       failures = 0;
     }
-    // The server was restarted and knows nothing of the operation, or it does not know the call.
-    boolean lost =
-        !name.isEmpty() && (code == Status.Code.NOT_FOUND || code == Status.Code.UNIMPLEMENTED);
-    boolean answered = code != Status.Code.UNAVAILABLE && code != Status.Code.CANCELLED;
-    if (lost || answered) {
-      name = "";
+    // The server lost the operation in a restart, or does not implement WaitExecution.
+    boolean operationLost =
+        !operationName.isEmpty() && (code == Status.Code.NOT_FOUND || code == Status.Code.UNIMPLEMENTED);
+    boolean serverResponded = code != Status.Code.UNAVAILABLE && code != Status.Code.CANCELLED;
+    if (operationLost || serverResponded) {
+      operationName = "";
     }
     failures++;
-    if (name.isEmpty()) {
-      // It begins anew, and has all its time again; not for ever, however long each one ran.
+    if (operationName.isEmpty()) {
+      // The action restarts with its full timeout. Unlike failures, restarts are never reset, so
+      // that a long action cannot restart forever.
       restarts++;
       executing = false;
-      deadline = Instant.now().plus(limitWithQueue);
+      deadline = Instant.now().plus(timeoutIncludingQueue);
     }
-    connection.retry.failed(
+    connection.retrier.backOffOrThrow(
         "the build",
-        lost ? Status.UNAVAILABLE.asRuntimeException() : e,
+        operationLost ? Status.UNAVAILABLE.asRuntimeException() : e,
         Math.max(failures, restarts));
   }
 
-  /// REAPI, Execute: FAILED_PRECONDITION with violations of the type MISSING.
-  private static boolean isAboutMissingContent(StatusRuntimeException e) {
+  /// Returns true for `FAILED_PRECONDITION` with a `MISSING` violation, which is how REAPI's
+  /// `Execute` reports missing inputs.
+  private static boolean isMissingBlobError(StatusRuntimeException e) {
     if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION || e.getTrailers() == null) {
       return false;
     }
-    com.google.rpc.Status status = e.getTrailers().get(DETAILS);
+    com.google.rpc.Status status = e.getTrailers().get(STATUS_DETAILS_KEY);
     List<Any> details = status == null ? List.of() : status.getDetailsList();
-    return details.stream().anyMatch(RemoteOperation::namesMissing);
+    return details.stream().anyMatch(RemoteOperation::hasMissingViolation);
   }
 
-  private static boolean namesMissing(Any detail) {
+  private static boolean hasMissingViolation(Any detail) {
     try {
       return detail.getTypeUrl().endsWith("google.rpc.PreconditionFailure")
           && PreconditionFailure.parseFrom(detail.getValue()).getViolationsList().stream()
@@ -249,20 +253,22 @@ final class RemoteOperation {
     }
   }
 
-  /// Nobody waits for the operation any more; a server that cannot cancel finds out by itself.
+  /// Tries to cancel an unfinished operation. A server without cancellation is left to notice that
+  /// no client is waiting.
   private void cancel() {
-    if (name.isEmpty()) {
+    if (operationName.isEmpty()) {
       return;
     }
-    boolean interrupted = Thread.interrupted(); // an interrupted thread makes no calls
+    // Clear the interrupt flag, which would abort the gRPC call.
+    boolean interrupted = Thread.interrupted();
     try {
       var _ =
           connection
               .stub(OperationsGrpc::newBlockingStub)
               .withDeadlineAfter(2, TimeUnit.SECONDS)
-              .cancelOperation(CancelOperationRequest.newBuilder().setName(name).build());
+              .cancelOperation(CancelOperationRequest.newBuilder().setName(operationName).build());
     } catch (StatusRuntimeException _) {
-      // It goes on without anyone to wait for it.
+      // Cancelling is best effort, so leave the operation running.
     }
     if (interrupted) {
       Thread.currentThread().interrupt();

@@ -6,46 +6,49 @@ import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.host.cache.CacheStore;
 
-/// One server as a run uses it: the connection, what it can do, and what it is known to have.
+/// Holds a run's state for one server: the connection, the server's capabilities, and the uploader
+/// that tracks which blobs it has.
 final class RemoteServer {
-  /// Names a container image on servers that know no [ExecutionProperties#ROOT].
-  private static final String IMAGE = "container-image";
+  /// The platform property that selects a container image on servers that do not support
+  /// [ExecutionProperties#ROOT].
+  private static final String CONTAINER_IMAGE_PROPERTY = "container-image";
 
   final GrpcConnection connection;
-  final GrpcRetrier retry;
-  final RemoteCapabilities facts;
+  final GrpcRetrier retrier;
+  final RemoteCapabilities capabilities;
   final CacheStore store;
-  final BlobUploader uploads;
-  final ActionResultDownloader results;
+  final BlobUploader uploader;
+  final ActionResultDownloader resultDownloader;
 
-  RemoteServer(GrpcConnection connection, RemoteCapabilities facts, CacheStore store) {
-    CasClient cas = new CasClient(connection, facts, store);
+  RemoteServer(GrpcConnection connection, RemoteCapabilities capabilities, CacheStore store) {
+    CasClient cas = new CasClient(connection, capabilities, store);
     this.connection = connection;
-    this.retry = connection.retry;
-    this.facts = facts;
+    this.retrier = connection.retrier;
+    this.capabilities = capabilities;
     this.store = store;
-    this.uploads = new BlobUploader(cas, store);
-    this.results = new ActionResultDownloader(store, cas, retry);
+    this.uploader = new BlobUploader(cas, store);
+    this.resultDownloader = new ActionResultDownloader(store, cas, retrier);
   }
 
-  /// An action as this server gets it: with the properties that the user wants it to have there.
-  /// Without any it has the very digest that it has here.
-  UploadBlob sent(Action action) {
-    return UploadBlob.of(action.toBytes(properties(action)));
+  /// Serializes an action with the user's platform properties added. Without such properties, its
+  /// digest equals the local action digest.
+  UploadBlob serializeAction(Action action) {
+    return UploadBlob.of(action.toBytes(platformProperties(action)));
   }
 
-  private SortedMap<String, String> properties(Action action) {
-    SortedMap<String, String> wanted = connection.access.properties();
+  private SortedMap<String, String> platformProperties(Action action) {
+    SortedMap<String, String> userProperties = connection.options.platformProperties();
     SortedMap<String, String> properties = new TreeMap<>(action.conditions().properties());
-    if (wanted.containsKey(IMAGE)) {
+    if (userProperties.containsKey(CONTAINER_IMAGE_PROPERTY)) {
       properties.remove(ExecutionProperties.ROOT);
     }
-    properties.putAll(wanted);
+    properties.putAll(userProperties);
     return properties;
   }
 
-  /// Whether the root file system of an action travels with it.
-  boolean sendsRoot(Action action) {
-    return properties(action).containsKey(ExecutionProperties.ROOT);
+  /// Returns true if the action has a rootfs and the user has not replaced it with a container
+  /// image.
+  boolean needsRootfsUpload(Action action) {
+    return platformProperties(action).containsKey(ExecutionProperties.ROOT);
   }
 }

@@ -16,7 +16,7 @@ import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.execution.remote.RemoteCluster.Expected;
+import org.asaman.engine.execution.remote.RemoteCluster.WorkerRequirements;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -25,130 +25,133 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Looks at what the workers of a server are, by an action of its own: nothing is built on workers
-/// that are not what the actions say.
+/// Runs a probe action on a server, so that nothing is built on workers whose interpreter or files
+/// differ from what the build actions assume.
 ///
-/// @param executor evaluates also what was evaluated before
+/// @param executor must bypass the server's action cache
 record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<String> warnings) {
-  private static final String WORK = "tmp/asaman-workers";
-  private static final String OUTPUT = "out";
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final String WORK_FOLDER = "tmp/asaman-workers";
+  private static final String OUTPUT_FOLDER = "out";
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  /// As many files of a root are compared; what is mounted over it is mounted over whole folders.
-  private static final int SAMPLE = 500;
+  /// The approximate number of rootfs files to compare. A sample is enough, because a worker's
+  /// mounts replace whole folders.
+  private static final int ROOTFS_SAMPLE_SIZE = 500;
 
-  private static final long LONGEST_ANSWER = 1 << 20;
+  private static final long MAX_REPORT_BYTES = 1 << 20;
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// Asks a worker, and refuses a server whose workers are not as expected.
+  /// Probes one worker, and throws if it does not meet the requirements.
   ///
-  /// @return what identifies the toolchain that native builds use there
-  SystemToolchain look(Expected expected, Optional<RootfsManifest> root) throws InterruptedException {
-    SortedMap<String, String> files = files(expected, root);
-    ActionResult result = executor.execute(action(expected, files), _ -> {});
+  /// @return the identity of the system toolchain that native builds use on the worker
+  SystemToolchain probe(WorkerRequirements requirements, Optional<RootfsManifest> rootfs) throws InterruptedException {
+    SortedMap<String, String> hashesByPath = expectedHashes(requirements, rootfs);
+    ActionResult result = executor.execute(createProbeAction(requirements, hashesByPath), _ -> {});
     if (result.exitCode() != 0) {
-      throw refuse(expected, "cannot start " + expected.interpreter() + last(result));
+      throw unsuitableWorkersError(requirements, "cannot start " + requirements.interpreter() + formatLastLogLine(result));
     }
-    JsonNode answer = answer(result);
-    String folder = answer.path("folder").asString("");
-    if (!folder.equals("/" + WORK)) {
-      String shown = server.retry.quoted(folder);
-      throw server.retry.problem(
-          "its workers show the files of a build in " + shown + ", not at the root",
+    JsonNode report = readReport(result);
+    String workingDirectory = report.path("folder").asString("");
+    if (!workingDirectory.equals("/" + WORK_FOLDER)) {
+      String printablePath = server.retrier.sanitize(workingDirectory);
+      throw server.retrier.serverError(
+          "its workers show the files of a build in " + printablePath + ", not at the root",
           "use a server whose workers give each build its own file system");
     }
-    for (var file : files.entrySet()) {
-      if (!answer.path("files").path(file.getKey()).asString("").equals(file.getValue())) {
-        throw refuse(expected, "have a different " + file.getKey());
+    for (var file : hashesByPath.entrySet()) {
+      if (!report.path("files").path(file.getKey()).asString("").equals(file.getValue())) {
+        throw unsuitableWorkersError(requirements, "have a different " + file.getKey());
       }
     }
-    if (answer.path("network").asBoolean(false)) {
+    if (report.path("network").asBoolean(false)) {
       warnings.accept(
           "the workers of "
-              + server.connection.access
+              + server.connection.options
               + " have a network: what a build loads from it is in no record");
     }
-    Map<List<String>, String> told = new LinkedHashMap<>();
+    Map<List<String>, String> outputsByCommand = new LinkedHashMap<>();
     for (int i = 0; i < SystemToolchain.QUESTIONS.size(); i++) {
-      told.put(SystemToolchain.QUESTIONS.get(i), answer.path("answers").path(i).asString(""));
+      outputsByCommand.put(SystemToolchain.QUESTIONS.get(i), report.path("answers").path(i).asString(""));
     }
-    return expected.root().isPresent() ? SystemToolchain.NONE : SystemToolchain.told(told);
+    return requirements.rootfs().isPresent() ? SystemToolchain.NONE : SystemToolchain.told(outputsByCommand);
   }
 
-  /// The files to compare, with what they must hold: of a root a sample from all over it.
-  private static SortedMap<String, String> files(Expected expected, Optional<RootfsManifest> root) {
-    SortedMap<String, String> files = new TreeMap<>();
-    expected.files().forEach(file -> files.put(file.toString(), sha256(file)));
-    SortedMap<String, Digest> all = root.map(RootfsManifest::files).orElseGet(TreeMap::new);
-    int apart = Math.max(1, all.size() / SAMPLE);
-    int at = 0;
-    for (var file : all.entrySet()) {
-      if (at++ % apart == 0) {
-        files.put("/" + file.getKey(), file.getValue().hash());
+  /// Returns the SHA-256 of each file to compare, by path: the required files and an evenly spaced
+  /// sample of the rootfs.
+  private static SortedMap<String, String> expectedHashes(WorkerRequirements requirements, Optional<RootfsManifest> rootfs) {
+    SortedMap<String, String> hashesByPath = new TreeMap<>();
+    requirements.files().forEach(file -> hashesByPath.put(file.toString(), sha256(file)));
+    SortedMap<String, Digest> rootfsFiles = rootfs.map(RootfsManifest::files).orElseGet(TreeMap::new);
+    int stride = Math.max(1, rootfsFiles.size() / ROOTFS_SAMPLE_SIZE);
+    int index = 0;
+    for (var file : rootfsFiles.entrySet()) {
+      if (index++ % stride == 0) {
+        hashesByPath.put("/" + file.getKey(), file.getValue().hash());
       }
     }
-    return files;
+    return hashesByPath;
   }
 
-  private Action action(Expected expected, SortedMap<String, String> files) {
+  private Action createProbeAction(WorkerRequirements requirements, SortedMap<String, String> hashesByPath) {
     Map<String, Object> request = new TreeMap<>();
-    request.put("files", files.keySet());
-    request.put("questions", expected.root().isPresent() ? List.of() : SystemToolchain.QUESTIONS);
+    request.put("files", hashesByPath.keySet());
+    request.put("questions", requirements.rootfs().isPresent() ? List.of() : SystemToolchain.QUESTIONS);
     String script = Resource.text("engine/remote/look.py");
-    MerkleTreeBuilder root = new MerkleTreeBuilder();
-    root.file(WORK + "/look.py", server.store.putText(script));
-    root.symlink(WORK + "/python", expected.interpreter()); // as a build environment has it
-    root.file(WORK + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));
+    MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
+    inputRoot.file(WORK_FOLDER + "/look.py", server.store.putText(script));
+    // Start Python through a symlink, as a build environment does.
+    inputRoot.symlink(WORK_FOLDER + "/python", requirements.interpreter());
+    inputRoot.file(WORK_FOLDER + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));
     ActionCommand command =
         new ActionCommand(
-            List.of("/" + WORK + "/python", "-I", "look.py"),
-            expected
+            List.of("/" + WORK_FOLDER + "/python", "-I", "look.py"),
+            requirements
                 .libraryPath()
                 .addTo(Map.of("PATH", "/usr/local/bin:/usr/bin:/bin", "LC_ALL", "C.UTF-8")),
-            WORK,
-            List.of(OUTPUT));
+            WORK_FOLDER,
+            List.of(OUTPUT_FOLDER));
     return new Action(
         server.store.put(command.toBytes()),
-        root.store(server.store),
+        inputRoot.store(server.store),
         "",
-        expected
-            .root()
-            .map(system -> ExecutionProperties.USUAL.with(ExecutionProperties.ROOT, system.digest().toString()))
+        requirements
+            .rootfs()
+            .map(rootfs -> ExecutionProperties.USUAL.with(ExecutionProperties.ROOT, rootfs.digest().toString()))
             .orElse(ExecutionProperties.USUAL),
-        LIMIT);
+        TIMEOUT);
   }
 
-  private JsonNode answer(ActionResult result) {
+  private JsonNode readReport(ActionResult result) {
     try {
       return result
-          .output(OUTPUT + "/answer.json")
-          .filter(file -> file.digest().size() <= LONGEST_ANSWER)
+          .output(OUTPUT_FOLDER + "/answer.json")
+          .filter(file -> file.digest().size() <= MAX_REPORT_BYTES)
           .map(file -> JSON.readTree(server.store.read(file.digest())))
-          .orElseThrow(this::noAnswer);
+          .orElseThrow(this::invalidReportError);
     } catch (JacksonException _) {
-      throw noAnswer();
+      throw invalidReportError();
     }
   }
 
-  private AsamanException noAnswer() {
-    return server.retry.problem("its workers do not tell what they are", "name another server");
+  private AsamanException invalidReportError() {
+    return server.retrier.serverError("its workers do not tell what they are", "name another server");
   }
 
   private static String sha256(Path file) {
     return ExceptionTranslator.read(file, () -> Digest.ofFile(file).hash());
   }
 
-  private String last(ActionResult result) {
+  private String formatLastLogLine(ActionResult result) {
     String log = server.store.readText(result.log()).strip();
-    String last = log.lines().reduce("", (_, line) -> line);
-    return last.isEmpty() ? "" : " (" + server.retry.quoted(last) + ")";
+    String lastLine = log.lines().reduce("", (_, line) -> line);
+    return lastLine.isEmpty() ? "" : " (" + server.retrier.sanitize(lastLine) + ")";
   }
 
-  private AsamanException refuse(Expected expected, String what) {
-    return server.retry.problem(
-        "its workers " + what,
-        expected.root().isPresent()
+  private AsamanException unsuitableWorkersError(WorkerRequirements requirements, String description) {
+    return server.retrier.serverError(
+        "its workers " + description,
+        requirements.rootfs().isPresent()
             ? "they have to support chrootRootDigest, or name with --remote-property"
                 + " container-image=IMAGE one that holds what --root does"
             : "name with --python one that they have too, or give them a root with --root");

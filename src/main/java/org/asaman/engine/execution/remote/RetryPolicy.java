@@ -3,18 +3,18 @@ package org.asaman.engine.execution.remote;
 import java.time.Duration;
 import org.asaman.engine.host.concurrent.Backoff;
 
-/// How long a server is waited for: for an answer, and before a call is made again.
+/// The timeouts and retry limits for calls to a remote server.
 ///
-/// @param attempts how often a server that answers is asked for the same in all
-/// @param away how often one that does not answer at all
-/// @param first the pause after the first failure; each further one is twice as long
-/// @param answer what a call takes at most whose answer is small
-/// @param silence after this time without a word an operation is asked for again: the line may be
-///   dead
+/// @param maxAttempts the total number of attempts if the server responds with errors
+/// @param maxAttemptsIfUnavailable the total number of attempts if the server is unreachable
+/// @param initialDelay the delay after the first failure, doubled after each further one
+/// @param callTimeout the timeout of a call that transfers little data
+/// @param idleTimeout how long an execution stream may be silent before it is reopened, in case the
+///   connection is dead
 record RetryPolicy(
-    int attempts, int away, Duration first, Duration longest, Duration answer, Duration silence) {
-  /// Two minutes in all for a server that is away: a busy one needs that long to start again.
-  static final RetryPolicy USUAL =
+    int maxAttempts, int maxAttemptsIfUnavailable, Duration initialDelay, Duration maxDelay, Duration callTimeout, Duration idleTimeout) {
+  /// Retries an unavailable server for about two minutes, which a busy server needs to restart.
+  static final RetryPolicy DEFAULT =
       new RetryPolicy(
           5,
           10,
@@ -23,14 +23,15 @@ record RetryPolicy(
           Duration.ofSeconds(60),
           Duration.ofMinutes(2));
 
-  /// For the first call: nobody waits long to hear that an address is wrong.
-  RetryPolicy hasty() {
-    int few = Math.min(3, attempts);
-    return new RetryPolicy(few, few, first.dividedBy(2), longest, answer, silence);
+  /// Returns a policy with fewer and faster retries. The first call uses it, so that a wrong URL is
+  /// reported quickly.
+  RetryPolicy failFast() {
+    int reducedAttempts = Math.min(3, maxAttempts);
+    return new RetryPolicy(reducedAttempts, reducedAttempts, initialDelay.dividedBy(2), maxDelay, callTimeout, idleTimeout);
   }
 
-  /// Waits after a failure; `failures` counts from 1.
-  void pause(int failures) throws InterruptedException {
-    Thread.sleep(new Backoff(first, longest).delay(Math.max(0, failures - 1)));
+  /// Sleeps before the next attempt. `failures` is 1 after the first failure.
+  void backOff(int failures) throws InterruptedException {
+    Thread.sleep(new Backoff(initialDelay, maxDelay).delay(Math.max(0, failures - 1)));
   }
 }

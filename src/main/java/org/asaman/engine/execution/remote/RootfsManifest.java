@@ -16,33 +16,34 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// The regular files of a root file system; the messages of its folders are in the store.
+/// An index of the regular files in a root file system, used to upload it to a server.
 ///
-/// @param files the digest of each file, by its path in the root without a leading '/'
-/// @param places where content is, by its digest
-record RootfsManifest(RootfsDirectory root, SortedMap<String, Digest> files, Map<Digest, Path> places) {
+/// @param files the digest of each file, by its path in the rootfs without a leading slash
+/// @param pathsByDigest the local file to read for each digest
+record RootfsManifest(RootfsDirectory rootfs, SortedMap<String, Digest> files, Map<Digest, Path> pathsByDigest) {
 
-  /// Reads the whole root, which has to be what its digest says.
-  static RootfsManifest read(RootfsDirectory root, CacheStore store) {
-    RootfsManifest found = new RootfsManifest(root, new TreeMap<>(), new HashMap<>());
+  /// Hashes every file of a rootfs and caches the REAPI `Directory` messages of its folders. Throws
+  /// if the rootfs no longer matches its digest.
+  static RootfsManifest read(RootfsDirectory rootfs, CacheStore store) {
+    RootfsManifest manifest = new RootfsManifest(rootfs, new TreeMap<>(), new HashMap<>());
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
-    try (Stream<Path> all = Files.walk(root.folder())) {
-      for (Path file : all.skip(1).toList()) {
-        found.add(file, tree);
+    try (Stream<Path> paths = Files.walk(rootfs.folder())) {
+      for (Path file : paths.skip(1).toList()) {
+        manifest.add(file, tree);
       }
     } catch (IOException e) {
-      throw unusable(root, "cannot be read (" + ProblemFormatter.why(e) + ")");
+      throw invalidRootfs(rootfs, "cannot be read (" + ProblemFormatter.why(e) + ")");
     } catch (UncheckedIOException e) {
-      throw unusable(root, "cannot be read (" + e.getMessage() + ")");
+      throw invalidRootfs(rootfs, "cannot be read (" + e.getMessage() + ")");
     }
-    if (!tree.store(store).equals(root.digest())) {
-      throw unusable(root, "was changed in the cache");
+    if (!tree.store(store).equals(rootfs.digest())) {
+      throw invalidRootfs(rootfs, "was changed in the cache");
     }
-    return found;
+    return manifest;
   }
 
   private void add(Path file, MerkleTreeBuilder tree) throws IOException {
-    String path = root.folder().relativize(file).toString();
+    String path = rootfs.folder().relativize(file).toString();
     if (Files.isSymbolicLink(file)) {
       tree.symlink(path, Files.readSymbolicLink(file).toString());
     } else if (Files.isDirectory(file)) {
@@ -51,11 +52,11 @@ record RootfsManifest(RootfsDirectory root, SortedMap<String, Digest> files, Map
       Digest digest = Digest.ofFile(file);
       tree.file(path, digest, Files.isExecutable(file));
       files.put(path, digest);
-      places.put(digest, file);
+      pathsByDigest.put(digest, file);
     }
   }
 
-  private static AsamanException unusable(RootfsDirectory root, String what) {
-    return AsamanException.badFile(root.folder(), what, "remove it and run the same command again");
+  private static AsamanException invalidRootfs(RootfsDirectory rootfs, String message) {
+    return AsamanException.badFile(rootfs.folder(), message, "remove it and run the same command again");
   }
 }

@@ -8,14 +8,14 @@ import org.apache.commons.io.function.IOSupplier;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Content that a server may need, with where it is to be had here.
+/// A blob to upload: its digest, and a way to open its content.
 record UploadBlob(Digest digest, IOSupplier<InputStream> content) {
 
   static UploadBlob of(byte[] bytes) {
     return new UploadBlob(Digest.of(bytes), () -> new ByteArrayInputStream(bytes));
   }
 
-  /// Content of the store, which is checked each time.
+  /// Returns a blob from the local cache, which verifies the digest each time the blob is opened.
   static UploadBlob of(Digest digest, CacheStore store) {
     return new UploadBlob(digest, () -> Files.newInputStream(store.verifiedPath(digest)));
   }

@@ -21,50 +21,53 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A container image: layers that lie one over the other, and the variables of its programs.
+/// An OCI or Docker image that can be unpacked into a root file system.
 ///
-/// @param id tells it from every other, by its configuration and layers
-/// @param layers what its parts call them: tar archives, the lowest first
-record ContainerImage(Digest id, List<String> layers, Parts parts, List<String> variables) {
+/// @param id a digest of the image's configuration and layers
+/// @param layers the names of the layer archives in `blobSource`, base layer first
+/// @param environment the image's environment variables, as `NAME=VALUE`
+record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, List<String> environment) {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final int MOST_JSON = 16 << 20;
+  private static final int MAX_JSON_BYTES = 16 << 20;
 
-  /// As many as container engines take.
-  private static final int MOST_LAYERS = 127;
+  /// Matches the layer limit of container engines.
+  private static final int MAX_LAYERS = 127;
 
-  /// As many lists of images as lead to one.
-  private static final int MOST_LISTS = 3;
+  /// Limits how many nested image indexes are followed to reach a manifest.
+  private static final int MAX_INDEX_DEPTH = 3;
 
-  /// What images call the machines that Java calls otherwise.
-  private static final Map<String, String> MACHINES = Map.of("x86_64", "amd64", "aarch64", "arm64");
+  /// Maps Java's `os.arch` to the OCI architecture name where the two differ.
+  private static final Map<String, String> OCI_ARCHITECTURES = Map.of("x86_64", "amd64", "aarch64", "arm64");
 
-  /// What has the parts of an image, by their SHA-256 or what else the image calls them.
-  interface Parts {
-    /// The file that holds a part, which is brought here when it is needed.
-    Path file(String name, OciRegistryClient.PartKind kind) throws IOException;
+  /// Supplies an image's manifests, configuration and layers by SHA-256, or by path for the output
+  /// of `docker save`.
+  interface BlobSource {
+    /// Returns the local file of a blob, downloading it if necessary.
+    Path fetch(String name, OciRegistryClient.PartKind kind) throws IOException;
   }
 
-  /// Whether a folder holds an image and not a root: as `docker save` or `skopeo copy` write it.
-  static boolean isIn(Path folder) {
-    return Stream.of("manifest.json", "oci-layout").anyMatch(name -> isFile(folder.resolve(name)))
+  /// Returns true if the folder holds an image written by `docker save` or `skopeo copy`, rather
+  /// than a plain rootfs.
+  static boolean isImageFolder(Path folder) {
+    return Stream.of("manifest.json", "oci-layout").anyMatch(name -> isRegularFile(folder.resolve(name)))
         && Stream.of("usr", "bin").noneMatch(name -> Files.exists(folder.resolve(name)));
   }
 
-  private static boolean isFile(Path path) {
+  private static boolean isRegularFile(Path path) {
     return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS);
   }
 
-  static ContainerImage in(Path folder) throws IOException {
-    // Links in it mean what they mean where it is the root.
-    RootfsDirectory files = new RootfsDirectory(folder, Digest.ofUtf8(""));
-    Parts parts = (sha256, _) -> checked(files, sha256);
+  static ContainerImage fromFolder(Path folder) throws IOException {
+    // Resolve symlinks as in a chroot, so that they cannot lead out of the folder.
+    RootfsDirectory imageRoot = new RootfsDirectory(folder, Digest.ofUtf8(""));
+    BlobSource blobSource = (sha256, _) -> findVerifiedBlob(imageRoot, sha256);
     Path manifest = folder.resolve("manifest.json");
-    if (!isFile(manifest)) {
-      return of(json(files.at("index.json")), parts);
+    if (!isRegularFile(manifest)) {
+      return fromManifest(readJson(imageRoot.at("index.json")), blobSource);
     }
-    JsonNode json = json(manifest);
+    JsonNode json = readJson(manifest);
     if (!json.isArray()) {
-      return of(json, parts);
+      return fromManifest(json, blobSource);
     }
     if (json.size() != 1) {
       throw new IOException("it has " + json.size() + " images; save one");
@@ -72,77 +75,78 @@ record ContainerImage(Digest id, List<String> layers, Parts parts, List<String> 
     JsonNode image = json.get(0);
     List<String> layers =
         image.path("Layers").valueStream().map(layer -> layer.asString("")).toList();
-    List<String> hashes = new ArrayList<>();
+    List<String> layerHashes = new ArrayList<>();
     for (String layer : layers) {
-      hashes.add(hash(files.at(layer)));
+      layerHashes.add(hashBlob(imageRoot.at(layer)));
     }
-    Path configuration = files.at(image.path("Config").asString(""));
-    return image(configuration, hashes, layers, (layer, _) -> files.at(layer));
+    Path configuration = imageRoot.at(image.path("Config").asString(""));
+    return create(configuration, layerHashes, layers, (layer, _) -> imageRoot.at(layer));
   }
 
-  private static ContainerImage image(
-      Path configuration, List<String> hashes, List<String> layers, Parts parts)
+  private static ContainerImage create(
+      Path configuration, List<String> layerHashes, List<String> layers, BlobSource blobSource)
       throws IOException {
-    if (layers.size() > MOST_LAYERS) {
-      throw new IOException("it has more than " + MOST_LAYERS + " layers");
+    if (layers.size() > MAX_LAYERS) {
+      throw new IOException("it has more than " + MAX_LAYERS + " layers");
     }
     return new ContainerImage(
-        Digest.ofUtf8(hash(configuration) + " " + hashes), layers, parts, variables(configuration));
+        Digest.ofUtf8(hashBlob(configuration) + " " + layerHashes), layers, blobSource, readEnvironment(configuration));
   }
 
-  private static String hash(Path part) throws IOException {
-    if (!isFile(part)) {
-      throw new IOException("its part " + part.getFileName() + " is missing");
+  private static String hashBlob(Path blob) throws IOException {
+    if (!isRegularFile(blob)) {
+      throw new IOException("its part " + blob.getFileName() + " is missing");
     }
-    return Digest.ofFile(part).hash();
+    return Digest.ofFile(blob).hash();
   }
 
-  private static Path checked(RootfsDirectory files, String sha256) throws IOException {
-    Path blob = files.at("blobs/sha256/" + sha256);
-    Path file = isFile(blob) ? blob : files.at(sha256);
-    if (!hash(file).equals(sha256)) {
+  private static Path findVerifiedBlob(RootfsDirectory imageRoot, String sha256) throws IOException {
+    Path blob = imageRoot.at("blobs/sha256/" + sha256);
+    Path file = isRegularFile(blob) ? blob : imageRoot.at(sha256);
+    if (!hashBlob(file).equals(sha256)) {
       throw new IOException("its part sha256:" + sha256 + " is damaged");
     }
     return file;
   }
 
-  /// The image for this machine that a manifest describes, or one of those that it lists.
-  static ContainerImage of(JsonNode first, Parts parts) throws IOException {
-    JsonNode manifest = first;
-    for (int lists = 0; manifest.path("manifests").isArray(); lists++) {
-      if (lists == MOST_LISTS) {
+  /// Reads the image that a manifest describes. Given an image index, selects the Linux image for
+  /// the host's architecture.
+  static ContainerImage fromManifest(JsonNode manifestOrIndex, BlobSource blobSource) throws IOException {
+    JsonNode manifest = manifestOrIndex;
+    for (int depth = 0; manifest.path("manifests").isArray(); depth++) {
+      if (depth == MAX_INDEX_DEPTH) {
         throw new IOException("its lists of images lead to none");
       }
       manifest =
-          json(
-              parts.file(
-                  sha256(forThisMachine(manifest.path("manifests"))),
+          readJson(
+              blobSource.fetch(
+                  parseSha256(selectHostManifest(manifest.path("manifests"))),
                   OciRegistryClient.PartKind.MANIFEST));
     }
-    Path configuration = parts.file(sha256(manifest.path("config")), OciRegistryClient.PartKind.BLOB);
-    List<String> layers = manifest.path("layers").valueStream().map(ContainerImage::sha256).toList();
-    return image(configuration, layers, layers, parts);
+    Path configuration = blobSource.fetch(parseSha256(manifest.path("config")), OciRegistryClient.PartKind.BLOB);
+    List<String> layers = manifest.path("layers").valueStream().map(ContainerImage::parseSha256).toList();
+    return create(configuration, layers, layers, blobSource);
   }
 
-  private static JsonNode forThisMachine(JsonNode manifests) throws IOException {
-    String machine = System.getProperty("os.arch");
-    String architecture = MACHINES.getOrDefault(machine, machine);
-    List<JsonNode> fitting =
+  private static JsonNode selectHostManifest(JsonNode manifests) throws IOException {
+    String javaArchitecture = System.getProperty("os.arch");
+    String architecture = OCI_ARCHITECTURES.getOrDefault(javaArchitecture, javaArchitecture);
+    List<JsonNode> matches =
         manifests
             .valueStream()
-            .filter(one ->
-                one.path("platform").isMissingNode()
-                    || (one.at("/platform/os").asString("").equals("linux")
-                        && one.at("/platform/architecture").asString("").equals(architecture)))
+            .filter(descriptor ->
+                descriptor.path("platform").isMissingNode()
+                    || (descriptor.at("/platform/os").asString("").equals("linux")
+                        && descriptor.at("/platform/architecture").asString("").equals(architecture)))
             .toList();
-    if (fitting.size() != 1) {
-      String found = fitting.isEmpty() ? "no image" : "several images";
-      throw new IOException("it has " + found + " for linux/" + architecture);
+    if (matches.size() != 1) {
+      String description = matches.isEmpty() ? "no image" : "several images";
+      throw new IOException("it has " + description + " for linux/" + architecture);
     }
-    return fitting.getFirst();
+    return matches.getFirst();
   }
 
-  private static String sha256(JsonNode descriptor) {
+  private static String parseSha256(JsonNode descriptor) {
     String digest = descriptor.path("digest").asString("");
     if (!digest.matches("sha256:[0-9a-f]{64}")) {
       throw new UncheckedIOException(
@@ -151,8 +155,8 @@ record ContainerImage(Digest id, List<String> layers, Parts parts, List<String> 
     return digest.substring(digest.indexOf(':') + 1);
   }
 
-  private static List<String> variables(Path configuration) throws IOException {
-    return json(configuration)
+  private static List<String> readEnvironment(Path configuration) throws IOException {
+    return readJson(configuration)
         .at("/config/Env")
         .valueStream()
         .map(variable -> variable.asString(""))
@@ -160,8 +164,8 @@ record ContainerImage(Digest id, List<String> layers, Parts parts, List<String> 
         .toList();
   }
 
-  static JsonNode json(Path file) throws IOException {
-    if (!isFile(file) || Files.size(file) > MOST_JSON) {
+  static JsonNode readJson(Path file) throws IOException {
+    if (!isRegularFile(file) || Files.size(file) > MAX_JSON_BYTES) {
       throw new IOException("its " + file.getFileName() + " is not a manifest");
     }
     try {
@@ -171,16 +175,17 @@ record ContainerImage(Digest id, List<String> layers, Parts parts, List<String> 
     }
   }
 
-  /// Unpacks it into an empty folder, as container engines do.
+  /// Extracts the layers in order into an empty folder, as container engines do, and writes the
+  /// image's environment variables to [RootfsDirectory#VARIABLES].
   void unpack(Path folder) throws IOException {
-    ArchiveLimits left = RootfsArchiveReader.LIMITS;
+    ArchiveLimits remainingLimits = RootfsArchiveReader.LIMITS;
     for (String layer : layers) {
-      ImageLayerExtractor writer = new ImageLayerExtractor(folder);
-      RootfsArchiveReader.read(parts.file(layer, OciRegistryClient.PartKind.BLOB), left, writer);
-      left = left.minusBytes(writer.bytes);
+      ImageLayerExtractor extractor = new ImageLayerExtractor(folder);
+      RootfsArchiveReader.read(blobSource.fetch(layer, OciRegistryClient.PartKind.BLOB), remainingLimits, extractor);
+      remainingLimits = remainingLimits.minusBytes(extractor.bytesWritten);
     }
-    if (!variables.isEmpty()) {
-      byte[] text = (String.join("\n", variables) + "\n").getBytes(StandardCharsets.UTF_8);
+    if (!environment.isEmpty()) {
+      byte[] text = (String.join("\n", environment) + "\n").getBytes(StandardCharsets.UTF_8);
       new ImageLayerExtractor(folder)
           .file(RootfsDirectory.VARIABLES, /* executable= */ false, new ByteArrayInputStream(text));
     }

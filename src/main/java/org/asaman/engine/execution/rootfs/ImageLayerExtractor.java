@@ -17,105 +17,106 @@ import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 
-/// Unpacks one layer of an image over those below it: what has its name goes, and what it marks as
-/// deleted.
+/// Extracts one layer of a container image over the lower layers. Its entries replace existing
+/// files, and its whiteout entries delete them.
 final class ImageLayerExtractor implements ArchiveMemberSink {
-  /// `.wh.NAME` deletes NAME of the layers below.
-  private static final String DELETED = ".wh.";
+  /// An entry named `.wh.NAME` deletes `NAME` from the lower layers.
+  private static final String WHITEOUT_PREFIX = ".wh.";
 
-  /// Deletes all that the layers below have in the folder.
-  private static final String ALL_DELETED = ".wh..wh..opq";
+  /// An entry with this name deletes everything that the lower layers put into its folder.
+  private static final String OPAQUE_WHITEOUT = ".wh..wh..opq";
 
-  private final RootfsDirectory root;
-  private final ArchiveExtractor writer;
+  private final RootfsDirectory rootfs;
+  private final ArchiveExtractor extractor;
 
-  /// What this layer has, with the folders above it.
-  private final Set<String> own = new HashSet<>();
+  /// The paths that this layer has written, with their parent folders. Whiteouts must not delete
+  /// them.
+  private final Set<String> layerPaths = new HashSet<>();
 
-  /// How much was written.
-  long bytes;
+  long bytesWritten;
 
   ImageLayerExtractor(Path folder) {
-    this.root = new RootfsDirectory(folder, Digest.ofUtf8(""));
-    this.writer = new ArchiveExtractor(new ConfinedDirectory(folder));
+    this.rootfs = new RootfsDirectory(folder, Digest.ofUtf8(""));
+    this.extractor = new ArchiveExtractor(new ConfinedDirectory(folder));
   }
 
-  /// Where a member belongs: a link of a layer below may stand for a folder above it, and leads to
-  /// where it leads in the root.
-  private String real(String path) {
-    Path parent = root.at(above(path));
-    return root.folder().relativize(parent.resolve(name(path))).toString();
+  /// Resolves an entry's parent folders within the rootfs, since a lower layer may have made them
+  /// symlinks. For example, `lib/a` becomes `usr/lib/a` if `lib` links to `usr/lib`.
+  private String resolveParentSymlinks(String path) {
+    Path parent = rootfs.at(parentOf(path));
+    return rootfs.folder().relativize(parent.resolve(fileName(path))).toString();
   }
 
-  /// Makes room for a member where it belongs, and tells where that is.
-  private String room(String path, boolean directory) {
-    String place = real(path);
-    for (String at = place; !at.isEmpty() && own.add(at); ) {
-      at = above(at);
+  /// Deletes whatever exists at an entry's path, unless both are directories. Returns the resolved
+  /// path, relative to the rootfs.
+  private String prepareDestination(String path, boolean directory) {
+    String resolvedPath = resolveParentSymlinks(path);
+    for (String ancestor = resolvedPath; !ancestor.isEmpty() && layerPaths.add(ancestor); ) {
+      ancestor = parentOf(ancestor);
     }
-    Path there = root.folder().resolve(place);
-    if (!directory || !Files.isDirectory(there, LinkOption.NOFOLLOW_LINKS)) {
-      Uncheck.run(() -> RecursiveDeleter.delete(there));
+    Path destination = rootfs.folder().resolve(resolvedPath);
+    if (!directory || !Files.isDirectory(destination, LinkOption.NOFOLLOW_LINKS)) {
+      Uncheck.run(() -> RecursiveDeleter.delete(destination));
     }
-    return place;
+    return resolvedPath;
   }
 
-  private static String name(String path) {
+  private static String fileName(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  private static String above(String path) {
+  private static String parentOf(String path) {
     return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
 
   @Override
   public void directory(String path) {
-    writer.directory(room(path, /* directory= */ true));
+    extractor.directory(prepareDestination(path, /* directory= */ true));
   }
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    String name = name(path);
-    if (!name.startsWith(DELETED)) {
-      try (OutputStream out = writer.newFile(room(path, /* directory= */ false), executable)) {
-        bytes += content.transferTo(out);
+    String name = fileName(path);
+    if (!name.startsWith(WHITEOUT_PREFIX)) {
+      try (OutputStream out = extractor.newFile(prepareDestination(path, /* directory= */ false), executable)) {
+        bytesWritten += content.transferTo(out);
       }
       return;
     }
-    String deleted = name.substring(DELETED.length());
-    if (name.equals(ALL_DELETED)) {
-      clear(above(real(path)));
-    } else if (Set.of("", ".", "..").contains(deleted)) {
+    String deletedName = name.substring(WHITEOUT_PREFIX.length());
+    if (name.equals(OPAQUE_WHITEOUT)) {
+      applyOpaqueWhiteout(parentOf(resolveParentSymlinks(path)));
+    } else if (Set.of("", ".", "..").contains(deletedName)) {
       throw new IOException(path + " deletes nothing that a layer can have");
     } else {
-      delete(real(path.substring(0, path.length() - name.length()) + deleted));
+      applyWhiteout(resolveParentSymlinks(path.substring(0, path.length() - name.length()) + deletedName));
     }
   }
 
   @Override
   public void symlink(String path, String target) {
-    writer.symlink(room(path, /* directory= */ false), target);
+    extractor.symlink(prepareDestination(path, /* directory= */ false), target);
   }
 
   @Override
-  public void hardLink(String path, String existing) {
-    writer.hardLink(room(path, /* directory= */ false), real(existing));
+  public void hardLink(String path, String target) {
+    extractor.hardLink(prepareDestination(path, /* directory= */ false), resolveParentSymlinks(target));
   }
 
-  private void delete(String path) throws IOException {
-    if (!own.contains(path)) {
-      RecursiveDeleter.delete(root.folder().resolve(path));
-    } else if (Files.isDirectory(root.folder().resolve(path), LinkOption.NOFOLLOW_LINKS)) {
-      clear(path);
+  private void applyWhiteout(String path) throws IOException {
+    if (!layerPaths.contains(path)) {
+      RecursiveDeleter.delete(rootfs.folder().resolve(path));
+    } else if (Files.isDirectory(rootfs.folder().resolve(path), LinkOption.NOFOLLOW_LINKS)) {
+      applyOpaqueWhiteout(path);
     }
   }
 
-  private void clear(String path) throws IOException {
-    Path cleared = root.folder().resolve(path);
-    if (Files.isDirectory(cleared, LinkOption.NOFOLLOW_LINKS)) {
-      try (DirectoryStream<Path> entries = Files.newDirectoryStream(cleared)) {
+  private void applyOpaqueWhiteout(String path) throws IOException {
+    Path folder = rootfs.folder().resolve(path);
+    if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+      try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
         for (Path entry : entries) {
-          delete(root.folder().relativize(entry).toString());
+          applyWhiteout(rootfs.folder().relativize(entry).toString());
         }
       }
     }

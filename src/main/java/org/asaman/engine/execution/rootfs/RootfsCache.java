@@ -19,157 +19,161 @@ import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Root file systems of users, each laid out once as `roots/DIGEST` of the store.
+/// Materializes each user-supplied root file system once, as `roots/DIGEST` in the cache.
 ///
-/// A folder and a tar of it have one digest, and what builds see is the copy in the store: files
-/// that everyone may read, of fixed times, and no change of the original reaches a run.
+/// A folder and a tar of it have the same digest. Builds see only the cached copy, which is
+/// world-readable and has fixed timestamps, so changes to the original cannot affect a running
+/// build.
 public record RootfsCache(CacheStore store) {
-  private static final String PART = "roots";
+  private static final String CACHE_FOLDER = "roots";
 
-  /// The root that a folder or a tar archive holds, itself or as a container image, or that is the
-  /// image at an `oci://` address.
+  /// Returns the cached copy of a rootfs, creating it if necessary.
   ///
-  /// @param environment the caller's variables, which may name a proxy
-  public RootfsDirectory open(String where, Map<String, String> environment) {
+  /// @param location an `oci://` URL, or a folder or tar archive that holds a rootfs or a container
+  ///   image
+  /// @param environment the caller's environment variables, which may configure a proxy
+  public RootfsDirectory open(String location, Map<String, String> environment) {
     try {
-      if (where.startsWith(OciRegistryClient.SCHEME)) {
-        return ofRegistry(OciRegistryClient.of(where, environment));
+      if (location.startsWith(OciRegistryClient.SCHEME)) {
+        return openRegistryImage(OciRegistryClient.of(location, environment));
       }
-      Path path = Path.of(where);
+      Path path = Path.of(location);
       if (Files.isDirectory(path)) {
-        return ofFolder(path.toRealPath());
+        return openFolder(path.toRealPath());
       }
       if (Files.isRegularFile(path)) {
-        return ofTar(path.toRealPath());
+        return openTar(path.toRealPath());
       }
     } catch (IOException e) {
-      throw unusable(where, e);
+      throw invalidRootfs(location, e);
     } catch (UncheckedIOException e) {
-      throw unusable(where, Objects.requireNonNull(e.getCause()));
+      throw invalidRootfs(location, Objects.requireNonNull(e.getCause()));
     }
     throw AsamanException.badFile(
-        where,
+        location,
         "not found",
         "name a folder, a tar or " + OciRegistryClient.SCHEME + "HOST/NAME@sha256:… with --root");
   }
 
-  private RootfsDirectory ofRegistry(OciRegistryClient registry) throws IOException {
-    return once(
+  private RootfsDirectory openRegistryImage(OciRegistryClient registry) throws IOException {
+    return getOrCreate(
         Digest.ofUtf8("image sha256:" + registry.digest()),
         folder -> {
-          ContainerImage.Parts parts =
+          ContainerImage.BlobSource blobSource =
               (sha256, kind) -> {
-                Path part = folder.resolve(sha256);
-                if (!Files.exists(part)) {
-                  registry.download(sha256, kind, part);
+                Path blob = folder.resolve(sha256);
+                if (!Files.exists(blob)) {
+                  registry.download(sha256, kind, blob);
                 }
-                return part;
+                return blob;
               };
-          return ofImage(
-              ContainerImage.of(
-                  ContainerImage.json(parts.file(registry.digest(), OciRegistryClient.PartKind.MANIFEST)),
-                  parts));
+          return openImage(
+              ContainerImage.fromManifest(
+                  ContainerImage.readJson(blobSource.fetch(registry.digest(), OciRegistryClient.PartKind.MANIFEST)),
+                  blobSource));
         });
   }
 
-  /// An image is unpacked once, as long as it says of itself that it is the same.
-  private RootfsDirectory ofImage(ContainerImage image) throws IOException {
-    return once(
+  /// Unpacks an image, unless one with the same configuration and layer hashes is already cached.
+  private RootfsDirectory openImage(ContainerImage image) throws IOException {
+    return getOrCreate(
         Digest.ofUtf8("image " + image.id()),
         folder -> {
           image.unpack(folder);
-          return layOut(folder);
+          return materialize(folder);
         });
   }
 
-  /// Makes a root by way of an empty folder.
-  private interface Making {
-    RootfsDirectory in(Path folder) throws IOException;
+  /// Creates a rootfs, using an empty scratch folder that is deleted afterwards.
+  private interface RootfsFactory {
+    RootfsDirectory create(Path scratchFolder) throws IOException;
   }
 
-  private RootfsDirectory once(Digest key, Making making) throws IOException {
-    Optional<RootfsDirectory> remembered = remembered(key);
-    if (remembered.isPresent()) {
-      return remembered.get();
+  private RootfsDirectory getOrCreate(Digest key, RootfsFactory factory) throws IOException {
+    Optional<RootfsDirectory> cachedRootfs = findByKey(key);
+    if (cachedRootfs.isPresent()) {
+      return cachedRootfs.get();
     }
     try (ScratchFolder folder = store.createScratchFolder("image")) {
-      RootfsDirectory root = making.in(folder.path());
-      store.putValue(key, root.digest());
-      return root;
+      RootfsDirectory rootfs = factory.create(folder.path());
+      store.putValue(key, rootfs.digest());
+      return rootfs;
     }
   }
 
-  private Optional<RootfsDirectory> remembered(Digest key) {
-    return store.findDigest(key).flatMap(this::there);
+  private Optional<RootfsDirectory> findByKey(Digest key) {
+    return store.findDigest(key).flatMap(this::findByDigest);
   }
 
-  /// The root of a folder is read each time; what is in the store already is not copied again.
-  private RootfsDirectory ofFolder(Path path) throws IOException {
-    if (ContainerImage.isIn(path)) {
-      return ofImage(ContainerImage.in(path));
+  /// Opens a rootfs or image folder. A rootfs is hashed on every call, but copied only if it is not
+  /// yet cached.
+  private RootfsDirectory openFolder(Path path) throws IOException {
+    if (ContainerImage.isImageFolder(path)) {
+      return openImage(ContainerImage.fromFolder(path));
     }
     RootfsTreeBuilder tree = new RootfsTreeBuilder(Optional.empty());
     RootfsDirectoryReader.read(path, tree);
     Digest digest = tree.digest();
-    Optional<RootfsDirectory> there = there(digest);
-    if (there.isPresent()) {
-      return there.get();
+    Optional<RootfsDirectory> cachedRootfs = findByDigest(digest);
+    if (cachedRootfs.isPresent()) {
+      return cachedRootfs.get();
     }
-    RootfsDirectory copy = layOut(path);
+    RootfsDirectory copy = materialize(path);
     if (!copy.digest().equals(digest)) {
       throw AsamanException.badFile(path, "was changed while it was read", "run the command again");
     }
     return copy;
   }
 
-  private RootfsDirectory ofTar(Path path) throws IOException {
-    Optional<Digest> key = key(path);
-    Optional<RootfsDirectory> remembered = key.flatMap(this::remembered);
-    if (remembered.isPresent()) {
-      return remembered.get();
+  private RootfsDirectory openTar(Path path) throws IOException {
+    Optional<Digest> key = tarCacheKey(path);
+    Optional<RootfsDirectory> cachedRootfs = key.flatMap(this::findByKey);
+    if (cachedRootfs.isPresent()) {
+      return cachedRootfs.get();
     }
-    RootfsDirectory root = layOut(path);
-    if (key.isPresent() && key.equals(key(path))) {
-      store.putValue(key.get(), root.digest());
+    RootfsDirectory rootfs = materialize(path);
+    if (key.isPresent() && key.equals(tarCacheKey(path))) {
+      store.putValue(key.get(), rootfs.digest());
     }
-    return root;
+    return rootfs;
   }
 
-  private static Optional<Digest> key(Path tar) throws IOException {
+  private static Optional<Digest> tarCacheKey(Path tar) throws IOException {
     return HostFileCache.fingerprint(tar).map(identity -> Digest.ofUtf8("root of " + identity));
   }
 
-  /// Copies what a folder or a tar holds to its place; a tar may hold an image instead of a root.
-  private RootfsDirectory layOut(Path path) throws IOException {
-    Path temporary = store.createTempFolder("root");
+  /// Copies a folder or extracts a tar into the cache. If the tar holds a container image, unpacks
+  /// that image.
+  private RootfsDirectory materialize(Path path) throws IOException {
+    Path stagingFolder = store.createTempFolder("root");
     try {
-      RootfsTreeBuilder tree = new RootfsTreeBuilder(Optional.of(temporary));
+      RootfsTreeBuilder tree = new RootfsTreeBuilder(Optional.of(stagingFolder));
       if (Files.isDirectory(path)) {
         RootfsDirectoryReader.read(path, tree);
       } else {
         RootfsArchiveReader.read(path, RootfsArchiveReader.LIMITS, tree);
-        if (ContainerImage.isIn(temporary)) {
-          return ofImage(ContainerImage.in(temporary));
+        if (ContainerImage.isImageFolder(stagingFolder)) {
+          return openImage(ContainerImage.fromFolder(stagingFolder));
         }
       }
       Digest digest = tree.digest();
-      FileTimeNormalizer.normalizeTree(temporary);
+      FileTimeNormalizer.normalizeTree(stagingFolder);
       return new RootfsDirectory(
-          checked(digest).keep(temporary, digest.hash(), tree.contents(temporary)), digest);
+          directoryCache(digest).keep(stagingFolder, digest.hash(), tree.fileDigests(stagingFolder)), digest);
     } finally {
-      store.discard(temporary);
+      store.discard(stagingFolder);
     }
   }
 
-  private Optional<RootfsDirectory> there(Digest digest) {
-    return checked(digest).find(digest.hash()).map(folder -> new RootfsDirectory(folder, digest));
+  private Optional<RootfsDirectory> findByDigest(Digest digest) {
+    return directoryCache(digest).find(digest.hash()).map(folder -> new RootfsDirectory(folder, digest));
   }
 
-  private VerifiedDirectoryCache checked(Digest root) {
-    return new VerifiedDirectoryCache(store, PART, new FileDigestCache(store, root.hash()));
+  private VerifiedDirectoryCache directoryCache(Digest digest) {
+    return new VerifiedDirectoryCache(store, CACHE_FOLDER, new FileDigestCache(store, digest.hash()));
   }
 
-  private static AsamanException unusable(String where, IOException e) {
-    return AsamanException.badFile(where, "cannot be used as a root", e, "");
+  private static AsamanException invalidRootfs(String location, IOException e) {
+    return AsamanException.badFile(location, "cannot be used as a root", e, "");
   }
 }

@@ -18,22 +18,23 @@ import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// The members of a root that is a folder, as a tar of it would give them; no link is followed.
+/// Walks a rootfs folder and reports the entries that a tar of it would have. Symlinks are not
+/// followed.
 final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
-  private static final Set<PosixFilePermission> EXECUTABLE =
+  private static final Set<PosixFilePermission> EXECUTE_PERMISSIONS =
       PosixFilePermissions.fromString("--x--x--x");
 
   private final Path root;
-  private final DirectoryMemberValidator members;
+  private final DirectoryMemberValidator memberReader;
 
-  private RootfsDirectoryReader(Path root, DirectoryMemberValidator members) {
+  private RootfsDirectoryReader(Path root, DirectoryMemberValidator memberReader) {
     this.root = root;
-    this.members = members;
+    this.memberReader = memberReader;
   }
 
   static void read(Path root, RootfsTreeBuilder tree) throws IOException {
-    DirectoryMemberValidator members = new DirectoryMemberValidator(root.toString(), RootfsArchiveReader.LIMITS, tree);
-    Files.walkFileTree(root, new RootfsDirectoryReader(root, members));
+    DirectoryMemberValidator memberReader = new DirectoryMemberValidator(root.toString(), RootfsArchiveReader.LIMITS, tree);
+    Files.walkFileTree(root, new RootfsDirectoryReader(root, memberReader));
   }
 
   @Override
@@ -41,21 +42,21 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
     if (folder.equals(root)) {
       return FileVisitResult.CONTINUE;
     }
-    String path = path(folder);
-    members.directory(path);
-    return RootfsTreeBuilder.holds(path + "/") ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
+    String path = relativePath(folder);
+    memberReader.directory(path);
+    return RootfsTreeBuilder.isIncluded(path + "/") ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
   }
 
   @Override
   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
     if (attributes.isSymbolicLink()) {
-      members.symlink(path(file), text(file, Files.readSymbolicLink(file)));
+      memberReader.symlink(relativePath(file), requireUtf8(file, Files.readSymbolicLink(file)));
     } else if (attributes.isRegularFile()) {
       boolean executable =
           !Collections.disjoint(
-              Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS), EXECUTABLE);
+              Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS), EXECUTE_PERMISSIONS);
       try (InputStream content = open(file)) {
-        members.file(path(file), executable, attributes.size(), content);
+        memberReader.file(relativePath(file), executable, attributes.size(), content);
       }
     }
     return FileVisitResult.CONTINUE;
@@ -65,40 +66,42 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
     try {
       return Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS);
     } catch (IOException e) {
-      throw unreadable(file, e);
+      throw readError(file, e);
     }
   }
 
   @Override
   public FileVisitResult visitFileFailed(Path file, IOException failure) {
-    String path = path(file);
-    if (!RootfsTreeBuilder.holds(path + "/")) {
-      members.directory(path); // of a folder that is not shown nothing is read
+    String path = relativePath(file);
+    if (!RootfsTreeBuilder.isIncluded(path + "/")) {
+      // An excluded folder such as /root may be unreadable, since its contents are skipped.
+      memberReader.directory(path);
       return FileVisitResult.CONTINUE;
     }
-    throw unreadable(file, failure);
+    throw readError(file, failure);
   }
 
-  private String path(Path file) {
-    return text(file, root.relativize(file));
+  private String relativePath(Path file) {
+    return requireUtf8(file, root.relativize(file));
   }
 
-  /// A name or target as text. Names that are no text would all be one name, and so a link and a
-  /// folder.
-  private static String text(Path file, Path name) {
+  /// Returns a file name or symlink target as a string, and throws if it is not UTF-8. Different
+  /// invalid names can decode to the same string, which would let a symlink and a folder share one
+  /// path.
+  private static String requireUtf8(Path file, Path name) {
     String text = name.toString();
-    if (!isText(name, text)) {
+    if (!decodesLosslessly(name, text)) {
       throw AsamanException.badFile(
           file, "has a name or target that is not UTF-8", "rename or remove it");
     }
     return text;
   }
 
-  private static boolean isText(Path name, String text) {
+  private static boolean decodesLosslessly(Path name, String text) {
     return ExceptionTranslator.parse(() -> Path.of(text)).equals(Optional.of(name));
   }
 
-  private static AsamanException unreadable(Path file, IOException e) {
+  private static AsamanException readError(Path file, IOException e) {
     return AsamanException.badFile(
         file,
         "cannot be read as part of a root",

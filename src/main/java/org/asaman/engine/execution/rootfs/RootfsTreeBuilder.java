@@ -18,31 +18,31 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 
-/// The members of a root as they come: their digest, and on demand a copy of them.
+/// Computes the Merkle digest of a rootfs from its entries, and optionally writes them to a folder.
 ///
-/// Modes are reduced to whether a file is executable; of folders that no box shows only the folder
-/// itself is kept.
+/// File modes are reduced to the executable bit. Folders that sandboxes never take from a rootfs,
+/// such as `/proc` and `/tmp`, are kept but left empty.
 final class RootfsTreeBuilder implements ArchiveMemberSink {
-  private final Optional<ArchiveExtractor> copy;
+  private final Optional<ArchiveExtractor> extractor;
   private final MerkleTreeBuilder tree = new MerkleTreeBuilder();
   private final Map<String, Node.File> files = new HashMap<>();
 
-  /// @param copy an empty folder to write the members to, if they are to be written
-  RootfsTreeBuilder(Optional<Path> copy) throws IOException {
-    this.copy = copy.map(folder -> new ArchiveExtractor(new ConfinedDirectory(folder)));
-    if (copy.isPresent()) {
-      FilePermissions.makeTraversable(copy.get());
+  /// @param destination an empty folder to write the entries to; if absent, they are only hashed
+  RootfsTreeBuilder(Optional<Path> destination) throws IOException {
+    this.extractor = destination.map(folder -> new ArchiveExtractor(new ConfinedDirectory(folder)));
+    if (destination.isPresent()) {
+      FilePermissions.makeTraversable(destination.get());
     }
   }
 
-  /// Whether what is at a path is part of a root.
-  static boolean holds(String path) {
+  /// Returns true unless the path is inside an excluded top-level folder such as `proc` or `tmp`.
+  static boolean isIncluded(String path) {
     int slash = path.indexOf('/');
     return slash < 0 || !RootfsDirectory.NOT_SHOWN.contains(path.substring(0, slash));
   }
 
-  /// Returns the digest of each file, by its path in a folder.
-  Map<Path, Digest> contents(Path folder) {
+  /// Returns the digest of each regular file, keyed by its path resolved against `folder`.
+  Map<Path, Digest> fileDigests(Path folder) {
     return files.entrySet().stream()
         .collect(
             Collectors.toMap(
@@ -55,48 +55,48 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
 
   @Override
   public void directory(String path) {
-    if (holds(path)) {
+    if (isIncluded(path)) {
       tree.directory(path);
-      copy.ifPresent(writer -> writer.directory(path));
+      extractor.ifPresent(writer -> writer.directory(path));
     }
   }
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    if (!holds(path)) {
+    if (!isIncluded(path)) {
       return;
     }
     try (OutputStream out =
-        copy.isPresent() ? copy.get().newFile(path, executable) : OutputStream.nullOutputStream()) {
-      add(path, new Node.File(Digest.copy(content, out), executable));
+        extractor.isPresent() ? extractor.get().newFile(path, executable) : OutputStream.nullOutputStream()) {
+      addFile(path, new Node.File(Digest.copy(content, out), executable));
     }
   }
 
-  private void add(String path, Node.File file) {
+  private void addFile(String path, Node.File file) {
     files.put(path, file);
     tree.file(path, file.content(), file.executable());
   }
 
   @Override
   public void symlink(String path, String target) {
-    if (holds(path)) {
+    if (isIncluded(path)) {
       tree.symlink(path, target);
-      copy.ifPresent(writer -> writer.symlink(path, target));
+      extractor.ifPresent(writer -> writer.symlink(path, target));
     }
   }
 
   @Override
-  public void hardLink(String path, String existing) {
-    if (!holds(path)) {
+  public void hardLink(String path, String target) {
+    if (!isIncluded(path)) {
       return;
     }
-    Node.File known = files.get(existing);
-    if (known == null) {
+    Node.File targetFile = files.get(target);
+    if (targetFile == null) {
       throw new UncheckedIOException(
           new IOException(
-              path + " is a hard link to " + existing + ", which is not part of a root"));
+              path + " is a hard link to " + target + ", which is not part of a root"));
     }
-    add(path, known);
-    copy.ifPresent(writer -> writer.hardLink(path, existing));
+    addFile(path, targetFile);
+    extractor.ifPresent(writer -> writer.hardLink(path, target));
   }
 }

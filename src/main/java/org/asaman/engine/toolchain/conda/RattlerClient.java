@@ -266,7 +266,7 @@ public final class RattlerClient {
   /// Returns true for a host interpreter that supports the py-rattler wheel. An interpreter from a
   /// rootfs is never trusted with the client, because other builds reuse the packages it unpacks.
   private static boolean canRunClient(Interpreter interpreter) {
-    return interpreter.site().fingerprint().isEmpty()
+    return interpreter.context().fingerprint().isEmpty()
         && interpreter.tags().stream()
             .anyMatch(tag -> tag.toString().startsWith("cp3" + MIN_PYTHON_MINOR + "-abi3-"));
   }

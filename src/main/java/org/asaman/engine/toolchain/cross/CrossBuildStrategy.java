@@ -53,7 +53,7 @@ record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
 
   @Override
   public Interpreter targetInterpreter(Interpreter buildInterpreter) {
-    return buildInterpreter.on(platform.toString(), platform.machine());
+    return buildInterpreter.withPlatform(platform.toString(), platform.machine());
   }
 
   @Override

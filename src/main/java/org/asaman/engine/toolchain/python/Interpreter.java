@@ -14,21 +14,24 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelTag;
 
-/// A Python interpreter, as it described itself when it was started once.
+/// The properties of a Python interpreter, collected by running it once.
 ///
-/// @param executable the program to start: inside a virtual environment the environment's own, so
-///   that it sees what is installed there; shims are resolved
-/// @param binary the real file behind it, links resolved: what a new environment points to
-/// @param prefix `sys.prefix`; differs from `basePrefix` in a virtual environment
-/// @param sitePackages where a virtual environment has its packages, relative to its root
-/// @param cacheTag what the names of its bytecode end with; empty if it keeps none
+/// @param executable the program to start, with shims resolved; in a virtual environment, the
+///   environment's own Python, which sees its packages
+/// @param binary the executable with symlinks resolved, which new virtual environments link to
+/// @param prefix `sys.prefix`, which differs from `basePrefix` in a virtual environment
+/// @param sitePackages the path of `site-packages`, relative to a virtual environment's root
+/// @param cacheTag the tag in `.pyc` file names, such as `cpython-312`; empty if bytecode is not
+///   cached
 /// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
-/// @param libc the C library and its version, such as `glibc 2.36`; empty where it does not tell
-/// @param libraries the shared libraries that hold the interpreter itself; none when it is static
-/// @param variables build settings of the interpreter that reach extension modules (`sysconfig`)
-/// @param markers the eleven variables of environment markers (PEP 508)
-/// @param fingerprint sorted `key=value` lines: all of the interpreter that may change a wheel
-/// @param site where it runs; its paths are those of there
+/// @param libc the C library and its version, such as `glibc 2.36`; empty if unknown
+/// @param libraries the interpreter's own shared libraries, such as libpython; empty if it is
+///   statically linked
+/// @param configVars the `sysconfig` variables that affect extension modules
+/// @param markers the eleven environment marker variables of PEP 508
+/// @param fingerprint sorted `key=value` lines with every property that can affect a wheel
+/// @param context the host or rootfs in which the interpreter runs, and to which all these paths
+///   refer
 public record Interpreter(
     Path executable,
     Path binary,
@@ -40,29 +43,32 @@ public record Interpreter(
     String platform,
     String libc,
     List<Path> libraries,
-    SortedMap<String, String> variables,
+    SortedMap<String, String> configVars,
     SortedMap<String, String> markers,
     String fingerprint,
-    ExecutionContext site) {
+    ExecutionContext context) {
 
-  /// Finds the interpreter that a path or a name on PATH means and asks it what it is.
+  /// Finds an interpreter on the host and runs it to collect its properties.
+  ///
+  /// @param pathOrName a path, a program name on `PATH`, or a version such as `3.12`
   public static Interpreter probe(String pathOrName, Map<String, String> environment) {
     return probe(pathOrName, environment, ExecutionContext.HOST, HostFileCache.disabled());
   }
 
-  /// The same on another site.
+  /// Finds an interpreter on the host or in a rootfs, and runs it to collect its properties.
   ///
-  /// @param files gives the digests of the interpreter's own files
+  /// @param fileCache caches the probe's output and the digests of the interpreter's files
   public static Interpreter probe(
-      String pathOrName, Map<String, String> environment, ExecutionContext site, HostFileCache files) {
-    String asked = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
-    return new InterpreterProbe(asked, environment, site, PythonLibraryPath.NONE).run(files);
+      String pathOrName, Map<String, String> environment, ExecutionContext context, HostFileCache fileCache) {
+    String program = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
+    return new InterpreterProbe(program, environment, context, PythonLibraryPath.NONE).run(fileCache);
   }
 
-  /// The same Python on another platform. Only its markers and tags describe that one.
-  public Interpreter on(String otherPlatform, String machine) {
-    SortedMap<String, String> there = new TreeMap<>(markers);
-    there.put("platform_machine", machine);
+  /// Returns a copy whose markers and wheel tags describe another platform. Its paths and
+  /// fingerprint remain those of this interpreter.
+  public Interpreter withPlatform(String otherPlatform, String machine) {
+    SortedMap<String, String> newMarkers = new TreeMap<>(markers);
+    newMarkers.put("platform_machine", machine);
     return new Interpreter(
         executable,
         binary,
@@ -74,38 +80,40 @@ public record Interpreter(
         otherPlatform,
         libc,
         libraries,
-        variables,
-        there,
+        configVars,
+        newMarkers,
         fingerprint,
-        site);
+        context);
   }
 
   public PythonTarget target() {
     return PythonTarget.of(name().minor(), platform);
   }
 
-  /// The Python that started asaman, if one did.
+  /// Returns the Python that launched asaman, if any.
   public static Optional<Path> launcher() {
     return Optional.ofNullable(System.getProperty("asaman.python")).map(Path::of);
   }
 
-  /// What every process needs that is this interpreter or starts it.
+  /// Returns the library path needed by any process that runs this interpreter, directly or as a
+  /// child.
   public PythonLibraryPath libraryPath() {
     return installation.libraryPath();
   }
 
-  /// The same for a process outside any root. A root must not choose libraries for this machine.
+  /// Returns the library path for a process on the host. It is empty for an interpreter in a
+  /// rootfs, because a rootfs must not choose which libraries the host loads.
   public PythonLibraryPath hostLibraryPath() {
-    return site.isHost() ? libraryPath() : PythonLibraryPath.NONE;
+    return context.isHost() ? libraryPath() : PythonLibraryPath.NONE;
   }
 
-  /// The paths that must lead to the same files in a sandbox as they do here.
-  public List<Path> paths() {
+  /// Returns the paths that must resolve to the same files inside and outside a sandbox.
+  public List<Path> installationPaths() {
     return List.of(
         basePrefix, prefix, installation.prefix(), installation.configuredPrefix(), executable);
   }
 
-  /// The full version, such as `3.11.7`.
+  /// Returns the full version, such as `3.11.7`.
   public String version() {
     return markers.getOrDefault("python_full_version", "");
   }
@@ -114,38 +122,37 @@ public record Interpreter(
     return new PythonName(version(), isFreeThreaded());
   }
 
-  /// Whether it is a final release.
+  /// Returns true for a final release, and false for a pre-release such as `3.14.0rc1`.
   public boolean isStable() {
     return version().matches("[0-9.]+");
   }
 
   public boolean isFreeThreaded() {
-    return "1".equals(variables.get("Py_GIL_DISABLED"));
+    return "1".equals(configVars.get("Py_GIL_DISABLED"));
   }
 
-  /// The language's version, such as `3.11`.
+  /// Returns the major and minor version, such as `3.11`.
   public String minorVersion() {
     return markers.getOrDefault("python_version", "");
   }
 
-  /// The implementation's name in lower case, such as `cpython`.
+  /// Returns the lowercase implementation name, such as `cpython`.
   public String implementation() {
     return markers.getOrDefault("implementation_name", "");
   }
 
-  /// The packages that are installed for this interpreter: sorted lines of name, version and the
-  /// digest of RECORD.
-  public String installed(Map<String, String> environment) {
-    return new InterpreterProbe(executable.toString(), environment, site, libraryPath()).installed();
+  /// Returns one line per installed package, sorted, with its name, version and `RECORD` digest.
+  public String listInstalledPackages(Map<String, String> environment) {
+    return new InterpreterProbe(executable.toString(), environment, context, libraryPath()).listInstalledPackages();
   }
 
-  /// The tags of the wheels that can be installed for this interpreter here, best first.
+  /// Returns the wheel tags that this interpreter supports, most preferred first.
   public List<WheelTag> tags() {
     return SupportedTags.of(this).all();
   }
 
-  /// The error for an interpreter that cannot do what a run needs.
-  public AsamanException refusal(String what, String hint) {
-    return new AsamanException(new Problem.BadInterpreter(executable.toString(), what, hint));
+  /// Creates the error to throw if this interpreter does not meet a run's requirements.
+  public AsamanException unsuitableError(String message, String hint) {
+    return new AsamanException(new Problem.BadInterpreter(executable.toString(), message, hint));
   }
 }

@@ -9,24 +9,26 @@ import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.host.cache.HostFileCache;
 import tools.jackson.databind.JsonNode;
 
-/// Turns the answer of `describe.py` into an [Interpreter].
-record InterpreterInfoParser(JsonNode answer, ExecutionContext site, HostFileCache files) {
+/// Parses the JSON output of `describe.py` into an [Interpreter].
+record InterpreterInfoParser(JsonNode info, ExecutionContext context, HostFileCache fileCache) {
 
-  /// What would not be the place it says, or no version, is an IllegalArgumentException: a root may
-  /// say anything.
-  Interpreter interpreter() throws IOException {
-    Path packages = path("site_packages");
-    if (packages.isAbsolute()
-        || packages.startsWith("..")
-        || !packages.equals(packages.normalize())) {
-      throw new IllegalArgumentException("its packages are in " + packages);
+  /// Validates and converts the probe's output, which is untrusted if it comes from a rootfs.
+  ///
+  /// @throws IllegalArgumentException if the version is malformed, or if the `site-packages` path
+  ///   or the cache tag could cause path traversal
+  Interpreter parse() throws IOException {
+    Path sitePackages = path("site_packages");
+    if (sitePackages.isAbsolute()
+        || sitePackages.startsWith("..")
+        || !sitePackages.equals(sitePackages.normalize())) {
+      throw new IllegalArgumentException("its packages are in " + sitePackages);
     }
     if (!text("cache_tag").matches("[A-Za-z0-9_.-]*")) {
       throw new IllegalArgumentException("its bytecode is called " + text("cache_tag"));
     }
-    String minor = texts("markers").getOrDefault("python_version", "");
-    if (!minor.matches("[0-9]{1,3}\\.[0-9]{1,3}")) {
-      throw new IllegalArgumentException("its version is " + minor);
+    String minorVersion = stringMap("markers").getOrDefault("python_version", "");
+    if (!minorVersion.matches("[0-9]{1,3}\\.[0-9]{1,3}")) {
+      throw new IllegalArgumentException("its version is " + minorVersion);
     }
     return new Interpreter(
         path("executable"),
@@ -42,40 +44,43 @@ record InterpreterInfoParser(JsonNode answer, ExecutionContext site, HostFileCac
         text("platform"),
         text("libc"),
         paths("libraries"),
-        texts("variables"),
+        stringMap("variables"),
         markers(),
-        fingerprint(),
-        site);
+        computeFingerprint(),
+        context);
   }
 
-  /// Everything that may change a wheel's bytes: in a root, the root as a whole. Not the kernel's
-  /// release, nor where the interpreter lies, but for what its own compiler settings say of that
-  /// (an rpath gets into extension modules).
-  private String fingerprint() throws IOException {
-    SortedMap<String, String> facts = new TreeMap<>();
-    texts("markers").forEach((name, value) -> facts.put("marker." + name, value));
-    facts.remove("marker.platform_release");
-    facts.remove("marker.platform_version");
-    texts("variables").forEach((name, value) -> facts.put("variable." + name, value));
-    facts.put("platform", text("platform"));
-    facts.put("cache_tag", text("cache_tag"));
-    facts.put("build", text("build"));
-    if (!site.isHost()) {
-      facts.put("site", site.fingerprint());
+  /// Lists every property of the interpreter that can affect a wheel's bytes, including the
+  /// identity of its rootfs, if any.
+  ///
+  /// The kernel version is omitted. So is the install location, except where it appears in compiler
+  /// settings, because an rpath ends up in extension modules.
+  private String computeFingerprint() throws IOException {
+    SortedMap<String, String> properties = new TreeMap<>();
+    stringMap("markers").forEach((name, value) -> properties.put("marker." + name, value));
+    properties.remove("marker.platform_release");
+    properties.remove("marker.platform_version");
+    stringMap("variables").forEach((name, value) -> properties.put("variable." + name, value));
+    properties.put("platform", text("platform"));
+    properties.put("cache_tag", text("cache_tag"));
+    properties.put("build", text("build"));
+    if (!context.isHost()) {
+      properties.put("site", context.fingerprint());
     }
-    facts.put("binary.sha256", sha256(path("binary")));
+    properties.put("binary.sha256", sha256(path("binary")));
     for (Path library : paths("libraries")) {
-      facts.put("library." + library.getFileName() + ".sha256", sha256(library));
+      properties.put("library." + library.getFileName() + ".sha256", sha256(library));
     }
     StringBuilder lines = new StringBuilder();
-    facts.forEach((name, value) -> lines.append(name + "=" + value.replaceAll("\\s+", " ") + "\n"));
+    properties.forEach((name, value) -> lines.append(name + "=" + value.replaceAll("\\s+", " ") + "\n"));
     return lines.toString();
   }
 
-  /// In a root nothing is known of the kernel, which is the host's.
+  /// Returns the environment markers. In a rootfs, the kernel markers are blank, because they would
+  /// describe the host.
   private SortedMap<String, String> markers() {
-    SortedMap<String, String> markers = texts("markers");
-    if (!site.isHost()) {
+    SortedMap<String, String> markers = stringMap("markers");
+    if (!context.isHost()) {
       markers.put("platform_release", "");
       markers.put("platform_version", "");
     }
@@ -83,11 +88,11 @@ record InterpreterInfoParser(JsonNode answer, ExecutionContext site, HostFileCac
   }
 
   private String sha256(Path file) throws IOException {
-    return files.digest(site.toHostPath(file)).hash();
+    return fileCache.digest(context.toHostPath(file)).hash();
   }
 
   private String text(String name) {
-    return answer.path(name).asString("");
+    return info.path(name).asString("");
   }
 
   private Path path(String name) {
@@ -95,15 +100,15 @@ record InterpreterInfoParser(JsonNode answer, ExecutionContext site, HostFileCac
   }
 
   private List<Path> paths(String name) {
-    return answer.path(name).valueStream().map(n -> Path.of(n.asString(""))).distinct().toList();
+    return info.path(name).valueStream().map(node -> Path.of(node.asString(""))).distinct().toList();
   }
 
-  private SortedMap<String, String> texts(String name) {
-    SortedMap<String, String> texts = new TreeMap<>();
-    answer
+  private SortedMap<String, String> stringMap(String name) {
+    SortedMap<String, String> values = new TreeMap<>();
+    info
         .path(name)
         .propertyStream()
-        .forEach(p -> texts.put(p.getKey(), p.getValue().asString("")));
-    return texts;
+        .forEach(property -> values.put(property.getKey(), property.getValue().asString("")));
+    return values;
   }
 }

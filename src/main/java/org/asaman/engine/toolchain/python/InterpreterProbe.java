@@ -31,12 +31,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Starts an interpreter once, isolated, and reads what it says of itself.
-record InterpreterProbe(String asked, Map<String, String> environment, ExecutionContext site, PythonLibraryPath libraryPath) {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+/// Locates a Python interpreter and runs it in isolated mode (`-I`) to collect its properties.
+record InterpreterProbe(String pathOrName, Map<String, String> environment, ExecutionContext context, PythonLibraryPath libraryPath) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String HINT = "pass a Python 3.8 or newer with --python";
-  private static final int NO_PROGRAM = 127;
-  private static final int LONGEST_SAYING = 200;
+  private static final int EXIT_COMMAND_NOT_FOUND = 127;
+  private static final int MAX_MESSAGE_LENGTH = 200;
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final List<String> VERSION_FILES =
       List.of(
@@ -48,109 +48,115 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
           ".config/mise/config.toml");
 
   InterpreterProbe {
-    environment = site.environment(environment);
+    environment = context.environment(environment);
   }
 
-  Interpreter run(HostFileCache files) {
+  Interpreter run(HostFileCache fileCache) {
     Path program = locate();
-    String question =
+    String cacheKey =
         String.join(
             "\n",
             Resource.text("engine/python/describe.py"),
-            site.fingerprint(),
+            context.fingerprint(),
             program.toString(),
             Path.of("").toAbsolutePath().toString(),
             environment.getOrDefault("PYENV_VERSION", ""),
             System.getProperty("os.version"));
-    JsonNode answer =
+    JsonNode info =
         JSON.readTree(
-            files.getOrRun(
-                question,
+            fileCache.getOrRun(
+                cacheKey,
                 () -> {
-                  JsonNode described = describe(program);
-                  return new HostFileCache.ProgramOutput(described.toString(), decisive(program, described));
+                  JsonNode freshInfo = describe(program);
+                  return new HostFileCache.ProgramOutput(freshInfo.toString(), cacheDependencies(program, freshInfo));
                 }));
-    if (site.isHost()) {
-      decisive(program, answer)
-          .orElseGet(() -> shimFiles(program, answer))
+    if (context.isHost()) {
+      cacheDependencies(program, info)
+          .orElseGet(() -> shimFiles(program, info))
           .forEach(FileSnapshot::track);
     }
-    int major = answer.at("/version/0").asInt(0);
-    int minor = answer.at("/version/1").asInt(0);
+    int major = info.at("/version/0").asInt(0);
+    int minor = info.at("/version/1").asInt(0);
     if (major != 3 || minor < 8) {
-      throw bad("is Python " + major + "." + minor + ", and 3.8 is the oldest that can be used");
+      throw interpreterError("is Python " + major + "." + minor + ", and 3.8 is the oldest that can be used");
     }
     try {
-      return new InterpreterInfoParser(answer, site, files).interpreter();
+      return new InterpreterInfoParser(info, context, fileCache).parse();
     } catch (IOException e) {
-      throw bad("its files cannot be read (" + ProblemFormatter.why(e) + ")");
+      throw interpreterError("its files cannot be read (" + ProblemFormatter.why(e) + ")");
     } catch (IllegalArgumentException e) {
-      throw bad("gives impossible facts about itself (" + e.getMessage() + ")");
+      throw interpreterError("gives impossible facts about itself (" + e.getMessage() + ")");
     }
   }
 
-  /// Adds the interpreter's own library folders only if it needs them: builds get them too.
+  /// Runs `describe.py` and returns its output. Adds the interpreter's library folders to
+  /// `LD_LIBRARY_PATH` only if it otherwise fails or loads the wrong libpython, because builds
+  /// inherit that path.
   private JsonNode describe(Path program) {
-    PythonLibraryFinder search = new PythonLibraryFinder(site);
-    ChildProcess.ProcessResult ended = start(program, "describe.py");
-    if (ended.exitCode() != 0) {
-      // Behind a shim or a copy, only the running interpreter knows where its binary is.
-      PythonLibraryPath caller = PythonLibraryFinder.ofCaller(environment);
-      ChildProcess.ProcessResult helped = caller.folders().isEmpty() ? ended : start(program, caller);
+    PythonLibraryFinder libraryFinder = new PythonLibraryFinder(context);
+    ChildProcess.ProcessResult result = runScript(program, "describe.py");
+    if (result.exitCode() != 0) {
+      // For a shim or a copied executable, only the running interpreter can locate the real binary.
+      // So try to start it with the caller's LD_LIBRARY_PATH.
+      PythonLibraryPath callerLibraryPath = PythonLibraryFinder.fromEnvironment(environment);
+      ChildProcess.ProcessResult retryResult = callerLibraryPath.folders().isEmpty() ? result : runDescribeScript(program, callerLibraryPath);
       return describe(
           program,
-          search.beside(helped.exitCode() == 0 ? path(answer(helped).path("binary")) : program));
+          libraryFinder.findLibraryPath(retryResult.exitCode() == 0 ? parsePath(parseOutput(retryResult).path("binary")) : program));
     }
-    JsonNode plain = answer(ended);
-    Path binary = path(plain.path("binary"));
-    return plain
+    JsonNode info = parseOutput(result);
+    Path binary = parsePath(info.path("binary"));
+    return info
             .path("libraries")
             .valueStream()
-            .anyMatch(one -> search.isForeign(path(one), binary))
-        ? describe(program, search.beside(binary))
-        : plain;
+            .anyMatch(library -> libraryFinder.isFromOtherInstallation(parsePath(library), binary))
+        ? describe(program, libraryFinder.findLibraryPath(binary))
+        : info;
   }
 
-  private JsonNode describe(Path program, PythonLibraryPath own) {
-    ObjectNode answer = (ObjectNode) answer(start(program, own));
-    own.folders().stream().map(Path::toString).forEach(answer.putArray("library_path")::add);
-    return answer;
+  private JsonNode describe(Path program, PythonLibraryPath ownLibraryPath) {
+    ObjectNode info = (ObjectNode) parseOutput(runDescribeScript(program, ownLibraryPath));
+    ownLibraryPath.folders().stream().map(Path::toString).forEach(info.putArray("library_path")::add);
+    return info;
   }
 
-  private Path path(JsonNode text) {
+  private Path parsePath(JsonNode node) {
     try {
-      return Path.of(text.asString(""));
+      return Path.of(node.asString(""));
     } catch (InvalidPathException e) {
-      throw bad("gives impossible facts about itself (" + e.getReason() + ")");
+      throw interpreterError("gives impossible facts about itself (" + e.getReason() + ")");
     }
   }
 
-  /// The files that decide what an interpreter is; empty for one in a root, and for one behind a
-  /// program that may stand for another tomorrow.
-  private Optional<List<Path>> decisive(Path program, JsonNode described) {
-    Path binary = Path.of(described.path("binary").asString(""));
+  /// Returns the files whose changes invalidate a cached probe result. Returns empty if the result
+  /// cannot be cached: in a rootfs, or behind a non-pyenv shim, which may switch interpreters
+  /// unnoticed.
+  private Optional<List<Path>> cacheDependencies(Path program, JsonNode info) {
+    Path binary = Path.of(info.path("binary").asString(""));
     Path folder = program.resolveSibling("");
     List<Path> files = new ArrayList<>(List.of(program, binary));
-    described
+    info
         .path("libraries")
         .valueStream()
         .forEach(path -> files.add(Path.of(path.asString(""))));
     files.add(folder.resolve("pyvenv.cfg"));
     files.add(folder.resolveSibling("pyvenv.cfg"));
     if (folder.endsWith("shims") && Files.isDirectory(folder.resolveSibling("versions"))) {
-      files.add(folder.resolveSibling("version")); // of pyenv, as the files of projects are
-      for (Path here = Path.of("").toAbsolutePath(); here != null; here = here.getParent()) {
-        files.add(here.resolve(".python-version"));
+      // pyenv selects a Python by its global version file and by .python-version files.
+      files.add(folder.resolveSibling("version"));
+      for (Path ancestor = Path.of("").toAbsolutePath(); ancestor != null; ancestor = ancestor.getParent()) {
+        files.add(ancestor.resolve(".python-version"));
       }
     } else if (!isSameFile(program, binary)) {
       return Optional.empty();
     }
-    return site.isHost() ? Optional.of(files) : Optional.empty();
+    return context.isHost() ? Optional.of(files) : Optional.empty();
   }
 
-  /// Returns a shim, its current interpreter, and the files in which asdf and mise choose that.
-  private List<Path> shimFiles(Path shim, JsonNode description) {
-    List<Path> files = new ArrayList<>(List.of(shim, path(description.path("binary"))));
+  /// Returns the shim, its current interpreter, and the files that asdf and mise read to select a
+  /// Python.
+  private List<Path> shimFiles(Path shim, JsonNode info) {
+    List<Path> files = new ArrayList<>(List.of(shim, parsePath(info.path("binary"))));
     Stream.concat(
             Stream.iterate(Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent),
             OperatingSystem.current().home(environment).stream())
@@ -160,108 +166,110 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
     return files;
   }
 
-  private static boolean isSameFile(Path one, Path other) {
-    return ExceptionTranslator.orEmpty(() -> Files.isSameFile(one, other)).orElse(false);
+  private static boolean isSameFile(Path first, Path second) {
+    return ExceptionTranslator.orEmpty(() -> Files.isSameFile(first, second)).orElse(false);
   }
 
-  String installed() {
-    ChildProcess.ProcessResult ended = start(locate(), "installed.py");
-    if (ended.exitCode() != 0) {
-      throw bad("cannot list its packages (" + lastLine(ended.stderr()) + ")");
+  String listInstalledPackages() {
+    ChildProcess.ProcessResult result = runScript(locate(), "installed.py");
+    if (result.exitCode() != 0) {
+      throw interpreterError("cannot list its packages (" + lastLine(result.stderr()) + ")");
     }
-    return ended.stdout();
+    return result.stdout();
   }
 
   private Path locate() {
-    if (!isName(asked)) {
-      throw bad("is not the name of an interpreter");
+    if (!isValidPath(pathOrName)) {
+      throw interpreterError("is not the name of an interpreter");
     }
-    if (asked.contains("/") || asked.contains(File.separator)) {
-      Path path = Path.of(asked).toAbsolutePath();
-      if (!Files.exists(site.toHostPath(path))) {
-        throw bad("not found");
+    if (pathOrName.contains("/") || pathOrName.contains(File.separator)) {
+      Path path = Path.of(pathOrName).toAbsolutePath();
+      if (!Files.exists(context.toHostPath(path))) {
+        throw interpreterError("not found");
       }
-      if (!isProgram(path)) {
-        throw bad("is not an executable file");
+      if (!isExecutable(path)) {
+        throw interpreterError("is not an executable file");
       }
       return path;
     }
     return ExecutableSearchPath.of(environment)
-        .candidates(asked)
+        .candidates(pathOrName)
         .map(Path::toAbsolutePath)
-        .filter(this::isProgram)
+        .filter(this::isExecutable)
         .findFirst()
-        .orElseThrow(() -> bad("not found on PATH"));
+        .orElseThrow(() -> interpreterError("not found on PATH"));
   }
 
-  private static boolean isName(String text) {
+  private static boolean isValidPath(String text) {
     return ExceptionTranslator.parse(() -> !Path.of(text).toString().isEmpty()).orElse(false);
   }
 
-  private boolean isProgram(Path seen) {
-    return ExecutableSearchPath.isExecutableFile(site.toHostPath(seen));
+  private boolean isExecutable(Path path) {
+    return ExecutableSearchPath.isExecutableFile(context.toHostPath(path));
   }
 
-  private ChildProcess.ProcessResult start(Path program, PythonLibraryPath tried) {
-    return new InterpreterProbe(asked, environment, site, tried).start(program, "describe.py");
+  private ChildProcess.ProcessResult runDescribeScript(Path program, PythonLibraryPath candidateLibraryPath) {
+    return new InterpreterProbe(pathOrName, environment, context, candidateLibraryPath).runScript(program, "describe.py");
   }
 
-  private ChildProcess.ProcessResult start(Path program, String script) {
+  private ChildProcess.ProcessResult runScript(Path program, String script) {
     // -S keeps the .pth files of installed packages from running.
     String flags = script.equals("describe.py") ? "-IS" : "-I";
     // A shim on Windows is a batch file, whose arguments cannot hold a script.
     List<String> command = List.of(program.toString(), flags, "-");
     try {
-      return site.run(
+      return context.run(
           new ChildProcess(
               command,
-              cleanEnvironment(),
+              minimalEnvironment(),
               Path.of(""),
               Resource.text("engine/python/" + script),
-              LIMIT),
+              TIMEOUT),
           List.of());
     } catch (IOException e) {
-      throw bad("cannot be started (" + e.getMessage() + ")");
+      throw interpreterError("cannot be started (" + e.getMessage() + ")");
     } catch (TimeoutException e) {
-      throw bad("gives no answer (" + e.getMessage() + ")");
+      throw interpreterError("gives no answer (" + e.getMessage() + ")");
     }
   }
 
-  /// What a shim (pyenv, asdf, mise) needs to find the interpreter it stands for, and no more.
-  private Map<String, String> cleanEnvironment() {
-    Map<String, String> clean =
+  /// Returns an environment with only the library path, a fixed locale, and the variables that
+  /// shims (pyenv, asdf, mise) need to find their interpreter.
+  private Map<String, String> minimalEnvironment() {
+    Map<String, String> variables =
         TrackedEnvironment.of(environment)
             .matching(
                 "PATH|HOME|USERPROFILE|(LOCAL)?APPDATA|XDG_(CONFIG|DATA)_HOME|(PYENV|ASDF|MISE)_.*");
-    clean.put("LC_ALL", "C.UTF-8");
-    return libraryPath.addTo(clean);
+    variables.put("LC_ALL", "C.UTF-8");
+    return libraryPath.addTo(variables);
   }
 
-  /// The last line is the answer: a shim or a `.pth` file may print before it.
-  private JsonNode answer(ChildProcess.ProcessResult ended) {
-    String line = lastLine(ended.stdout());
-    if (ended.exitCode() == 0) {
+  /// Parses the last line of stdout as JSON. A shim or a `.pth` file may print other lines first.
+  private JsonNode parseOutput(ChildProcess.ProcessResult result) {
+    String line = lastLine(result.stdout());
+    if (result.exitCode() == 0) {
       try {
-        JsonNode answer = JSON.readTree(line);
-        if (answer.path("version").isArray()) {
-          return answer;
+        JsonNode info = JSON.readTree(line);
+        if (info.path("version").isArray()) {
+          return info;
         }
       } catch (JacksonException _) {
-        // Worded below, with what the program says itself.
+        // Invalid JSON is reported below, with the program's own error message.
       }
     }
-    String said = said(ended);
-    String end = ended.exitCode() + (said.isEmpty() ? "" : ": " + said);
-    throw bad("is not a working Python 3 (exit code " + end + ")");
+    String errorLine = extractErrorLine(result);
+    String details = result.exitCode() + (errorLine.isEmpty() ? "" : ": " + errorLine);
+    throw interpreterError("is not a working Python 3 (exit code " + details + ")");
   }
 
-  /// The last line that a program says, as an exception's own is; the first of one that found no
-  /// program to stand for. Some repeat the whole script in it.
-  private static String said(ChildProcess.ProcessResult ended) {
-    String text = (ended.stderr().isBlank() ? ended.stdout() : ended.stderr()).strip();
+  /// Returns the most useful line of a failed program's output: the last, as in a traceback, or the
+  /// first if a shim found no interpreter. The line is truncated, because some programs echo the
+  /// whole script.
+  private static String extractErrorLine(ChildProcess.ProcessResult result) {
+    String text = (result.stderr().isBlank() ? result.stdout() : result.stderr()).strip();
     String line =
-        ended.exitCode() == NO_PROGRAM ? text.lines().findFirst().orElse("") : lastLine(text);
-    return PrintableText.cut(line, LONGEST_SAYING);
+        result.exitCode() == EXIT_COMMAND_NOT_FOUND ? text.lines().findFirst().orElse("") : lastLine(text);
+    return PrintableText.cut(line, MAX_MESSAGE_LENGTH);
   }
 
   private static String lastLine(String text) {
@@ -270,7 +278,7 @@ record InterpreterProbe(String asked, Map<String, String> environment, Execution
     return last.length() > 65_536 ? "" : last;
   }
 
-  private AsamanException bad(String what) {
-    return new AsamanException(new Problem.BadInterpreter(asked, what, HINT));
+  private AsamanException interpreterError(String message) {
+    return new AsamanException(new Problem.BadInterpreter(pathOrName, message, HINT));
   }
 }

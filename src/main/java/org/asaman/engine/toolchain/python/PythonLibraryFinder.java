@@ -9,46 +9,48 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ExecutionContext;
 
-/// Finds the library folders of a Python whose binary does not name them.
-record PythonLibraryFinder(ExecutionContext site) {
+/// Finds the shared library folders of a Python whose binary has no rpath to them.
+record PythonLibraryFinder(ExecutionContext context) {
 
-  /// The folders of the caller's variable. Relative ones would load code from the current folder.
-  static PythonLibraryPath ofCaller(Map<String, String> environment) {
+  /// Returns the absolute folders in `LD_LIBRARY_PATH`. Relative ones are dropped, because they
+  /// would load code from the working directory.
+  static PythonLibraryPath fromEnvironment(Map<String, String> environment) {
     return new PythonLibraryPath(
-        Stream.of(environment.getOrDefault(PythonLibraryPath.VARIABLE, "").split(":"))
+        Stream.of(environment.getOrDefault(PythonLibraryPath.LD_LIBRARY_PATH, "").split(":"))
             .filter(folder -> folder.startsWith("/") && !folder.contains("\0"))
             .map(Path::of)
             .toList());
   }
 
-  /// The library folders of the installation that a program belongs to.
-  PythonLibraryPath beside(Path program) {
+  /// Returns the `lib` and `lib64` folders that exist next to the program's real `bin` folder.
+  PythonLibraryPath findLibraryPath(Path program) {
     return new PythonLibraryPath(
-        real(program).map(Path::getParent).stream()
+        realPath(program).map(Path::getParent).stream()
             .flatMap(bin -> Stream.of("lib", "lib64").map(bin::resolveSibling))
-            .filter(folder -> Files.isDirectory(site.toHostPath(folder)))
-            .flatMap(folder -> real(folder).stream())
+            .filter(folder -> Files.isDirectory(context.toHostPath(folder)))
+            .flatMap(folder -> realPath(folder).stream())
             .distinct()
             .toList());
   }
 
-  /// Whether a binary loaded the libpython of another installation although it has its own.
-  boolean isForeign(Path library, Path binary) {
-    List<Path> own =
-        beside(binary).folders().stream()
+  /// Returns true if the binary loaded another installation's libpython although it has its own.
+  boolean isFromOtherInstallation(Path library, Path binary) {
+    List<Path> ownLibraries =
+        findLibraryPath(binary).folders().stream()
             .map(folder -> folder.resolve(String.valueOf(library.getFileName())))
-            .flatMap(file -> real(file).stream())
+            .flatMap(file -> realPath(file).stream())
             .toList();
-    return !own.isEmpty() && !own.contains(library);
+    return !ownLibraries.isEmpty() && !ownLibraries.contains(library);
   }
 
-  /// A path of the site without links; empty if nothing is there.
-  private Optional<Path> real(Path path) {
+  /// Resolves symlinks as a program in the execution context sees them. Returns empty if the path
+  /// does not exist.
+  private Optional<Path> realPath(Path path) {
     try {
-      Path found = site.toHostPath(path).toRealPath();
-      Path top = Path.of("/");
+      Path hostPath = context.toHostPath(path).toRealPath();
+      Path root = Path.of("/");
       return Optional.of(
-          site.isHost() ? found : top.resolve(site.toHostPath(top).toRealPath().relativize(found)));
+          context.isHost() ? hostPath : root.resolve(context.toHostPath(root).toRealPath().relativize(hostPath)));
     } catch (IOException _) {
       return Optional.empty();
     }

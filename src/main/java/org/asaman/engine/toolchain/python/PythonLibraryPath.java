@@ -7,19 +7,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The folders that a Python needs on `LD_LIBRARY_PATH`. Most need none.
+/// The folders that a Python interpreter needs on `LD_LIBRARY_PATH`. Most interpreters need none.
 public record PythonLibraryPath(List<Path> folders) {
   public static final PythonLibraryPath NONE = new PythonLibraryPath(List.of());
 
-  static final String VARIABLE = "LD_LIBRARY_PATH";
+  static final String LD_LIBRARY_PATH = "LD_LIBRARY_PATH";
 
-  /// A copy of the variables, for a process that is this Python or starts it.
-  public SortedMap<String, String> addTo(Map<String, String> variables) {
-    SortedMap<String, String> all = new TreeMap<>(variables);
+  /// Returns a copy of the environment with these folders prepended to `LD_LIBRARY_PATH`.
+  public SortedMap<String, String> addTo(Map<String, String> environment) {
+    SortedMap<String, String> result = new TreeMap<>(environment);
     if (!folders.isEmpty()) {
-      String own = folders.stream().map(Path::toString).collect(Collectors.joining(":"));
-      all.merge(VARIABLE, own, (others, _) -> others.isEmpty() ? own : own + ":" + others);
+      String searchPath = folders.stream().map(Path::toString).collect(Collectors.joining(":"));
+      result.merge(LD_LIBRARY_PATH, searchPath, (oldValue, _) -> oldValue.isEmpty() ? searchPath : searchPath + ":" + oldValue);
     }
-    return all;
+    return result;
   }
 }

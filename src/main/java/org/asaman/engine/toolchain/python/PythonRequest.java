@@ -13,23 +13,24 @@ import java.util.stream.Stream;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.project.ProjectFiles;
 
-/// The Python that a file of a project asks for. Such files are untrusted: they give a version, and
-/// never a program to run.
+/// The Python version requested by a project file such as `.python-version`. These files are
+/// untrusted, so they can select a version but never a program to run.
 ///
 /// @param version such as `3`, `3.12` or `3.12.4`
 public record PythonRequest(
     Path file, String implementation, String version, boolean freeThreaded) {
-  private static final int LIMIT = 64 << 10;
+  private static final int MAX_FILE_BYTES = 64 << 10;
   private static final String CPYTHON = "cpython";
-  private static final Pattern NAME =
+  private static final Pattern REQUEST_PATTERN =
       Pattern.compile(
           "(?:python|(cpython|pypy|graalpy))?[-@]?([23](?:\\.\\d{1,3}){0,2})(?:(?:a|b|rc)\\d+)?(t|\\+freethreaded)?(?:[-./].*)?");
 
-  /// Reads `pyvenv.cfg`; empty if there is none, or it states no version.
-  public static Optional<PythonRequest> ofEnvironment(Path folder) {
+  /// Reads a virtual environment's `pyvenv.cfg`. Returns empty if the file is missing or has no
+  /// version.
+  public static Optional<PythonRequest> fromVirtualEnvironment(Path folder) {
     Path file = folder.resolve("pyvenv.cfg");
     Map<String, String> values = new HashMap<>();
-    lines(file)
+    readLines(file)
         .map(line -> line.split("=", 2))
         .filter(pair -> pair.length == 2)
         .forEach(pair -> values.put(pair[0].strip(), pair[1].strip()));
@@ -37,30 +38,31 @@ public record PythonRequest(
             file,
             values.getOrDefault("implementation", "")
                 + values.getOrDefault("version_info", values.getOrDefault("version", "")))
-        .map(found ->
+        .map(request ->
             new PythonRequest(
                 file,
-                Files.isDirectory(folder.resolve("lib/pypy" + found.minor()))
+                Files.isDirectory(folder.resolve("lib/pypy" + request.minor()))
                     ? "pypy"
-                    : found.implementation(),
-                found.version(),
-                Files.isDirectory(folder.resolve("lib/python" + found.minor() + "t"))));
+                    : request.implementation(),
+                request.version(),
+                Files.isDirectory(folder.resolve("lib/python" + request.minor() + "t"))));
   }
 
-  /// Reads `.python-version`; empty if its first entry is no version.
-  public static Optional<PythonRequest> ofVersionFile(Path file) {
-    return lines(file).findFirst().flatMap(line -> parse(file, line.split("\\s", 2)[0]));
+  /// Reads a `.python-version` file. Returns empty if its first entry is not a version.
+  public static Optional<PythonRequest> fromVersionFile(Path file) {
+    return readLines(file).findFirst().flatMap(line -> parse(file, line.split("\\s", 2)[0]));
   }
 
-  /// Whether the interpreter takes the same wheels. Its patch version may differ.
+  /// Returns true if the interpreter supports the same wheels as the requested Python. The patch
+  /// version may differ.
   public boolean accepts(Interpreter python) {
     return python.implementation().equals(implementation)
         && (python.minorVersion() + ".").startsWith(pythonName().languageVersion() + ".")
         && freeThreaded == python.isFreeThreaded();
   }
 
-  /// Such as `Python 3.13t`.
-  public String name() {
+  /// Returns a name for messages, such as `Python 3.13t`.
+  public String displayName() {
     return (implementation.equals(CPYTHON) ? "Python" : implementation) + " " + minor();
   }
 
@@ -68,25 +70,27 @@ public record PythonRequest(
     return new PythonName(version, freeThreaded);
   }
 
-  /// Such as `3.14` or `3.14t`.
+  /// Returns the version without its patch number, such as `3.14` or `3.14t`.
   public String minor() {
     return pythonName().minor();
   }
 
-  /// Empty if the text from this file is no version.
+  /// Parses a request such as `3.12` or `pypy@3.10`. Returns empty if the text is not a version.
+  ///
+  /// @param file the file that the text came from
   public static Optional<PythonRequest> parse(Path file, String text) {
-    return Optional.of(NAME.matcher(text.toLowerCase(Locale.ROOT)))
+    return Optional.of(REQUEST_PATTERN.matcher(text.toLowerCase(Locale.ROOT)))
         .filter(Matcher::matches)
-        .map(found ->
+        .map(matcher ->
             new PythonRequest(
                 file,
-                Objects.requireNonNullElse(found.group(1), CPYTHON),
-                found.group(2),
-                found.group(3) != null));
+                Objects.requireNonNullElse(matcher.group(1), CPYTHON),
+                matcher.group(2),
+                matcher.group(3) != null));
   }
 
-  private static Stream<String> lines(Path file) {
-    return ProjectFiles.readPrefix(file, LIMIT)
+  private static Stream<String> readLines(Path file) {
+    return ProjectFiles.readPrefix(file, MAX_FILE_BYTES)
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty() && !line.startsWith("#"));

@@ -65,7 +65,7 @@ public final class VirtualEnvironment {
   public static VirtualEnvironment of(Path root) {
     if (OperatingSystem.isWindows() && Files.isDirectory(root.resolve("Lib/site-packages"))) {
       PythonRequest python =
-          PythonRequest.ofEnvironment(root)
+          PythonRequest.fromVirtualEnvironment(root)
               .orElseThrow(() ->
                   AsamanException.badFile(
                       root.resolve(CONFIG),

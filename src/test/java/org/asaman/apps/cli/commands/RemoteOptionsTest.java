@@ -61,7 +61,7 @@ final class RemoteOptionsTest {
     Server server = one(FILE, Map.of()).orElseThrow();
     assertThat(server.connection()).hasToString("grpc://file.example:1/instance");
     assertThat(server.connection().headers()).containsExactly(Map.entry("x-from", "file"));
-    assertThat(server.connection().properties())
+    assertThat(server.connection().platformProperties())
         .containsExactly(Map.entry("OSFamily", "linux"), Map.entry("pool", "a"));
     assertThat(server.jobs()).isEqualTo(3);
     assertThat(server.executes()).isTrue();
@@ -72,7 +72,7 @@ final class RemoteOptionsTest {
   void optionsAddToIt() throws Exception {
     Server server =
         one(FILE, Map.of(), "--remote-property", "pool=b=c", "--remote-jobs", "64").orElseThrow();
-    assertThat(server.connection().properties()).containsEntry("pool", "b=c").hasSize(2);
+    assertThat(server.connection().platformProperties()).containsEntry("pool", "b=c").hasSize(2);
     assertThat(server.jobs()).isEqualTo(64);
   }
 
@@ -87,7 +87,7 @@ final class RemoteOptionsTest {
     assertThat(server.connection().address()).hasToString("grpc://environment.example:2");
     assertThat(server.connection().headers())
         .containsExactly(Map.entry("authorization", "Bearer one=two"), Map.entry("x-more", "3"));
-    assertThat(server.connection().properties()).isEmpty();
+    assertThat(server.connection().platformProperties()).isEmpty();
     assertThat(server.executes()).isFalse();
     assertThat(server.jobs()).isEqualTo(5);
     Server named =

@@ -36,10 +36,10 @@ class ResolutionCutoffTest {
         base.platform(),
         base.libc(),
         base.libraries(),
-        base.variables(),
+        base.configVars(),
         markers,
         base.fingerprint(),
-        base.site());
+        base.context());
   }
 
   @Test

@@ -17,7 +17,7 @@ final class RemoteAddressTest {
     "grpc://[::1]:80, false, [::1], 80, ''",
     "grpc://127.0.0.1:65535/, false, 127.0.0.1, 65535, ''"
   })
-  void anAddressNamesAServer(String text, boolean tls, String host, int port, String instance) {
+  void parsesAndRoundTripsValidUrl(String text, boolean tls, String host, int port, String instance) {
     RemoteAddress address = RemoteAddress.parse(text);
     assertThat(address).isEqualTo(new RemoteAddress(tls, host, port, instance));
     assertThat(RemoteAddress.parse(address.toString())).isEqualTo(address);
@@ -42,14 +42,14 @@ final class RemoteAddressTest {
         "grpc://host:-1",
         "unix:/run/socket"
       })
-  void whatIsNoneIsRefusedWithTheFormThatItHas(String text) {
+  void rejectsInvalidUrlWithFormatHint(String text) {
     assertThatThrownBy(() -> RemoteAddress.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("write grpc://HOST:PORT");
   }
 
   @Test
-  void credentialsInAnAddressAreRefusedAndNotRepeated() {
+  void rejectsCredentialsInUrlWithoutPrintingThem() {
     assertThatThrownBy(() -> RemoteAddress.parse("grpcs://me:secret@host:443"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("holds credentials: give them as a header");

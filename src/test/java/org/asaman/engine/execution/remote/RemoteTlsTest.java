@@ -15,23 +15,23 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Encrypted connections, with certificates that are made for the test.
+/// Tests TLS connections to a remote server, using certificates generated with `openssl`.
 final class RemoteTlsTest {
-  private static Path folder;
+  private static Path certificateFolder;
 
-  @TempDir Path world;
+  @TempDir Path workFolder;
 
   @BeforeAll
-  static void certificates(@TempDir Path made) throws Exception {
-    folder = made;
-    authority("ca");
-    authority("other");
-    certificate("server", "DNS:localhost,IP:127.0.0.1");
-    certificate("elsewhere", "DNS:build.example");
-    certificate("client", "DNS:client");
+  static void generateCertificates(@TempDir Path tempFolder) throws Exception {
+    certificateFolder = tempFolder;
+    generateCa("ca");
+    generateCa("other");
+    generateCertificate("server", "DNS:localhost,IP:127.0.0.1");
+    generateCertificate("elsewhere", "DNS:build.example");
+    generateCertificate("client", "DNS:client");
   }
 
-  private static void authority(String name) throws Exception {
+  private static void generateCa(String name) throws Exception {
     openssl(
         "req",
         "-x509",
@@ -50,9 +50,9 @@ final class RemoteTlsTest {
         name + ".pem");
   }
 
-  /// One of the authority `ca`.
-  private static void certificate(String name, String names) throws Exception {
-    Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=" + names + "\n");
+  /// Generates a key and a certificate signed by the test CA in `ca.pem`.
+  private static void generateCertificate(String name, String subjectAltNames) throws Exception {
+    Files.writeString(certificateFolder.resolve(name + ".ext"), "subjectAltName=" + subjectAltNames + "\n");
     openssl(
         "req",
         "-newkey",
@@ -85,95 +85,95 @@ final class RemoteTlsTest {
   }
 
   private static void openssl(String... arguments) throws Exception {
-    List<String> line = new java.util.ArrayList<>(List.of("openssl"));
-    line.addAll(List.of(arguments));
+    List<String> command = new java.util.ArrayList<>(List.of("openssl"));
+    command.addAll(List.of(arguments));
     Process process =
-        new ProcessBuilder(line).directory(folder.toFile()).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes());
-    assertThat(process.waitFor()).as(said).isZero();
+        new ProcessBuilder(command).directory(certificateFolder.toFile()).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes());
+    assertThat(process.waitFor()).as(output).isZero();
   }
 
-  private static ServerCredentials server(String name, boolean mutual) throws Exception {
+  private static ServerCredentials serverCredentials(String name, boolean mutual) throws Exception {
     TlsServerCredentials.Builder builder =
         TlsServerCredentials.newBuilder()
             .keyManager(
-                folder.resolve(name + ".pem").toFile(), folder.resolve(name + ".key").toFile());
+                certificateFolder.resolve(name + ".pem").toFile(), certificateFolder.resolve(name + ".key").toFile());
     if (mutual) {
       builder
-          .trustManager(folder.resolve("ca.pem").toFile())
+          .trustManager(certificateFolder.resolve("ca.pem").toFile())
           .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE);
     }
     return builder.build();
   }
 
-  private static RemoteConnectionOptions access(
-      FakeServer server, String scheme, Optional<String> authority, Optional<String> client) {
+  private static RemoteConnectionOptions connectionOptions(
+      FakeServer server, String scheme, Optional<String> caName, Optional<String> clientName) {
     return new RemoteConnectionOptions(
         RemoteAddress.parse(scheme + "://127.0.0.1:" + server.port()),
         new TreeMap<>(),
-        authority.map(name -> folder.resolve(name + ".pem")),
-        client.map(name -> folder.resolve(name + ".pem")),
-        client.map(name -> folder.resolve(name + ".key")),
+        caName.map(name -> certificateFolder.resolve(name + ".pem")),
+        clientName.map(name -> certificateFolder.resolve(name + ".pem")),
+        clientName.map(name -> certificateFolder.resolve(name + ".key")),
         new TreeMap<>());
   }
 
-  private String refusal(
+  private String connectionError(
       ServerCredentials credentials,
       String scheme,
-      Optional<String> authority,
-      Optional<String> client) {
-    try (World tried = new World(world, new FakeServer(credentials))) {
-      String line =
-          tried.refusal(
-              () -> tried.connectToExecute(access(tried.fake, scheme, authority, client)).close());
-      assertThat(tried.fake.count("GetCapabilities")).isZero();
-      return line;
+      Optional<String> caName,
+      Optional<String> clientName) {
+    try (RemoteServerFixture fixture = new RemoteServerFixture(workFolder, new FakeServer(credentials))) {
+      String message =
+          fixture.expectServerError(
+              () -> fixture.connectForExecution(connectionOptions(fixture.fakeServer, scheme, caName, clientName)).close());
+      assertThat(fixture.fakeServer.count("GetCapabilities")).isZero();
+      return message;
     }
   }
 
   @Test
-  void aServerOfATrustedAuthorityIsUsed() throws Exception {
-    try (World tried = new World(world, new FakeServer(server("server", /* mutual= */ false)));
+  void connectsToServerSignedByTrustedCa() throws Exception {
+    try (RemoteServerFixture fixture = new RemoteServerFixture(workFolder, new FakeServer(serverCredentials("server", /* mutual= */ false)));
         RemoteCluster cluster =
-            tried.connectToExecute(
-                access(tried.fake, "grpcs", Optional.of("ca"), Optional.empty()))) {
+            fixture.connectForExecution(
+                connectionOptions(fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.empty()))) {
       assertThat(cluster.name()).startsWith("grpcs://");
-      assertThat(tried.fake.count("GetCapabilities")).isEqualTo(1);
+      assertThat(fixture.fakeServer.count("GetCapabilities")).isEqualTo(1);
     }
   }
 
   @Test
-  void aServerThatAsksForACertificateGetsIt() throws Exception {
-    try (World tried = new World(world, new FakeServer(server("server", /* mutual= */ true)));
+  void connectsWithMutualTls() throws Exception {
+    try (RemoteServerFixture fixture = new RemoteServerFixture(workFolder, new FakeServer(serverCredentials("server", /* mutual= */ true)));
         RemoteCluster cluster =
-            tried.connectToExecute(
-                access(tried.fake, "grpcs", Optional.of("ca"), Optional.of("client")))) {
-      assertThat(cluster.executes()).isTrue();
-      assertThat(tried.fake.count("GetCapabilities")).isEqualTo(1);
+            fixture.connectForExecution(
+                connectionOptions(fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.of("client")))) {
+      assertThat(cluster.executesActions()).isTrue();
+      assertThat(fixture.fakeServer.count("GetCapabilities")).isEqualTo(1);
     }
   }
 
   @Test
-  void anUnknownAuthorityIsSaidInOneLine() throws Exception {
+  void rejectsServerSignedByUnknownCa() throws Exception {
     assertThat(
-            refusal(
-                server("server", /* mutual= */ false),
+            connectionError(
+                serverCredentials("server", /* mutual= */ false),
                 "grpcs",
                 Optional.of("other"),
                 Optional.empty()))
         .contains(": no trusted connection (")
         .contains("; name the authority of its certificate with --remote-ca");
     assertThat(
-            refusal(
-                server("server", /* mutual= */ false), "grpcs", Optional.empty(), Optional.empty()))
+            connectionError(
+                serverCredentials("server", /* mutual= */ false), "grpcs", Optional.empty(), Optional.empty()))
         .contains(": no trusted connection (");
   }
 
   @Test
-  void aCertificateForAnotherNameIsRefused() throws Exception {
+  void rejectsCertificateForWrongHost() throws Exception {
     assertThat(
-            refusal(
-                server("elsewhere", /* mutual= */ false),
+            connectionError(
+                serverCredentials("elsewhere", /* mutual= */ false),
                 "grpcs",
                 Optional.of("ca"),
                 Optional.empty()))
@@ -181,33 +181,33 @@ final class RemoteTlsTest {
   }
 
   @Test
-  void withoutTheCertificateThatIsAskedForThereIsNoConnection() throws Exception {
+  void failsWithoutRequiredClientCertificate() throws Exception {
     assertThat(
-            refusal(
-                server("server", /* mutual= */ true), "grpcs", Optional.of("ca"), Optional.empty()))
+            connectionError(
+                serverCredentials("server", /* mutual= */ true), "grpcs", Optional.of("ca"), Optional.empty()))
         .containsAnyOf(": no trusted connection", ": does not answer");
   }
 
   @Test
-  void encryptedAndNotEncryptedDoNotMeet() throws Exception {
+  void failsWhenOnlyOneSideUsesTls() throws Exception {
     assertThat(
-            refusal(
-                server("server", /* mutual= */ false), "grpc", Optional.empty(), Optional.empty()))
+            connectionError(
+                serverCredentials("server", /* mutual= */ false), "grpc", Optional.empty(), Optional.empty()))
         .contains(": does not answer (")
         .endsWith("; is it running, and is grpc or grpcs right?");
     assertThat(
-            refusal(
+            connectionError(
                 InsecureServerCredentials.create(), "grpcs", Optional.of("ca"), Optional.empty()))
         .containsAnyOf(": no trusted connection (", ": does not answer (");
   }
 
   @Test
-  void certificatesThatAreNoneAreSaidInOneLine() throws Exception {
-    Path none = Files.writeString(folder.resolve("none.pem"), "no certificate");
-    assertThat(none).exists();
+  void reportsInvalidPemFile() throws Exception {
+    Path invalidPem = Files.writeString(certificateFolder.resolve("none.pem"), "no certificate");
+    assertThat(invalidPem).exists();
     assertThat(
-            refusal(
-                server("server", /* mutual= */ false),
+            connectionError(
+                serverCredentials("server", /* mutual= */ false),
                 "grpcs",
                 Optional.of("none"),
                 Optional.empty()))

@@ -15,122 +15,123 @@ import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.toolchain.python.PythonLibraryPath;
-import org.asaman.engine.execution.remote.RemoteCluster.Expected;
+import org.asaman.engine.execution.remote.RemoteCluster.WorkerRequirements;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What workers say of themselves before anything is built on them.
+/// Tests the probe that checks remote workers before anything is built on them.
 final class RemoteWorkerProbeTest {
-  private World world;
+  private RemoteServerFixture fixture;
   private RemoteCluster cluster;
   private Path python;
-  private Expected expected;
+  private WorkerRequirements requirements;
 
   @BeforeEach
-  void open(@TempDir Path folder) throws Exception {
-    world = new World(folder);
-    cluster = world.connectToExecute(world.access());
+  void setUp(@TempDir Path folder) throws Exception {
+    fixture = new RemoteServerFixture(folder);
+    cluster = fixture.connectForExecution(fixture.connectionOptions());
     python = Files.writeString(folder.resolve("python"), "the interpreter");
-    expected =
-        new Expected("/usr/bin/python3", PythonLibraryPath.NONE, List.of(python), Optional.empty());
+    requirements =
+        new WorkerRequirements("/usr/bin/python3", PythonLibraryPath.NONE, List.of(python), Optional.empty());
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     cluster.close();
-    world.close();
+    fixture.close();
   }
 
-  private void answers(String folder, String content, boolean network, String... tools) {
-    String files = "{\"%s\": \"%s\"}".formatted(python, Digest.ofUtf8(content).hash());
-    answers(folder, files, network, "[\"" + String.join("\", \"", tools) + "\"]");
+  private void stubWorkerReport(String folder, String pythonContent, boolean network, String... toolOutputs) {
+    String hashesJson = "{\"%s\": \"%s\"}".formatted(python, Digest.ofUtf8(pythonContent).hash());
+    stubWorkerReport(folder, hashesJson, network, "[\"" + String.join("\", \"", toolOutputs) + "\"]");
   }
 
-  private void answers(String folder, String files, boolean network, String tools) {
+  private void stubWorkerReport(String folder, String hashesJson, boolean network, String toolOutputsJson) {
     String json =
         "{\"folder\": \"%s\", \"files\": %s, \"network\": %s, \"answers\": %s}"
-            .formatted(folder, files, network, tools);
-    world.fake.work = _ -> World.file("out/answer.json", world.fake.cas.put(json.getBytes(UTF_8)));
+            .formatted(folder, hashesJson, network, toolOutputsJson);
+    fixture.fakeServer.work = _ -> RemoteServerFixture.resultWithFile("out/answer.json", fixture.fakeServer.cas.put(json.getBytes(UTF_8)));
   }
 
-  private String refusal() {
-    return world.refusal(() -> cluster.toolchains(expected));
+  private String probeError() {
+    return fixture.expectServerError(() -> cluster.toolchain(requirements));
   }
 
   @Test
-  void toolsOfWorkersAreToldLikeThoseOfThisMachine() {
-    answers(
+  void fingerprintsWorkerToolchainOnce() {
+    stubWorkerReport(
         "/tmp/asaman-workers",
         "the interpreter",
         /* network= */ false,
         "rustc 1.80.0",
         "cc 12.2\\nmore");
-    assertThat(cluster.toolchains(expected).fingerprint())
+    assertThat(cluster.toolchain(requirements).fingerprint())
         .isEqualTo("rustc: rustc 1.80.0\ncc: cc 12.2\ncc: more");
-    assertThat(cluster.toolchains(expected)).isEqualTo(cluster.toolchains(expected));
-    assertThat(world.fake.count("Execute")).isEqualTo(1);
-    assertThat(world.warnings).isEmpty();
+    assertThat(cluster.toolchain(requirements)).isEqualTo(cluster.toolchain(requirements));
+    assertThat(fixture.fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fixture.warnings).isEmpty();
   }
 
   @Test
-  void anotherInterpreterIsRefusedAndAskedForOnce() {
-    answers("/tmp/asaman-workers", "another", /* network= */ false);
-    String line =
-        world.fake.address()
+  void rejectsDifferentInterpreterAndCachesFailure() {
+    stubWorkerReport("/tmp/asaman-workers", "another", /* network= */ false);
+    String expectedMessage =
+        fixture.fakeServer.address()
             + ": its workers have a different "
             + python
             + "; name with --python one that they have too, or give them a root with --root";
-    assertThat(refusal()).isEqualTo(line);
-    assertThat(refusal()).isEqualTo(line);
-    assertThat(world.fake.count("Execute")).isEqualTo(1);
+    assertThat(probeError()).isEqualTo(expectedMessage);
+    assertThat(probeError()).isEqualTo(expectedMessage);
+    assertThat(fixture.fakeServer.count("Execute")).isEqualTo(1);
   }
 
   @Test
-  void filesThatAreNotAtTheRootAreRefused() {
-    answers("/worker/build/1/root/tmp/asaman-workers", "the interpreter", /* network= */ false);
-    assertThat(refusal())
+  void rejectsWorkerWithInputsNotAtFileSystemRoot() {
+    stubWorkerReport("/worker/build/1/root/tmp/asaman-workers", "the interpreter", /* network= */ false);
+    assertThat(probeError())
         .contains(
             "its workers show the files of a build in /worker/build/1/root/tmp/asaman-workers");
   }
 
   @Test
-  void aNetworkIsAWarning() {
-    answers("/tmp/asaman-workers", "the interpreter", /* network= */ true);
-    assertThat(cluster.toolchains(expected)).isNotNull();
-    assertThat(world.warnings).singleElement().asString().contains("have a network");
+  void warnsIfWorkerHasNetworkAccess() {
+    stubWorkerReport("/tmp/asaman-workers", "the interpreter", /* network= */ true);
+    assertThat(cluster.toolchain(requirements)).isNotNull();
+    assertThat(fixture.warnings).singleElement().asString().contains("have a network");
   }
 
   @Test
-  void anInterpreterThatCannotBeStartedIsToldWithTheLastWords() {
-    world.fake.work =
+  void reportsLastLogLineIfInterpreterFailsToStart() {
+    fixture.fakeServer.work =
         _ ->
             ActionResult.newBuilder()
                 .setExitCode(127)
                 .setStderrRaw(ByteString.copyFromUtf8("first\nno such file\n"))
                 .build();
-    assertThat(refusal()).contains("its workers cannot start /usr/bin/python3 (no such file)");
+    assertThat(probeError()).contains("its workers cannot start /usr/bin/python3 (no such file)");
   }
 
   @Test
-  void anAnswerThatIsNoneIsRefused() {
-    for (String answer : List.of("", "[", "[]", "7")) {
-      world.fake.work =
-          _ -> World.file("out/answer.json", world.fake.cas.put(answer.getBytes(UTF_8)));
-      try (RemoteCluster fresh = world.connectToExecute(world.access())) {
-        assertThat(world.refusal(() -> fresh.toolchains(expected))).contains("its workers ");
+  void rejectsMalformedOrMissingProbeOutput() {
+    for (String report : List.of("", "[", "[]", "7")) {
+      fixture.fakeServer.work =
+          _ -> RemoteServerFixture.resultWithFile("out/answer.json", fixture.fakeServer.cas.put(report.getBytes(UTF_8)));
+      try (RemoteCluster freshCluster = fixture.connectForExecution(fixture.connectionOptions())) {
+        assertThat(fixture.expectServerError(() -> freshCluster.toolchain(requirements))).contains("its workers ");
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
       }
     }
-    world.fake.work = _ -> ActionResult.getDefaultInstance();
-    assertThat(refusal()).contains("its workers do not tell what they are");
+    fixture.fakeServer.work = _ -> ActionResult.getDefaultInstance();
+    assertThat(probeError()).contains("its workers do not tell what they are");
   }
 
-  /// A root on this machine, as [org.asaman.engine.execution.rootfs.RootfsCache] lays it out.
-  private RootfsDirectory root(Path folder) throws Exception {
+  /// Creates a small rootfs, as [org.asaman.engine.execution.rootfs.RootfsCache] would materialize
+  /// it.
+  private RootfsDirectory createRootfs(Path folder) throws Exception {
     Files.createDirectories(folder.resolve("usr/bin"));
     Files.createSymbolicLink(folder.resolve("bin"), Path.of("usr/bin"));
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
@@ -145,63 +146,63 @@ final class RemoteWorkerProbeTest {
   }
 
   @Test
-  void aRootTravelsWithTheActionAndItsFilesAreCompared(@TempDir Path folder) throws Exception {
-    RootfsDirectory root = root(folder);
-    expected = new Expected("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(root));
-    answers("/tmp/asaman-workers", rootFiles("program 2"), /* network= */ false, "[]");
-    assertThat(cluster.toolchains(expected)).isEqualTo(SystemToolchain.NONE);
-    assertThat(world.fake.cas.blobs.get(root.digest())).isNotNull();
+  void uploadsRootfsAndAcceptsMatchingWorker(@TempDir Path folder) throws Exception {
+    RootfsDirectory rootfs = createRootfs(folder);
+    requirements = new WorkerRequirements("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+    stubWorkerReport("/tmp/asaman-workers", rootfsHashesJson("program 2"), /* network= */ false, "[]");
+    assertThat(cluster.toolchain(requirements)).isEqualTo(SystemToolchain.NONE);
+    assertThat(fixture.fakeServer.cas.blobs.get(rootfs.digest())).isNotNull();
     for (int i = 0; i < 3; i++) {
-      assertThat(world.fake.cas.blobs.get(Digest.ofUtf8("program " + i))).isNotNull();
+      assertThat(fixture.fakeServer.cas.blobs.get(Digest.ofUtf8("program " + i))).isNotNull();
     }
-    byte[] sent =
-        world.fake.cas.blobs.get(DigestProtos.digest(world.fake.executed.getFirst().getActionDigest()));
-    assertThat(new String(sent, UTF_8)).contains(ExecutionProperties.ROOT, root.digest().toString());
+    byte[] actionBytes =
+        fixture.fakeServer.cas.blobs.get(DigestProtos.digest(fixture.fakeServer.executed.getFirst().getActionDigest()));
+    assertThat(new String(actionBytes, UTF_8)).contains(ExecutionProperties.ROOT, rootfs.digest().toString());
   }
 
   @Test
-  void aServerThatDoesNotBuildInTheRootIsRefused(@TempDir Path folder) throws Exception {
-    expected = new Expected("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(root(folder)));
-    answers("/tmp/asaman-workers", rootFiles("the worker's own"), /* network= */ false, "[]");
-    assertThat(refusal())
+  void rejectsWorkerThatIgnoresRootfs(@TempDir Path folder) throws Exception {
+    requirements = new WorkerRequirements("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(createRootfs(folder)));
+    stubWorkerReport("/tmp/asaman-workers", rootfsHashesJson("the worker's own"), /* network= */ false, "[]");
+    assertThat(probeError())
         .contains(
             "its workers have a different /usr/bin/p2; they have to support chrootRootDigest");
   }
 
-  private static String rootFiles(String last) {
+  private static String rootfsHashesJson(String lastFileContent) {
     return "{\"/usr/bin/p0\": \"%s\", \"/usr/bin/p1\": \"%s\", \"/usr/bin/p2\": \"%s\"}"
         .formatted(
             Digest.ofUtf8("program 0").hash(),
             Digest.ofUtf8("program 1").hash(),
-            Digest.ofUtf8(last).hash());
+            Digest.ofUtf8(lastFileContent).hash());
   }
 
   @Test
-  void aRootThatWasAlteredInTheStoreIsNotSent(@TempDir Path folder) throws Exception {
-    RootfsDirectory root = root(folder);
+  void rejectsRootfsModifiedInCache(@TempDir Path folder) throws Exception {
+    RootfsDirectory rootfs = createRootfs(folder);
     Path _ = Files.writeString(folder.resolve("usr/bin/p1"), "altered");
-    expected = new Expected("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(root));
-    assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> cluster.toolchains(expected)))
+    requirements = new WorkerRequirements("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+    assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> cluster.toolchain(requirements)))
         .hasMessageContaining("was changed in the cache");
-    assertThat(world.fake.count("Execute")).isZero();
+    assertThat(fixture.fakeServer.count("Execute")).isZero();
   }
 
   @Test
-  void eachRootOfARunTravels(@TempDir Path folder) throws Exception {
+  void uploadsEachDistinctRootfs(@TempDir Path folder) throws Exception {
     for (String name : List.of("one", "other")) {
       Path program = Files.createDirectories(folder.resolve(name)).resolve("program");
       Path _ = Files.writeString(program, name);
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
       tree.file("program", Digest.ofUtf8(name));
-      RootfsDirectory root = new RootfsDirectory(folder.resolve(name), tree.digest());
-      expected = new Expected("/program", PythonLibraryPath.NONE, List.of(), Optional.of(root));
-      answers(
+      RootfsDirectory rootfs = new RootfsDirectory(folder.resolve(name), tree.digest());
+      requirements = new WorkerRequirements("/program", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+      stubWorkerReport(
           "/tmp/asaman-workers",
           "{\"/program\": \"%s\"}".formatted(Digest.ofUtf8(name).hash()),
           /* network= */ false,
           "[]");
-      assertThat(cluster.toolchains(expected)).isEqualTo(SystemToolchain.NONE);
-      assertThat(world.fake.cas.blobs).containsKey(Digest.ofUtf8(name));
+      assertThat(cluster.toolchain(requirements)).isEqualTo(SystemToolchain.NONE);
+      assertThat(fixture.fakeServer.cas.blobs).containsKey(Digest.ofUtf8(name));
     }
   }
 }

@@ -21,17 +21,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Container images as roots.
+/// Tests unpacking container images into root file systems.
 class ContainerImageTest {
   @TempDir Path folder;
 
   private CacheStore store;
-  private Path image;
+  private Path blobFolder;
 
   @BeforeEach
   void openStore() throws IOException {
     store = CacheStore.open(folder.resolve("store"));
-    image = Files.createDirectories(folder.resolve("image/blobs/sha256"));
+    blobFolder = Files.createDirectories(folder.resolve("image/blobs/sha256"));
   }
 
   @AfterEach
@@ -39,13 +39,14 @@ class ContainerImageTest {
     store.close();
   }
 
-  private String blob(byte[] content) throws IOException {
+  private String writeBlob(byte[] content) throws IOException {
     String sha256 = Digest.of(content).hash();
-    Files.write(image.resolve(sha256), content);
+    Files.write(blobFolder.resolve(sha256), content);
     return "{\"digest\": \"sha256:" + sha256 + "\"}";
   }
 
-  /// A layer of files, `PATH=CONTENT`, and of links, `PATH->TARGET` or hard `PATH=>OTHER`.
+  /// Writes a layer and returns its JSON descriptor. Each member is a file (`PATH=CONTENT`), a
+  /// symlink (`PATH->TARGET`) or a hard link (`PATH=>TARGET`).
   private String layer(String... members) throws IOException {
     Path tar = folder.resolve("layer.tar");
     try (OutputStream file = Files.newOutputStream(tar);
@@ -69,29 +70,29 @@ class ContainerImageTest {
         out.closeArchiveEntry();
       }
     }
-    return blob(Files.readAllBytes(tar));
+    return writeBlob(Files.readAllBytes(tar));
   }
 
-  /// Opens the image of these layers.
-  private RootfsDirectory open(String... layers) throws IOException {
-    String config = blob("{\"config\": {\"Env\": [\"PATH=/opt/bin\", \"A=b c\"]}}".getBytes(UTF_8));
+  /// Writes an OCI image with the given layers and opens it as a rootfs.
+  private RootfsDirectory openImage(String... layers) throws IOException {
+    String config = writeBlob("{\"config\": {\"Env\": [\"PATH=/opt/bin\", \"A=b c\"]}}".getBytes(UTF_8));
     String manifest =
-        blob(
+        writeBlob(
             "{\"config\": %s, \"layers\": [%s]}"
                 .formatted(config, String.join(", ", layers))
                 .getBytes(UTF_8));
-    Path top = folder.resolve("image");
-    Files.writeString(top.resolve("oci-layout"), "{}");
-    Files.writeString(top.resolve("index.json"), "{\"manifests\": [" + manifest + "]}");
-    return new RootfsCache(store).open(top.toString(), Map.of());
+    Path imageFolder = folder.resolve("image");
+    Files.writeString(imageFolder.resolve("oci-layout"), "{}");
+    Files.writeString(imageFolder.resolve("index.json"), "{\"manifests\": [" + manifest + "]}");
+    return new RootfsCache(store).open(imageFolder.toString(), Map.of());
   }
 
-  private static Map<String, String> files(Path root) throws IOException {
-    try (var all = Files.walk(root)) {
-      return all.filter(Files::isRegularFile)
+  private static Map<String, String> readFiles(Path directory) throws IOException {
+    try (var paths = Files.walk(directory)) {
+      return paths.filter(Files::isRegularFile)
           .collect(
               Collectors.toMap(
-                  file -> root.relativize(file).toString(),
+                  file -> directory.relativize(file).toString(),
                   file -> {
                     try {
                       return Files.readString(file);
@@ -103,9 +104,9 @@ class ContainerImageTest {
   }
 
   @Test
-  void layersLieOneOverTheOther() throws IOException {
-    RootfsDirectory root =
-        open(
+  void appliesLayersAndWhiteoutsInOrder() throws IOException {
+    RootfsDirectory rootfs =
+        openImage(
             layer("etc/a=1", "etc/b=1", "d/1=1", "d/in/2=1", "usr/lib/c=1", "lib->usr/lib", "f=1"),
             layer(
                 "etc/.wh.a=",
@@ -115,7 +116,7 @@ class ContainerImageTest {
                 "lib/new=2",
                 "f/=",
                 "f/now=2"));
-    assertThat(files(root.folder()))
+    assertThat(readFiles(rootfs.folder()))
         .containsExactlyInAnyOrderEntriesOf(
             Map.of(
                 "etc/b", "2",
@@ -124,61 +125,61 @@ class ContainerImageTest {
                 "usr/lib/new", "2",
                 "f/now", "2",
                 "etc/asaman/environment", "PATH=/opt/bin\nA=b c\n"));
-    assertThat(root.variables()).isEqualTo(Map.of("PATH", "/opt/bin", "A", "b c"));
+    assertThat(rootfs.variables()).isEqualTo(Map.of("PATH", "/opt/bin", "A", "b c"));
   }
 
   @Test
-  void linksOfALayerLeadNowhereOnThisMachine() throws IOException {
-    Path decoy = Files.createDirectories(folder.resolve("decoy/in"));
-    Files.writeString(decoy.resolve("secret"), "kept");
-    RootfsDirectory root =
-        open(
-            layer("evil->" + decoy, "up->../../../../../../../../.." + decoy.getParent()),
+  void layerSymlinksCannotEscapeRootfs() throws IOException {
+    Path hostFolder = Files.createDirectories(folder.resolve("decoy/in"));
+    Files.writeString(hostFolder.resolve("secret"), "kept");
+    RootfsDirectory rootfs =
+        openImage(
+            layer("evil->" + hostFolder, "up->../../../../../../../../.." + hostFolder.getParent()),
             layer("evil/.wh.secret=", "up/in/.wh..wh..opq=", "evil/new=x", "up/in/new=x"));
-    assertThat(files(decoy)).isEqualTo(Map.of("secret", "kept"));
-    assertThat(files(root.folder())).containsOnlyKeys("etc/asaman/environment");
+    assertThat(readFiles(hostFolder)).isEqualTo(Map.of("secret", "kept"));
+    assertThat(readFiles(rootfs.folder())).containsOnlyKeys("etc/asaman/environment");
   }
 
   @Test
-  void whatTheStoreHasBesideTheImageStays() throws IOException {
+  void rejectsWhiteoutOfCurrentOrParentFolder() throws IOException {
     for (String name : List.of("..", ".", "")) {
       String layer = layer("etc/a=1", ".wh." + name + "=");
-      assertThatThrownBy(() -> open(layer)).hasMessageContaining("deletes nothing");
+      assertThatThrownBy(() -> openImage(layer)).hasMessageContaining("deletes nothing");
     }
     assertThat(store.createTempFolder("still")).isDirectory();
   }
 
   @Test
-  void imagesOfOneConfigurationAreNotTakenForEachOther() throws IOException {
-    assertThat(files(open(layer("etc/a=honest")).folder())).containsEntry("etc/a", "honest");
-    assertThat(files(open(layer("etc/a=evil")).folder())).containsEntry("etc/a", "evil");
+  void distinguishesImagesWithSameConfigButDifferentLayers() throws IOException {
+    assertThat(readFiles(openImage(layer("etc/a=honest")).folder())).containsEntry("etc/a", "honest");
+    assertThat(readFiles(openImage(layer("etc/a=evil")).folder())).containsEntry("etc/a", "evil");
   }
 
   @Test
-  void aLayerMayBeEmptyAndLinkToWhatNoBuildSees() throws IOException {
-    String empty = blob(new byte[1024]);
-    assertThat(files(open(layer("root/a=1", "etc/b=>root/a"), empty).folder()))
+  void acceptsEmptyLayerAndHardLinkIntoExcludedFolder() throws IOException {
+    String emptyLayer = writeBlob(new byte[1024]);
+    assertThat(readFiles(openImage(layer("root/a=1", "etc/b=>root/a"), emptyLayer).folder()))
         .containsEntry("etc/b", "1")
         .doesNotContainKey("root/a");
   }
 
   @Test
-  void aDamagedPartIsRefused() throws IOException {
+  void rejectsCorruptLayer() throws IOException {
     String layer = layer("etc/a=1");
     String sha256 = layer.replaceAll(".*sha256:|\".*", "");
-    Files.writeString(image.resolve(sha256), "something else");
-    assertThatThrownBy(() -> open(layer)).hasMessageContaining(sha256 + " is damaged");
+    Files.writeString(blobFolder.resolve(sha256), "something else");
+    assertThatThrownBy(() -> openImage(layer)).hasMessageContaining(sha256 + " is damaged");
   }
 
   @Test
-  void anImageForAnotherMachineIsRefused() throws IOException {
-    String other =
-        blob("{}".getBytes(UTF_8))
+  void rejectsImageForOtherArchitecture() throws IOException {
+    String s390xDescriptor =
+        writeBlob("{}".getBytes(UTF_8))
             .replace("}", ", \"platform\": {\"os\": \"linux\", \"architecture\": \"s390x\"}}");
-    Path top = folder.resolve("image");
-    Files.writeString(top.resolve("oci-layout"), "{}");
-    Files.writeString(top.resolve("index.json"), "{\"manifests\": [" + other + "]}");
-    assertThatThrownBy(() -> new RootfsCache(store).open(top.toString(), Map.of()))
+    Path imageFolder = folder.resolve("image");
+    Files.writeString(imageFolder.resolve("oci-layout"), "{}");
+    Files.writeString(imageFolder.resolve("index.json"), "{\"manifests\": [" + s390xDescriptor + "]}");
+    assertThatThrownBy(() -> new RootfsCache(store).open(imageFolder.toString(), Map.of()))
         .hasMessageContaining("no image for linux/");
   }
 }

@@ -29,26 +29,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Roots as they are read and laid out in the store.
+/// Tests copying root file systems from folders and tar archives into the cache.
 class RootfsCacheTest {
   @TempDir Path folder;
 
   private CacheStore store;
-  private Path tree;
+  private Path sourceFolder;
 
   @BeforeEach
-  void makeTree() throws IOException {
+  void setUp() throws IOException {
     store = CacheStore.open(folder.resolve("store"));
-    tree = Files.createDirectory(folder.resolve("tree"));
+    sourceFolder = Files.createDirectory(folder.resolve("tree"));
     write("usr/bin/tool", "#!/bin/sh\n", "rwxr-x---");
-    Files.setAttribute(tree.resolve("usr/bin/tool"), "unix:mode", 04750);
+    Files.setAttribute(sourceFolder.resolve("usr/bin/tool"), "unix:mode", 04750);
     write("etc/shadow", "secret", "rw-------");
     write("usr/lib/a.h", "int a;", "rw-rw-r--");
     write("usr/lib/A.h", "int b;", "rw-r--r--");
-    Files.createSymbolicLink(tree.resolve("bin"), Path.of("usr/bin"));
-    Files.createSymbolicLink(tree.resolve("etc/out"), Path.of("/etc/passwd"));
-    Files.createLink(tree.resolve("usr/bin/same"), tree.resolve("usr/bin/tool"));
-    Files.createDirectory(tree.resolve("tmp"));
+    Files.createSymbolicLink(sourceFolder.resolve("bin"), Path.of("usr/bin"));
+    Files.createSymbolicLink(sourceFolder.resolve("etc/out"), Path.of("/etc/passwd"));
+    Files.createLink(sourceFolder.resolve("usr/bin/same"), sourceFolder.resolve("usr/bin/tool"));
+    Files.createDirectory(sourceFolder.resolve("tmp"));
   }
 
   @AfterEach
@@ -57,21 +57,21 @@ class RootfsCacheTest {
   }
 
   private void write(String path, String content, String mode) throws IOException {
-    Path file = tree.resolve(path);
+    Path file = sourceFolder.resolve(path);
     Files.createDirectories(file.getParent());
     Files.writeString(file, content);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
   }
 
-  private Path tar(String... options) throws IOException, TimeoutException {
+  private Path createTar(String... options) throws IOException, TimeoutException {
     Path tar = folder.resolve("root.tar");
-    List<String> command = new java.util.ArrayList<>(List.of("tar", "-C", tree.toString()));
+    List<String> command = new java.util.ArrayList<>(List.of("tar", "-C", sourceFolder.toString()));
     command.addAll(List.of(options));
     command.addAll(List.of("-cf", tar.toString(), "."));
     Map<String, String> environment = Map.of("PATH", "/usr/bin:/bin");
-    ChildProcess.ProcessResult ended =
+    ChildProcess.ProcessResult result =
         new ChildProcess(command, environment, folder, "", Duration.ofSeconds(20)).run();
-    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
     return tar;
   }
 
@@ -80,28 +80,28 @@ class RootfsCacheTest {
   }
 
   @Test
-  void aFolderAndATarOfItAreOneRoot() throws Exception {
-    RootfsDirectory ofFolder = open(tree);
-    assertThat(open(tar())).isEqualTo(ofFolder);
-    assertThat(open(tar("--format=pax", "--sort=name", "--owner=7", "--mtime=@1")))
-        .isEqualTo(ofFolder);
+  void folderAndItsTarYieldSameRootfs() throws Exception {
+    RootfsDirectory folderRootfs = open(sourceFolder);
+    assertThat(open(createTar())).isEqualTo(folderRootfs);
+    assertThat(open(createTar("--format=pax", "--sort=name", "--owner=7", "--mtime=@1")))
+        .isEqualTo(folderRootfs);
   }
 
   @Test
-  void theDigestIsThatOfTheTreeOfFilesLinksAndFolders() throws Exception {
-    RootfsDirectory root = open(tree);
-    Files.writeString(tree.resolve("usr/lib/a.h"), "int c;");
-    assertThat(open(tree).digest()).isNotEqualTo(root.digest());
-    Files.writeString(tree.resolve("usr/lib/a.h"), "int a;");
-    assertThat(open(tree).digest()).isEqualTo(root.digest());
+  void digestDependsOnContentAndExecutableBit() throws Exception {
+    RootfsDirectory rootfs = open(sourceFolder);
+    Files.writeString(sourceFolder.resolve("usr/lib/a.h"), "int c;");
+    assertThat(open(sourceFolder).digest()).isNotEqualTo(rootfs.digest());
+    Files.writeString(sourceFolder.resolve("usr/lib/a.h"), "int a;");
+    assertThat(open(sourceFolder).digest()).isEqualTo(rootfs.digest());
     Files.setPosixFilePermissions(
-        tree.resolve("usr/lib/a.h"), PosixFilePermissions.fromString("rwxr-xr-x"));
-    assertThat(open(tree).digest()).isNotEqualTo(root.digest());
+        sourceFolder.resolve("usr/lib/a.h"), PosixFilePermissions.fromString("rwxr-xr-x"));
+    assertThat(open(sourceFolder).digest()).isNotEqualTo(rootfs.digest());
   }
 
   @Test
-  void everyoneMayReadTheCopyAndNobodyGetsRightsByIt() throws Exception {
-    Path copy = open(tar()).folder();
+  void makesCopyWorldReadableAndDropsSetuid() throws Exception {
+    Path copy = open(createTar()).folder();
     assertThat(Files.getAttribute(copy.resolve("usr/bin/tool"), "unix:mode")).isEqualTo(0100755);
     assertThat(mode(copy.resolve("usr/bin/same"))).isEqualTo("rwxr-xr-x");
     assertThat(mode(copy.resolve("etc/shadow"))).isEqualTo("rw-r--r--");
@@ -116,50 +116,51 @@ class RootfsCacheTest {
   }
 
   @Test
-  void whatNoBoxShowsIsNoPartOfIt() throws Exception {
-    Digest digest = open(tree).digest();
+  void excludesContentsOfTmp() throws Exception {
+    Digest digest = open(sourceFolder).digest();
     write("tmp/left/over", "now and then", "rw-r--r--");
-    RootfsDirectory root = open(tree);
-    assertThat(root.digest()).isEqualTo(digest);
-    assertThat(open(tar()).digest()).isEqualTo(digest);
-    assertThat(root.folder().resolve("tmp")).isEmptyDirectory();
+    RootfsDirectory rootfs = open(sourceFolder);
+    assertThat(rootfs.digest()).isEqualTo(digest);
+    assertThat(open(createTar()).digest()).isEqualTo(digest);
+    assertThat(rootfs.folder().resolve("tmp")).isEmptyDirectory();
   }
 
   @Test
-  void timesFollowFromContents() throws Exception {
+  void normalizesTimestampsAndKeepsPycFilesValid() throws Exception {
     write("usr/lib/python3/m.py", "", "rw-r--r--");
     ByteBuffer header = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN);
     byte[] bytecode = header.putInt(0x0a0d0da7).putInt(0).putInt(1_600_000_000).array();
     write("usr/lib/python3/__pycache__/m.cpython-311.pyc", "", "rw-r--r--");
-    Files.write(tree.resolve("usr/lib/python3/__pycache__/m.cpython-311.pyc"), bytecode);
-    Path copy = open(tree).folder();
-    assertThat(time(copy.resolve("usr/lib/python3/m.py"))).isEqualTo(1_600_000_000);
-    assertThat(time(copy.resolve("usr/bin/tool"))).isEqualTo(1_309_379_017);
-    assertThat(time(copy.resolve("usr"))).isEqualTo(1_309_379_017);
+    Files.write(sourceFolder.resolve("usr/lib/python3/__pycache__/m.cpython-311.pyc"), bytecode);
+    Path copy = open(sourceFolder).folder();
+    assertThat(modifiedSeconds(copy.resolve("usr/lib/python3/m.py"))).isEqualTo(1_600_000_000);
+    assertThat(modifiedSeconds(copy.resolve("usr/bin/tool"))).isEqualTo(1_309_379_017);
+    assertThat(modifiedSeconds(copy.resolve("usr"))).isEqualTo(1_309_379_017);
   }
 
-  private static long time(Path file) throws IOException {
+  private static long modifiedSeconds(Path file) throws IOException {
     return Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS).toInstant().getEpochSecond();
   }
 
   @Test
-  void aTarThatWasReadIsKnownAgainAndAChangedOneIsRead() throws Exception {
-    Path tar = tar();
+  void detectsTarChangeDespiteSameSizeAndMtime() throws Exception {
+    Path tar = createTar();
     assertThat(HostFileCache.fingerprint(tar)).as("a file of this very moment").isEmpty();
-    Optional<Digest> known = known(tar);
-    FileTime time = Files.getLastModifiedTime(tar);
+    Optional<Digest> originalIdentity = awaitIdentity(tar);
+    FileTime modifiedTime = Files.getLastModifiedTime(tar);
     byte[] bytes = Files.readAllBytes(tar);
     String content = new String(bytes, UTF_8).replace("int a;", "int z;");
     Files.writeString(tar, content);
-    Files.setLastModifiedTime(tar, time);
+    Files.setLastModifiedTime(tar, modifiedTime);
     assertThat(Files.size(tar)).isEqualTo(bytes.length);
-    assertThat(known(tar)).isNotEqualTo(known);
+    assertThat(awaitIdentity(tar)).isNotEqualTo(originalIdentity);
   }
 
-  /// The identity of a file once its times are past.
-  private static Optional<Digest> known(Path tar) throws Exception {
-    Instant end = Instant.now().plusSeconds(10);
-    while (HostFileCache.fingerprint(tar).isEmpty() && Instant.now().isBefore(end)) {
+  /// Waits until the file is old enough for [HostFileCache#fingerprint] to trust its timestamps,
+  /// and returns that identity.
+  private static Optional<Digest> awaitIdentity(Path tar) throws Exception {
+    Instant deadline = Instant.now().plusSeconds(10);
+    while (HostFileCache.fingerprint(tar).isEmpty() && Instant.now().isBefore(deadline)) {
       Thread.sleep(100);
     }
     assertThat(HostFileCache.fingerprint(tar)).isPresent();
@@ -167,49 +168,49 @@ class RootfsCacheTest {
   }
 
   @Test
-  void aFurtherNameOfWhatIsLeftOutIsRefused() throws Exception {
+  void rejectsTarWithHardLinkIntoExcludedFolder() throws Exception {
     write("home/a", "content", "rw-r--r--");
-    Files.createLink(tree.resolve("usr/z"), tree.resolve("home/a"));
-    assertThat(open(tree).folder().resolve("usr/z")).hasContent("content");
-    Path tar = tar("--sort=name");
+    Files.createLink(sourceFolder.resolve("usr/z"), sourceFolder.resolve("home/a"));
+    assertThat(open(sourceFolder).folder().resolve("usr/z")).hasContent("content");
+    Path tar = createTar("--sort=name");
     assertThatThrownBy(() -> open(tar))
         .hasMessageContaining("usr/z is a hard link to home/a, which is not part of a root");
   }
 
   @Test
-  void whatIsNotThereIsNoRoot() {
+  void rejectsMissingPath() {
     assertThatThrownBy(() -> open(folder.resolve("nowhere")))
         .hasMessageContaining("nowhere: not found");
   }
 
   @Test
-  void namesThatAreNoTextAreRefused() throws Exception {
-    Path elsewhere = Files.createDirectory(folder.resolve("elsewhere"));
+  void rejectsNonUtf8FileNames() throws Exception {
+    Path outsideFolder = Files.createDirectory(folder.resolve("elsewhere"));
     shell("ln -s ../elsewhere \"$(printf 'z\\200')\"");
     shell("mkdir \"$(printf 'z\\201')\" && echo > \"$(printf 'z\\201')/file\"");
     try {
-      assertThatThrownBy(() -> open(tree)).hasMessageContaining("name or target that is not UTF-8");
-      assertThat(elsewhere).isEmptyDirectory();
+      assertThatThrownBy(() -> open(sourceFolder)).hasMessageContaining("name or target that is not UTF-8");
+      assertThat(outsideFolder).isEmptyDirectory();
     } finally {
-      shell("rm -r z*"); // JUnit cannot
+      shell("rm -r z*"); // JUnit cannot delete files with non-UTF-8 names.
     }
   }
 
   private void shell(String script) throws IOException, TimeoutException {
     Map<String, String> environment = Map.of("PATH", "/usr/bin:/bin");
-    ChildProcess.ProcessResult ended =
-        new ChildProcess(List.of("sh", "-c", script), environment, tree, "", Duration.ofSeconds(20))
+    ChildProcess.ProcessResult result =
+        new ChildProcess(List.of("sh", "-c", script), environment, sourceFolder, "", Duration.ofSeconds(20))
             .run();
-    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
   }
 
   @Test
-  void aFolderHasTheLimitsOfATar() throws Exception {
-    try (RandomAccessFile sparse =
-        new RandomAccessFile(tree.resolve("usr/sparse").toFile(), "rw")) {
-      sparse.setLength(15L << 40);
+  void appliesArchiveSizeLimitToFolder() throws Exception {
+    try (RandomAccessFile sparseFile =
+        new RandomAccessFile(sourceFolder.resolve("usr/sparse").toFile(), "rw")) {
+      sparseFile.setLength(15L << 40);
     }
-    assertThatThrownBy(() -> open(tree))
+    assertThatThrownBy(() -> open(sourceFolder))
         .hasMessageContaining("usr/sparse")
         .hasMessageContaining("limit");
   }

@@ -17,28 +17,28 @@ import org.junit.jupiter.api.io.TempDir;
 class InterpreterTest {
   @TempDir Path folder;
 
-  private static Interpreter python() {
+  private static Interpreter probeSystemPython() {
     return Interpreter.probe("python3", System.getenv());
   }
 
-  private Path script(String name, String text) throws IOException {
+  private Path writeScript(String name, String text) throws IOException {
     Path script = Files.writeString(folder.resolve(name), text);
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
-  private static void assertBad(String name, Map<String, String> environment, String what) {
+  private static void assertRejected(String name, Map<String, String> environment, String expectedMessage) {
     assertThatThrownBy(() -> Interpreter.probe(name, environment))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e ->
                 assertThat(e.problem())
                     .isInstanceOfSatisfying(
-                        Problem.BadInterpreter.class, p -> assertThat(p.what()).contains(what)));
+                        Problem.BadInterpreter.class, problem -> assertThat(problem.what()).contains(expectedMessage)));
   }
 
   @Test
-  void theBinaryIsARealProgramAndNotAShim() throws IOException {
-    Interpreter python = python();
+  void resolvesBinaryToElfExecutable() throws IOException {
+    Interpreter python = probeSystemPython();
 
     assertThat(python.binary()).isExecutable().isEqualTo(python.binary().toRealPath());
     assertThat(Files.newInputStream(python.binary()).readNBytes(4))
@@ -46,8 +46,8 @@ class InterpreterTest {
   }
 
   @Test
-  void hasTheElevenMarkersAndTheirVersionsAgree() {
-    Interpreter python = python();
+  void reportsAllMarkersWithConsistentVersions() {
+    Interpreter python = probeSystemPython();
 
     assertThat(python.markers()).hasSize(11).doesNotContainValue("");
     assertThat(python.version()).startsWith(python.minorVersion() + ".");
@@ -56,18 +56,18 @@ class InterpreterTest {
   }
 
   @Test
-  void theFingerprintIsSortedAndTheSameEveryTime() {
-    String fingerprint = python().fingerprint();
+  void fingerprintIsSortedAndDeterministic() {
+    String fingerprint = probeSystemPython().fingerprint();
 
-    assertThat(fingerprint.lines()).isSorted().anyMatch(l -> l.startsWith("binary.sha256="));
-    assertThat(fingerprint).doesNotContain("platform_release").isEqualTo(python().fingerprint());
+    assertThat(fingerprint.lines()).isSorted().anyMatch(line -> line.startsWith("binary.sha256="));
+    assertThat(fingerprint).doesNotContain("platform_release").isEqualTo(probeSystemPython().fingerprint());
   }
 
   @Test
-  void aScriptThatStandsForAnInterpreterIsResolved() throws IOException {
-    Interpreter python = python();
+  void resolvesShimScript() throws IOException {
+    Interpreter python = probeSystemPython();
     Path shim =
-        script(
+        writeScript(
             "python3", "#!/bin/sh\necho some notice\nexec '" + python.executable() + "' \"$@\"\n");
 
     assertThat(Interpreter.probe(shim.toString(), System.getenv())).isEqualTo(python);
@@ -75,26 +75,26 @@ class InterpreterTest {
   }
 
   @Test
-  void aVirtualEnvironmentKeepsItsOwnPrefix() throws IOException {
-    Interpreter python = python();
-    Path home = folder.resolve("env");
-    Files.createDirectories(home.resolve("bin"));
-    Files.writeString(home.resolve("pyvenv.cfg"), "home = " + python.binary().getParent() + "\n");
-    Files.createSymbolicLink(home.resolve("bin/python"), python.binary());
+  void virtualEnvironmentHasOwnPrefixButSameFingerprint() throws IOException {
+    Interpreter python = probeSystemPython();
+    Path venv = folder.resolve("env");
+    Files.createDirectories(venv.resolve("bin"));
+    Files.writeString(venv.resolve("pyvenv.cfg"), "home = " + python.binary().getParent() + "\n");
+    Files.createSymbolicLink(venv.resolve("bin/python"), python.binary());
 
-    Interpreter inside = Interpreter.probe(home.resolve("bin/python").toString(), Map.of());
+    Interpreter venvPython = Interpreter.probe(venv.resolve("bin/python").toString(), Map.of());
 
-    assertThat(inside.prefix()).isEqualTo(home);
-    assertThat(inside.executable()).isEqualTo(home.resolve("bin/python"));
-    assertThat(inside.binary()).isEqualTo(python.binary());
-    assertThat(inside.basePrefix()).isEqualTo(python.basePrefix());
-    assertThat(inside.fingerprint()).isEqualTo(python.fingerprint());
-    Files.delete(home.resolve("bin/python"));
+    assertThat(venvPython.prefix()).isEqualTo(venv);
+    assertThat(venvPython.executable()).isEqualTo(venv.resolve("bin/python"));
+    assertThat(venvPython.binary()).isEqualTo(python.binary());
+    assertThat(venvPython.basePrefix()).isEqualTo(python.basePrefix());
+    assertThat(venvPython.fingerprint()).isEqualTo(python.fingerprint());
+    Files.delete(venv.resolve("bin/python"));
   }
 
   @Test
-  void nothingOfTheCallersEnvironmentReachesTheInterpreter() throws IOException {
-    Path script = script("python3", "#!/bin/sh\nenv >&2\nexit 1\n");
+  void doesNotLeakEnvironmentVariablesToInterpreter() throws IOException {
+    Path script = writeScript("python3", "#!/bin/sh\nenv >&2\nexit 1\n");
     Map<String, String> environment =
         new TreeMap<>(Map.of("PATH", "/usr/bin:/bin", "ZZ", "secret"));
 
@@ -103,28 +103,28 @@ class InterpreterTest {
   }
 
   @Test
-  void whatIsNotAnInterpreterIsRefused() throws IOException {
+  void rejectsMissingOrUnusableInterpreters() throws IOException {
     Files.writeString(folder.resolve("plain"), "text");
-    String old = script("old", "#!/bin/sh\necho '{\"version\": [2, 7]}'\n").toString();
-    String silent = script("silent", "#!/bin/sh\n").toString();
-    String failing = script("failing", "#!/bin/sh\necho no way >&2; exit 7\n").toString();
-    String wordy =
-        script("wordy", "#!/bin/sh\necho \"no $*\" | tr '\\n' ' ' >&2; exit 2\n").toString();
+    String python2 = writeScript("old", "#!/bin/sh\necho '{\"version\": [2, 7]}'\n").toString();
+    String silentScript = writeScript("silent", "#!/bin/sh\n").toString();
+    String failingScript = writeScript("failing", "#!/bin/sh\necho no way >&2; exit 7\n").toString();
+    String echoScript =
+        writeScript("wordy", "#!/bin/sh\necho \"no $*\" | tr '\\n' ' ' >&2; exit 2\n").toString();
     String shim =
-        script("shim", "#!/bin/sh\necho 'not here\nbut there' >&2; exit 127\n").toString();
-    String broken = script("broken", "#!/no/such/shell\n").toString();
+        writeScript("shim", "#!/bin/sh\necho 'not here\nbut there' >&2; exit 127\n").toString();
+    String badShebangScript = writeScript("broken", "#!/no/such/shell\n").toString();
 
-    assertBad("/no/such/python", Map.of(), "not found");
-    assertBad("python3", Map.of("PATH", folder.toString()), "not found on PATH");
-    assertBad("", Map.of(), "not the name");
-    assertBad(folder.resolve("plain").toString(), Map.of(), "not an executable file");
-    assertBad(folder.toString(), Map.of(), "not an executable file");
-    assertBad(old, Map.of(), "is Python 2.7, and 3.8 is the oldest");
-    assertBad(silent, Map.of(), "exit code 0");
-    assertBad(failing, Map.of("PATH", "/usr/bin:/bin"), "exit code 7: no way");
-    assertBad(shim, Map.of("PATH", "/usr/bin:/bin"), "exit code 127: not here)");
-    assertThatThrownBy(() -> Interpreter.probe(wordy, Map.of("PATH", "/usr/bin:/bin")))
+    assertRejected("/no/such/python", Map.of(), "not found");
+    assertRejected("python3", Map.of("PATH", folder.toString()), "not found on PATH");
+    assertRejected("", Map.of(), "not the name");
+    assertRejected(folder.resolve("plain").toString(), Map.of(), "not an executable file");
+    assertRejected(folder.toString(), Map.of(), "not an executable file");
+    assertRejected(python2, Map.of(), "is Python 2.7, and 3.8 is the oldest");
+    assertRejected(silentScript, Map.of(), "exit code 0");
+    assertRejected(failingScript, Map.of("PATH", "/usr/bin:/bin"), "exit code 7: no way");
+    assertRejected(shim, Map.of("PATH", "/usr/bin:/bin"), "exit code 127: not here)");
+    assertThatThrownBy(() -> Interpreter.probe(echoScript, Map.of("PATH", "/usr/bin:/bin")))
         .satisfies(e -> assertThat(e.getMessage()).contains("no -I").hasSizeLessThan(500));
-    assertBad(broken, Map.of(), "cannot be started");
+    assertRejected(badShebangScript, Map.of(), "cannot be started");
   }
 }

@@ -7,11 +7,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SupportedTagsTest {
-  /// Releases of pip disagree on the rank of plain `linux` tags, and older ones lack
-  /// `cp3X-none-any`.
+  /// Tolerates two differences between pip versions: they rank plain `linux` tags differently, and
+  /// older ones lack `cp3X-none-any`.
   @Test
-  void areThoseOfPipInItsOrder() throws IOException {
-    List<String> ofPip =
+  void matchesPipTagsAndOrder() throws IOException {
+    List<String> pipTags =
         new ProcessBuilder(
                 "python3",
                 "-c",
@@ -19,15 +19,15 @@ class SupportedTagsTest {
             .start()
             .inputReader()
             .readAllLines();
-    List<String> ours =
+    List<String> actualTags =
         Interpreter.probe("python3", System.getenv()).tags().stream()
             .map(Object::toString)
             .toList();
-    assertThat(ours)
-        .filteredOn(tag -> !ofPip.contains(tag))
+    assertThat(actualTags)
+        .filteredOn(tag -> !pipTags.contains(tag))
         .allMatch(tag -> tag.matches("cp3\\d+-none-any"));
-    assertThat(ours)
-        .containsAll(ofPip)
-        .containsSubsequence(ofPip.stream().filter(tag -> !tag.contains("-linux_")).toList());
+    assertThat(actualTags)
+        .containsAll(pipTags)
+        .containsSubsequence(pipTags.stream().filter(tag -> !tag.contains("-linux_")).toList());
   }
 }

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class DamagedRootTest {
-  private static final String DESCRIBE = "find . -printf '%p %M %l\\n' | sort; cat bin/gcc";
+final class RootfsCacheRepairTest {
+  private static final String LIST_TREE_SCRIPT = "find . -printf '%p %M %l\\n' | sort; cat bin/gcc";
   @TempDir Path folder;
 
   @BeforeEach
-  void pack() throws Exception {
+  void createRootfsAndTar() throws Exception {
     shell(
         folder,
         "mkdir -p root/bin root/empty; cd root; echo compiler > bin/gcc; chmod +x bin/gcc; ln -s gcc bin/cc; tar cf ../root.tar .");
@@ -35,7 +35,7 @@ final class DamagedRootTest {
     return result.stdout();
   }
 
-  private Path open(String source) {
+  private Path openRootfs(String source) {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       return new RootfsCache(store).open(folder.resolve(source).toString(), Map.of()).folder();
     }
@@ -57,18 +57,18 @@ final class DamagedRootTest {
         "ln -sf ld bin/cc",
         "rm bin/cc; cp bin/gcc bin/cc"
       })
-  void theNextRunRepairsIt(String damage) throws Exception {
-    Path root = open("root");
-    String intact = shell(root, DESCRIBE);
+  void repairsDamagedRootfsOnNextOpen(String damageScript) throws Exception {
+    Path rootfs = openRootfs("root");
+    String originalListing = shell(rootfs, LIST_TREE_SCRIPT);
     for (String source : List.of("root", "root.tar")) {
-      shell(root, damage);
-      assertThat(shell(open(source), DESCRIBE)).isEqualTo(intact);
+      shell(rootfs, damageScript);
+      assertThat(shell(openRootfs(source), LIST_TREE_SCRIPT)).isEqualTo(originalListing);
     }
   }
 
   @Test
-  void anIntactRootStaysWithoutItsCachedDigests() throws Exception {
-    shell(open("root"), "ln bin/gcc ../../../gcc; rm -r ../../ac/*");
-    assertThat(Files.isSameFile(open("root").resolve("bin/gcc"), folder.resolve("gcc"))).isTrue();
+  void reusesIntactRootfsAfterDigestCacheIsDeleted() throws Exception {
+    shell(openRootfs("root"), "ln bin/gcc ../../../gcc; rm -r ../../ac/*");
+    assertThat(Files.isSameFile(openRootfs("root").resolve("bin/gcc"), folder.resolve("gcc"))).isTrue();
   }
 }

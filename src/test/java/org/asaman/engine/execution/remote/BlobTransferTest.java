@@ -1,0 +1,410 @@
+package org.asaman.engine.execution.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import build.bazel.remote.execution.v2.Reapi.CacheCapabilities;
+import build.bazel.remote.execution.v2.Reapi.Compressor;
+import build.bazel.remote.execution.v2.Reapi.ServerCapabilities;
+import io.grpc.Status;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.formats.digest.Digest;
+import org.asaman.testing.FakeCas;
+import org.asaman.testing.FakeServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Tests blob uploads and downloads against a faulty server. Bytes that do not match their digest
+/// must never be accepted.
+final class BlobTransferTest {
+  /// A blob that is too large for a batch, and so is streamed.
+  private static final byte[] LARGE_BLOB = RemoteServerFixture.randomBytes(5_000_000);
+
+  @TempDir Path folder;
+  private RemoteServerFixture fixture;
+  private FakeServer fakeServer;
+
+  @BeforeEach
+  void setUp() {
+    fixture = new RemoteServerFixture(folder);
+    fakeServer = fixture.fakeServer;
+  }
+
+  @AfterEach
+  void tearDown() {
+    fixture.close();
+  }
+
+  @Test
+  void reportsServerOutOfSpace() throws Exception {
+    fakeServer.fail("BatchUpdateBlobs", Status.RESOURCE_EXHAUSTED.withDescription("disk full"));
+    RemoteServer server = fixture.server();
+    assertThat(
+            fixture.expectServerError(
+                () -> fixture.executor(server, CachePolicy.USE).execute(fixture.action(), _ -> {})))
+        .contains("has no room for more", "(disk full)", "try later");
+    assertThat(fakeServer.count("BatchUpdateBlobs")).isEqualTo(5);
+    assertThat(fakeServer.count("Execute")).isZero();
+  }
+
+  @Test
+  void retriesUploadAfterResourceExhausted() throws Exception {
+    fakeServer.fail("BatchUpdateBlobs", 4, Status.RESOURCE_EXHAUSTED);
+    fixture.assertHasWheel(fixture.execute());
+    assertThat(fakeServer.count("BatchUpdateBlobs")).isEqualTo(5);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rejectsCorruptBatchDownload(Corruption corruption) throws Exception {
+    Digest digest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
+    fakeServer.cas.altered = corruption.transform;
+    CasClient cas = newCasClient();
+    assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
+        .contains("it sends other bytes than those of " + digest.hash());
+    assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);
+    assertThat(fixture.store.has(digest)).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rejectsCorruptStreamedDownload(Corruption corruption) throws Exception {
+    Digest digest = fakeServer.cas.put(LARGE_BLOB);
+    fakeServer.cas.altered = corruption.transform;
+    CasClient cas = newCasClient();
+    assertThat(fixture.expectServerError(() -> cas.download(List.of(digest)))).contains("content");
+    assertThat(fakeServer.count("Read")).isBetween(1L, 5L);
+    assertThat(fixture.store.has(digest)).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void retriesCorruptDownload(Corruption corruption) throws Exception {
+    Digest smallDigest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
+    Digest largeDigest = fakeServer.cas.put(LARGE_BLOB);
+    java.util.concurrent.atomic.AtomicInteger remainingCorruptions =
+        new java.util.concurrent.atomic.AtomicInteger(2);
+    fakeServer.cas.altered = content -> remainingCorruptions.getAndDecrement() > 0 ? corruption.transform.apply(content) : content;
+    newCasClient().download(List.of(smallDigest, largeDigest));
+    assertThat(fixture.store.read(smallDigest)).isEqualTo(RemoteServerFixture.WHEEL_BYTES);
+    assertThat(fixture.store.read(largeDigest)).isEqualTo(LARGE_BLOB);
+  }
+
+  /// Ways in which the fake server corrupts a downloaded blob.
+  enum Corruption {
+    FLIPPED_BIT(content -> {
+      byte[] copy = content.clone();
+      copy[copy.length / 2] ^= 1;
+      return copy;
+    }),
+    TOO_SHORT(content -> Arrays.copyOf(content, content.length - 1)),
+    EMPTY(_ -> new byte[0]),
+    TOO_LONG(content -> Arrays.copyOf(content, content.length + 1)),
+    MUCH_TOO_LONG(content -> Arrays.copyOf(content, content.length + 30_000_000));
+
+    private final UnaryOperator<byte[]> transform;
+
+    Corruption(UnaryOperator<byte[]> transform) {
+      this.transform = transform;
+    }
+  }
+
+  @Test
+  void reportsMissingBlobWithoutRetry() throws Exception {
+    CasClient cas = newCasClient();
+    for (Digest missingDigest : List.of(Digest.ofUtf8("gone"), Digest.of(LARGE_BLOB))) {
+      assertThatThrownBy(() -> cas.download(List.of(missingDigest))).isInstanceOf(MissingBlobException.class);
+    }
+    assertThat(fakeServer.count("BatchReadBlobs") + fakeServer.count("Read")).isEqualTo(2);
+  }
+
+  @Test
+  void restartsInterruptedUpload() throws Exception {
+    fakeServer.cas.breakWriteAfter = 3_500_000;
+    Digest digest = upload(LARGE_BLOB);
+    assertThat(fakeServer.cas.blobs.get(digest)).isEqualTo(LARGE_BLOB);
+    assertThat(fakeServer.cas.offsets).containsExactly("write 0", "write 0");
+  }
+
+  @Test
+  void givesUpOnUploadAfterFiveAttempts() throws Exception {
+    fakeServer.fail("Write", Status.UNAVAILABLE.withDescription("no"));
+    assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB))).contains("does not answer (no)");
+    assertThat(fakeServer.count("Write")).isEqualTo(5);
+  }
+
+  @Test
+  void resumesInterruptedDownload() throws Exception {
+    Digest digest = fakeServer.cas.put(LARGE_BLOB);
+    fakeServer.cas.breakReadAfter = 3_000_000;
+    newCasClient().download(List.of(digest));
+    assertThat(fixture.store.read(digest)).isEqualTo(LARGE_BLOB);
+    assertThat(fakeServer.cas.offsets).first().isEqualTo("read 0");
+    assertThat(fakeServer.cas.offsets).hasSize(2);
+    assertThat(Long.parseLong(fakeServer.cas.offsets.getLast().substring(5))).isBetween(1L, 3_000_000L);
+  }
+
+  @Test
+  void givesUpOnStalledDownloadAfterTwoAttempts() throws Exception {
+    Digest digest = fakeServer.cas.put(LARGE_BLOB);
+    fakeServer.cas.breakReadAfter = 12;
+    fakeServer.cas.silent = true;
+    CasClient cas = new CasClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
+        .contains("gave no answer in time when asked for content");
+    assertThat(fakeServer.count("Read")).isLessThanOrEqualTo(2);
+  }
+
+  @Test
+  void givesUpOnStalledUploadAfterTwoAttempts() throws Exception {
+    fakeServer.cas.silent = true;
+    CasClient cas = new CasClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    assertThat(fixture.expectServerError(() -> cas.upload(List.of(blob(LARGE_BLOB))))).contains("no answer in time");
+    assertThat(fakeServer.count("Write")).isLessThanOrEqualTo(2);
+  }
+
+  @Test
+  void warnsAndContinuesWhenRemoteCacheStalls() throws Exception {
+    Action action = fixture.action();
+    fakeServer.results.put(action.digest(), fixture.resultWithWheel(LARGE_BLOB).build());
+    fakeServer.cas.breakReadAfter = 12;
+    fakeServer.cas.silent = true;
+    RemoteServer server = new RemoteServer(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    assertThat(fixture.optionalCache(server).get(action)).isEmpty();
+    assertThat(fixture.warnings)
+        .singleElement()
+        .asString()
+        .startsWith("building without shared results: ");
+  }
+
+  /// Each call sends 2.2 MB before it times out: 1 MB must arrive to count as progress, and another
+  /// 1 MB may be lost in flight.
+  @Test
+  void continuesSlowDownloadWhileItMakesProgress() throws Exception {
+    Digest digest = fakeServer.cas.put(LARGE_BLOB);
+    fakeServer.cas.broken = Status.DEADLINE_EXCEEDED;
+    fakeServer.cas.breakReadAfter = 2_200_000;
+    fakeServer.cas.breaksAlways = true;
+    newCasClient().download(List.of(digest));
+    assertThat(fixture.store.read(digest)).isEqualTo(LARGE_BLOB);
+    assertThat(fakeServer.count("Read")).isBetween(3L, 5L);
+  }
+
+  private GrpcConnection connectWithShortTimeout() {
+    return fixture.openConnection(
+        new RetryPolicy(
+            5,
+            5,
+            Duration.ofMillis(1),
+            Duration.ofMillis(1),
+            Duration.ofSeconds(1),
+            Duration.ZERO));
+  }
+
+  @Test
+  void acceptsEarlyUploadResponseForExistingBlob() throws Exception {
+    for (long committedSize : new long[] {-1, LARGE_BLOB.length}) {
+      Digest digest = fakeServer.cas.put(LARGE_BLOB);
+      fakeServer.cas.early = committedSize;
+      assertThat(upload(LARGE_BLOB)).isEqualTo(digest);
+    }
+    assertThat(fakeServer.cas.stored).isEmpty();
+    assertThat(fakeServer.count("Write")).isEqualTo(2);
+  }
+
+  @Test
+  void retriesPartiallyCommittedUpload() throws Exception {
+    Digest _ = fakeServer.cas.put(LARGE_BLOB);
+    fakeServer.cas.early = 17;
+    assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB))).contains("it kept 17 of 5000000 bytes");
+    assertThat(fakeServer.count("Write")).isEqualTo(5);
+  }
+
+  @Test
+  void deduplicatesConcurrentUploads() throws Exception {
+    RemoteServer server = fixture.server();
+    List<UploadBlob> blobs =
+        IntStream.range(0, 300).mapToObj(i -> UploadBlob.of(("content " + i).getBytes(UTF_8))).toList();
+    try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
+      List<Future<?>> futures =
+          IntStream.range(0, 8)
+              .<Future<?>>mapToObj(i ->
+                  threads.submit(() -> {
+                    server.uploader.uploadMissing(blobs.subList(i * 20, 300 - (7 - i) * 20));
+                    return true;
+                  }))
+              .toList();
+      for (Future<?> future : futures) {
+        Object _ = future.get();
+      }
+    }
+    var digests = blobs.stream().map(UploadBlob::digest).collect(Collectors.toSet());
+    assertThat(fakeServer.cas.blobs.keySet()).isEqualTo(digests);
+    assertThat(fakeServer.cas.asked).doesNotHaveDuplicates().hasSize(300);
+    assertThat(fakeServer.cas.stored).doesNotHaveDuplicates().hasSize(300);
+    server.uploader.uploadMissing(blobs);
+    assertThat(fakeServer.cas.asked).hasSize(300);
+  }
+
+  @Test
+  void doesNotMarkBlobAsUploadedAfterFailure() throws Exception {
+    RemoteServer server = fixture.server();
+    fakeServer.fail("BatchUpdateBlobs", 1, Status.PERMISSION_DENIED);
+    UploadBlob blob = UploadBlob.of("content".getBytes(UTF_8));
+    assertThat(fixture.expectServerError(() -> server.uploader.uploadMissing(List.of(blob))))
+        .contains("does not allow this");
+    server.uploader.uploadMissing(List.of(blob));
+    assertThat(fakeServer.cas.blobs).containsKey(blob.digest());
+  }
+
+  @Test
+  void respectsServerBatchSizeLimit() throws Exception {
+    fakeServer.capabilities =
+        capabilitiesWith(
+            FakeServer.usual().getCacheCapabilities().toBuilder().setMaxBatchTotalSizeBytes(1000));
+    CasClient cas = newCasClient();
+    List<UploadBlob> blobs =
+        IntStream.of(10, 20, 300, 400, 500, 990, 2000)
+            .mapToObj(length -> UploadBlob.of(RemoteServerFixture.randomBytes(length)))
+            .toList();
+    cas.upload(blobs);
+    assertThat(fakeServer.cas.blobs).hasSize(7);
+    assertThat(fakeServer.cas.batches).allMatch(size -> size <= 1000).hasSizeGreaterThan(1);
+    assertThat(fakeServer.count("Write")).isEqualTo(2);
+    fakeServer.cas.batches.clear();
+    cas.download(blobs.stream().map(UploadBlob::digest).toList());
+    assertThat(fakeServer.cas.batches).allMatch(size -> size <= 1000);
+    blobs.forEach(blob -> assertThat(fixture.store.has(blob.digest())).isTrue());
+  }
+
+  @Test
+  void rejectsOversizedBlobBeforeUpload() throws Exception {
+    fakeServer.capabilities =
+        capabilitiesWith(FakeServer.usual().getCacheCapabilities().toBuilder().setMaxCasBlobSizeBytes(1000));
+    assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
+        .contains("takes no content of 5000000 bytes, only up to 1000");
+    assertThat(fakeServer.count("Write")).isZero();
+  }
+
+  @Test
+  void usesZstdWhenServerSupportsIt() throws Exception {
+    enableZstd();
+    byte[] largeText = "many of the same words ".repeat(400_000).getBytes(UTF_8);
+    byte[] smallText = "few of the same words ".repeat(100).getBytes(UTF_8);
+    CasClient cas = newCasClient();
+    cas.upload(List.of(blob(largeText), blob(smallText)));
+    assertThat(fakeServer.cas.blobs.get(Digest.of(largeText))).isEqualTo(largeText);
+    assertThat(fakeServer.cas.blobs.get(Digest.of(smallText))).isEqualTo(smallText);
+    Files.delete(fixture.store.verifiedPath(Digest.of(largeText)));
+    Files.delete(fixture.store.verifiedPath(Digest.of(smallText)));
+    cas.download(List.of(Digest.of(largeText), Digest.of(smallText)));
+    assertThat(fixture.store.read(Digest.of(largeText))).isEqualTo(largeText);
+    assertThat(fixture.store.read(Digest.of(smallText))).isEqualTo(smallText);
+    assertThat(fakeServer.cas.resources)
+        .hasSize(1)
+        .allMatch(name -> name.contains("compressed-blobs/zstd/"));
+  }
+
+  @Test
+  void retriesInterruptedUploadWithoutCompression() throws Exception {
+    enableZstd();
+    fakeServer.cas.breakWriteAfter = 1_500_000;
+    Digest digest = upload(LARGE_BLOB);
+    assertThat(fakeServer.cas.blobs.get(digest)).isEqualTo(LARGE_BLOB);
+    assertThat(fakeServer.cas.resources).last().asString().contains("/blobs/");
+  }
+
+  @Test
+  void resumesInterruptedDownloadWithoutCompression() throws Exception {
+    enableZstd();
+    Digest digest = fakeServer.cas.put(LARGE_BLOB);
+    fakeServer.cas.breakReadAfter = 3_000_000;
+    newCasClient().download(List.of(digest));
+    assertThat(fixture.store.read(digest)).isEqualTo(LARGE_BLOB);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void rejectsInvalidZstdAndDecompressionBombs(BadZstd badZstd) throws Exception {
+    enableZstd();
+    CasClient cas = newCasClient();
+    Digest smallDigest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
+    Digest largeDigest = fakeServer.cas.put(LARGE_BLOB);
+    fakeServer.cas.altered = _ -> badZstd.bytes;
+    assertThat(fixture.expectServerError(() -> cas.download(List.of(smallDigest))))
+        .contains("it sends other bytes than those of " + smallDigest.hash());
+    assertThat(fixture.expectServerError(() -> cas.download(List.of(largeDigest)))).contains("content");
+    assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);
+    assertThat(fakeServer.count("Read")).isBetween(2L, 5L);
+    assertThat(fixture.store.has(largeDigest)).isFalse();
+  }
+
+  /// Invalid or malicious zstd data.
+  enum BadZstd {
+    PLAIN_TEXT("not zstd at all, but some text".getBytes(UTF_8)),
+    EMPTY(new byte[0]),
+    TRUNCATED(Arrays.copyOf(FakeCas.compress(RemoteServerFixture.randomBytes(100_000)), 50_000)),
+    CORRUPTED(corruptedFrame()),
+    BOMB(FakeCas.compress(new byte[300_000_000])),
+    HUGE_WINDOW(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0, (byte) 0xff, 1, 0, 0});
+
+    private final byte[] bytes;
+
+    BadZstd(byte[] bytes) {
+      this.bytes = bytes;
+    }
+
+    private static byte[] corruptedFrame() {
+      byte[] bytes = FakeCas.compress("many of the same words ".repeat(10_000).getBytes(UTF_8));
+      for (int i = 8; i < bytes.length; i += 3) {
+        bytes[i] ^= 0x55;
+      }
+      return bytes;
+    }
+  }
+
+  private UploadBlob blob(byte[] content) {
+    return UploadBlob.of(fixture.store.put(content), fixture.store);
+  }
+
+  private Digest upload(byte[] content) throws InterruptedException {
+    UploadBlob blob = blob(content);
+    newCasClient().upload(List.of(blob));
+    return blob.digest();
+  }
+
+  private CasClient newCasClient() throws InterruptedException {
+    RemoteServer server = fixture.server();
+    return new CasClient(server.connection, server.capabilities, fixture.store);
+  }
+
+  private void enableZstd() {
+    fakeServer.cas.zstd = true;
+    fakeServer.capabilities =
+        capabilitiesWith(
+            FakeServer.usual().getCacheCapabilities().toBuilder()
+                .addSupportedCompressors(Compressor.Value.ZSTD)
+                .addSupportedBatchUpdateCompressors(Compressor.Value.ZSTD));
+  }
+
+  private static ServerCapabilities capabilitiesWith(CacheCapabilities.Builder cache) {
+    return FakeServer.usual().toBuilder().setCacheCapabilities(cache).build();
+  }
+}

@@ -1,0 +1,198 @@
+package org.asaman.engine.execution.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import build.bazel.remote.execution.v2.Reapi.ActionCacheUpdateCapabilities;
+import build.bazel.remote.execution.v2.Reapi.CacheCapabilities;
+import build.bazel.remote.execution.v2.Reapi.DigestFunction;
+import build.bazel.remote.execution.v2.Reapi.ExecutionCapabilities;
+import build.bazel.remote.execution.v2.Reapi.ServerCapabilities;
+import build.bazel.semver.SemVer;
+import io.grpc.Status;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.digest.Digest;
+import org.asaman.testing.FakeServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests remote caching and the capabilities that a server must have.
+final class RemoteActionCacheTest {
+  @TempDir Path folder;
+  private RemoteServerFixture fixture;
+  private FakeServer fakeServer;
+
+  @BeforeEach
+  void setUp() {
+    fixture = new RemoteServerFixture(folder);
+    fakeServer = fixture.fakeServer;
+  }
+
+  @AfterEach
+  void tearDown() {
+    fixture.close();
+  }
+
+  @Test
+  void sharesResultBetweenClients() throws Exception {
+    Action action = fixture.action();
+    ActionResult localResult = successfulResult();
+    new ActionCache(fixture.store, Optional.of(fixture.optionalCache(fixture.server())))
+        .put(action, localResult);
+    assertThat(fakeServer.cas.blobs).containsKeys(action.digest(), action.command(), localResult.log());
+    try (CacheStore otherStore = CacheStore.open(folder.resolve("other"))) {
+      RemoteServer server = new RemoteServer(fixture.openConnection(RemoteServerFixture.FAST_RETRIES), fixture.server().capabilities, otherStore);
+      ActionCache cache =
+          new ActionCache(
+              otherStore,
+              Optional.of(new RemoteActionCache(server, /* required= */ false, fixture.warnings::add)));
+      ActionResult downloadedResult = cache.get(action).orElseThrow();
+      assertThat(downloadedResult.outputs()).isEqualTo(localResult.outputs());
+      assertThat(otherStore.read(downloadedResult.outputs().getFirst().digest())).isEqualTo(RemoteServerFixture.WHEEL_BYTES);
+      long lookupCount = fakeServer.count("GetActionResult");
+      assertThat(cache.get(action)).contains(downloadedResult); // The result is now cached locally.
+      assertThat(fakeServer.count("GetActionResult")).isEqualTo(lookupCount);
+    }
+    assertThat(fixture.warnings).isEmpty();
+  }
+
+  @Test
+  void treatsEvictedOutputAsCacheMiss() throws Exception {
+    Action action = fixture.action();
+    fakeServer.results.put(action.digest(), RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
+    assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
+    assertThat(fixture.warnings).isEmpty();
+  }
+
+  @Test
+  void treatsCachedFailureAsCacheMiss() throws Exception {
+    Action action = fixture.action();
+    fakeServer.results.put(action.digest(), fixture.wheelResult().toBuilder().setExitCode(1).build());
+    assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
+  }
+
+  @Test
+  void warnsOnceAndContinuesWhenServerGoesDown() throws Exception {
+    RemoteActionCache remoteCache = fixture.optionalCache(fixture.server());
+    fakeServer.stop();
+    for (int i = 0; i < 3; i++) {
+      assertThat(remoteCache.get(fixture.action().withSalt("" + i))).isEmpty();
+      remoteCache.put(fixture.action().withSalt("" + i), successfulResult());
+    }
+    assertThat(fixture.warnings)
+        .singleElement()
+        .asString()
+        .startsWith("building without shared results: " + fakeServer.address() + ": does not answer");
+  }
+
+  @Test
+  void warnsAndContinuesOnCorruptBlob() throws Exception {
+    Action action = fixture.action();
+    fakeServer.results.put(action.digest(), fixture.wheelResult());
+    fakeServer.cas.altered = content -> new byte[content.length];
+    assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
+    assertThat(fixture.warnings).singleElement().asString().contains("it sends other bytes");
+    assertThat(fixture.store.has(Digest.of(RemoteServerFixture.WHEEL_BYTES))).isFalse();
+  }
+
+  @Test
+  void failsWhenRequiredServerIsUnavailable() throws Exception {
+    RemoteActionCache remoteCache = fixture.requiredCache(fixture.server());
+    fakeServer.fail("GetActionResult", Status.UNAVAILABLE);
+    assertThat(fixture.expectServerError(() -> remoteCache.get(fixture.action()))).contains("does not answer");
+    assertThat(fakeServer.count("GetActionResult")).isEqualTo(5);
+  }
+
+  @Test
+  void warnsOnceWhenCacheUpdateIsDenied() throws Exception {
+    RemoteActionCache remoteCache = fixture.optionalCache(fixture.server());
+    fakeServer.fail("UpdateActionResult", Status.PERMISSION_DENIED.withDescription("read only"));
+    for (int i = 0; i < 3; i++) {
+      remoteCache.put(fixture.action().withSalt("" + i), successfulResult());
+    }
+    assertThat(fixture.warnings)
+        .singleElement()
+        .asString()
+        .startsWith("results are not shared: ")
+        .contains("does not allow this", "(read only)");
+    assertThat(fakeServer.count("UpdateActionResult")).isEqualTo(1);
+    // Lookups still reach the server.
+    assertThat(remoteCache.get(fixture.action())).isEmpty();
+    assertThat(fakeServer.count("GetActionResult")).isEqualTo(1);
+  }
+
+  @Test
+  void skipsUploadToReadOnlyCache() throws Exception {
+    fakeServer.capabilities =
+        capabilitiesWith(
+            FakeServer.usual().getCacheCapabilities().toBuilder()
+                .setActionCacheUpdateCapabilities(
+                    ActionCacheUpdateCapabilities.getDefaultInstance()));
+    fixture.optionalCache(fixture.server()).put(fixture.action(), successfulResult());
+    assertThat(fakeServer.calls).containsExactly("GetCapabilities");
+  }
+
+  @Test
+  void doesNotUploadFailedResult() throws Exception {
+    ActionResult failedResult =
+        new ActionResult(List.of(), 1, fixture.store.put("log".getBytes(UTF_8)), "bwrap", 1);
+    fixture.optionalCache(fixture.server()).put(fixture.action(), failedResult);
+    assertThat(fakeServer.calls).containsExactly("GetCapabilities");
+  }
+
+  @Test
+  void rejectsServerWithoutRequiredCapabilities() {
+    assertRejected(
+        capabilitiesWith(CacheCapabilities.newBuilder().addDigestFunctions(DigestFunction.Value.UNKNOWN)),
+        "does not support SHA-256");
+    assertRejected(
+        FakeServer.usual().toBuilder().clearExecutionCapabilities().build(),
+        "cannot build, it only shares results; use it with --remote-cache instead");
+    assertRejected(
+        FakeServer.usual().toBuilder()
+            .setExecutionCapabilities(ExecutionCapabilities.newBuilder().setExecEnabled(true))
+            .build(),
+        "cannot build with SHA-256");
+    assertRejected(
+        FakeServer.usual().toBuilder().setLowApiVersion(SemVer.newBuilder().setMajor(3)).build(),
+        "does not support version 2 of the Remote Execution API");
+  }
+
+  @Test
+  void acceptsCacheServerWithoutExecutionSupport() throws Exception {
+    fakeServer.capabilities = FakeServer.usual().toBuilder().clearExecutionCapabilities().build();
+    try (RemoteCluster cluster = fixture.connectForCaching(fixture.connectionOptions())) {
+      assertThat(cluster.executesActions()).isFalse();
+      assertThat(cluster.actionCache().get(fixture.action())).isEmpty();
+    }
+  }
+
+  private void assertRejected(ServerCapabilities capabilities, String reason) {
+    fakeServer.capabilities = capabilities;
+    fakeServer.calls.clear();
+    assertThat(fixture.expectServerError(() -> fixture.connectForExecution(fixture.connectionOptions()).close())).contains(reason);
+    assertThat(fakeServer.calls).containsExactly("GetCapabilities");
+  }
+
+  private static ServerCapabilities capabilitiesWith(CacheCapabilities.Builder cache) {
+    return FakeServer.usual().toBuilder().setCacheCapabilities(cache).build();
+  }
+
+  private ActionResult successfulResult() {
+    return new ActionResult(
+        List.of(
+            new ActionResult.OutputFile(
+                RemoteServerFixture.WHEEL_PATH, fixture.store.put(RemoteServerFixture.WHEEL_BYTES), /* executable= */ false)),
+        0,
+        fixture.store.put("log".getBytes(UTF_8)),
+        "bwrap",
+        3);
+  }
+}

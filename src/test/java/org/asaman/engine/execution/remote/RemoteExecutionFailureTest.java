@@ -1,0 +1,685 @@
+package org.asaman.engine.execution.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import build.bazel.remote.execution.v2.Reapi;
+import build.bazel.remote.execution.v2.Reapi.ExecuteResponse;
+import build.bazel.remote.execution.v2.Reapi.ExecutionStage;
+import com.google.longrunning.Operation;
+import com.google.protobuf.ByteString;
+import com.google.rpc.PreconditionFailure;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.protobuf.lite.ProtoLiteUtils;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.formats.digest.Digest;
+import org.asaman.testing.FakeServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Tests that a server failure during execution ends in either the correct result or a one-line
+/// error.
+final class RemoteExecutionFailureTest {
+  private static final Metadata.Key<com.google.rpc.Status> STATUS_DETAILS_KEY =
+      Metadata.Key.of(
+          "grpc-status-details-bin",
+          ProtoLiteUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
+
+  private static final RetryPolicy SHORT_TIMEOUTS =
+      new RetryPolicy(
+          5,
+          5,
+          Duration.ofMillis(1),
+          Duration.ofMillis(2),
+          Duration.ofMillis(300),
+          Duration.ofMillis(200));
+
+  @TempDir Path folder;
+  private RemoteServerFixture fixture;
+  private FakeServer fakeServer;
+
+  @BeforeEach
+  void setUp() {
+    fixture = new RemoteServerFixture(folder);
+    fakeServer = fixture.fakeServer;
+  }
+
+  @AfterEach
+  void tearDown() {
+    fixture.close();
+  }
+
+  @Test
+  void returnsResultFromHealthyServer() throws Exception {
+    fixture.assertHasWheel(fixture.execute());
+    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fakeServer.cancelled).isEmpty();
+  }
+
+  @Test
+  void concurrentActionsGetTheirOwnInputsAndResults() throws Exception {
+    Map<Digest, Action> actions = new HashMap<>();
+    for (int i = 0; i < 200; i++) {
+      Action action = fixture.action(Duration.ofMinutes(5), ("input " + i).getBytes(UTF_8));
+      actions.put(action.digest(), action);
+    }
+    fakeServer.work =
+        digest -> {
+          Action action = Objects.requireNonNull(actions.get(digest));
+          boolean complete =
+              fakeServer.cas.blobs.keySet().containsAll(List.of(digest, action.command()))
+                  && serverHasTree(action.inputRoot());
+          if (!complete) {
+            throw new IllegalStateException("content is missing");
+          }
+          return fixture.resultWithWheel(digest.toString().getBytes(UTF_8)).build();
+        };
+    ActionExecutor executor = fixture.executor();
+    Map<Digest, Future<ActionResult>> results = new HashMap<>();
+    try (ExecutorService threads = Executors.newFixedThreadPool(16)) {
+      actions.forEach((digest, action) ->
+          results.put(digest, threads.submit(() -> executor.execute(action, _ -> {}))));
+    }
+    for (var result : results.entrySet()) {
+      Digest wheel = result.getValue().get().output(RemoteServerFixture.WHEEL_PATH).orElseThrow().digest();
+      assertThat(fixture.readText(wheel)).isEqualTo(result.getKey().toString());
+    }
+    assertThat(fakeServer.count("Execute")).isEqualTo(200);
+    assertThat(fakeServer.cas.stored).doesNotHaveDuplicates();
+  }
+
+  /// Returns true if the server has the folder and all its descendants.
+  private boolean serverHasTree(Digest folder) throws IOException {
+    byte[] message = fakeServer.cas.blobs.get(folder);
+    if (message == null) {
+      return false;
+    }
+    for (MerkleDirectory.Node node : MerkleDirectory.read(message).nodes().values()) {
+      boolean complete =
+          switch (node) {
+            case MerkleDirectory.Node.File(Digest content, boolean _) ->
+                fakeServer.cas.blobs.containsKey(content);
+            case MerkleDirectory.Node.Folder(Digest subfolder) -> serverHasTree(subfolder);
+            case MerkleDirectory.Node.Link _ -> true;
+          };
+      if (!complete) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Test
+  void reportsUnreachableServer() {
+    fakeServer.stop();
+    assertThat(fixture.expectServerError(() -> fixture.executor()))
+        .contains("does not answer")
+        .contains("is it running");
+  }
+
+  @Test
+  void givesUpOnUnavailableServerAfterFiveAttempts() throws Exception {
+    ActionExecutor executor = fixture.executor();
+    fakeServer.fail("Execute", Status.UNAVAILABLE.withDescription("down for a while"));
+    assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
+        .contains("does not answer (down for a while)");
+    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+  }
+
+  @Test
+  void reportsTimeoutAfterTwoAttempts() {
+    fakeServer.fail("GetCapabilities", Status.DEADLINE_EXCEEDED);
+    assertThat(fixture.expectServerError(() -> fixture.executor())).contains("gave no answer in time");
+    assertThat(fakeServer.count("GetCapabilities")).isEqualTo(2);
+  }
+
+  @Test
+  void timesOutWhenServerHangs() throws Exception {
+    RemoteServer server = fixture.server(SHORT_TIMEOUTS);
+    CountDownLatch unblockServer = new CountDownLatch(1);
+    fakeServer.cas.altered =
+        content -> {
+          await(unblockServer);
+          return content;
+        };
+    Digest digest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
+    assertThat(
+            fixture.expectServerError(
+                () -> new CasClient(server.connection, server.capabilities, fixture.store).download(List.of(digest))))
+        .contains("gave no answer in time when asked for content");
+    assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(2);
+    unblockServer.countDown();
+  }
+
+  @Test
+  void reexecutesAfterServerRestart() throws Exception {
+    AtomicInteger executions = new AtomicInteger();
+    fakeServer.execute =
+        (request, responses) -> {
+          if (executions.incrementAndGet() > 1) {
+            fakeServer.honestly(request, responses);
+            return;
+          }
+          responses.onNext(FakeServer.running(fakeServer.newName(), ExecutionStage.Value.EXECUTING));
+          // Restarting also drops the connection.
+          Thread.ofPlatform().start(fakeServer::restart);
+        };
+    RetryPolicy slowRetries =
+        new RetryPolicy(
+            5,
+            5,
+            Duration.ofMillis(500),
+            Duration.ofSeconds(2),
+            Duration.ofSeconds(30),
+            Duration.ofSeconds(60));
+    fixture.assertHasWheel(fixture.executor(slowRetries).execute(fixture.action(), _ -> {}));
+    assertThat(executions).hasValue(2);
+    assertThat(fakeServer.calls).containsSubsequence("Execute", "WaitExecution", "Execute");
+  }
+
+  @Test
+  void reattachesToOperationAfterStreamError() throws Exception {
+    fakeServer.execute =
+        (_, responses) -> {
+          String name = fakeServer.newName();
+          responses.onNext(FakeServer.running(name, ExecutionStage.Value.EXECUTING));
+          fakeServer.operations.put(name, FakeServer.done(name, fixture.wheelResult()));
+          responses.onError(Status.UNAVAILABLE.asException());
+        };
+    fixture.assertHasWheel(fixture.execute());
+    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fakeServer.count("WaitExecution")).isEqualTo(1);
+  }
+
+  @Test
+  void givesUpWhenServerKeepsRestarting() throws Exception {
+    ActionExecutor executor = fixture.executor();
+    fakeServer.execute =
+        (_, responses) -> {
+          responses.onNext(FakeServer.running(fakeServer.newName(), ExecutionStage.Value.EXECUTING));
+          responses.onError(Status.UNAVAILABLE.asException());
+        };
+    assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
+        .contains("does not answer");
+    assertThat(fakeServer.count("Execute") + fakeServer.count("WaitExecution")).isEqualTo(5);
+  }
+
+  @Test
+  void reexecutesAfterWorkerIsLost() throws Exception {
+    AtomicInteger executions = new AtomicInteger();
+    fakeServer.execute =
+        (request, responses) -> {
+          if (executions.incrementAndGet() > 1) {
+            fakeServer.honestly(request, responses);
+            return;
+          }
+          String name = fakeServer.newName();
+          Operation failedOperation =
+              FakeServer.done(
+                  name,
+                  ExecuteResponse.newBuilder()
+                      .setStatus(
+                          com.google.rpc.Status.newBuilder()
+                              .setCode(Status.Code.UNAVAILABLE.value())
+                              .setMessage("the worker was lost"))
+                      .build());
+          fakeServer.operations.put(name, failedOperation);
+          responses.onNext(failedOperation);
+          responses.onCompleted();
+        };
+    fixture.assertHasWheel(fixture.execute());
+    assertThat(fakeServer.calls)
+        .containsSubsequence("Execute", "Execute")
+        .doesNotContain("WaitExecution");
+  }
+
+  @Test
+  void reattachesWhenStreamEndsWithoutResult() throws Exception {
+    fakeServer.execute =
+        (_, responses) -> {
+          String name = fakeServer.newName();
+          responses.onNext(FakeServer.running(name, ExecutionStage.Value.QUEUED));
+          fakeServer.operations.put(name, FakeServer.done(name, fixture.wheelResult()));
+          responses.onCompleted();
+        };
+    fixture.assertHasWheel(fixture.execute());
+    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+  }
+
+  @Test
+  void reattachesWhenStreamGoesIdle() throws Exception {
+    ActionExecutor executor = fixture.executor(SHORT_TIMEOUTS);
+    fakeServer.execute =
+        (_, responses) -> {
+          String name = fakeServer.newName();
+          responses.onNext(FakeServer.running(name, ExecutionStage.Value.EXECUTING));
+          fakeServer.operations.put(name, FakeServer.done(name, fixture.wheelResult()));
+        };
+    fixture.assertHasWheel(executor.execute(fixture.action(), _ -> {}));
+    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+    assertThat(fakeServer.count("WaitExecution")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STREAM", "RESPONSE", "OPERATION"})
+  void reuploadsEvictedInput(ErrorLocation errorLocation) throws Exception {
+    Digest input = Digest.ofUtf8("input");
+    AtomicInteger executions = new AtomicInteger();
+    fakeServer.execute =
+        (request, responses) -> {
+          if (executions.incrementAndGet() > 1) {
+            fakeServer.honestly(request, responses);
+            return;
+          }
+          fakeServer.cas.blobs.remove(input);
+          errorLocation.sendError(fakeServer, responses, missingBlobStatus(input));
+        };
+    fixture.assertHasWheel(fixture.execute());
+    assertThat(executions).hasValue(2);
+    assertThat(fakeServer.cas.stored.stream().filter(input::equals)).hasSize(2);
+    assertThat(fakeServer.cas.blobs).containsKey(input);
+  }
+
+  /// The parts of an `Execute` call in which a server can report a missing blob.
+  enum ErrorLocation {
+    STREAM,
+    RESPONSE,
+    OPERATION;
+
+    void sendError(
+        FakeServer fakeServer,
+        io.grpc.stub.StreamObserver<Operation> responses,
+        com.google.rpc.Status status) {
+      String name = fakeServer.newName();
+      if (this == STREAM) {
+        Metadata trailers = new Metadata();
+        trailers.put(STATUS_DETAILS_KEY, status);
+        responses.onError(Status.FAILED_PRECONDITION.asException(trailers));
+        return;
+      }
+      responses.onNext(
+          this == RESPONSE
+              ? FakeServer.done(name, ExecuteResponse.newBuilder().setStatus(status).build())
+              : Operation.newBuilder().setName(name).setDone(true).setError(status).build());
+      responses.onCompleted();
+    }
+  }
+
+  private static com.google.rpc.Status missingBlobStatus(Digest digest) {
+    return com.google.rpc.Status.newBuilder()
+        .setCode(Status.Code.FAILED_PRECONDITION.value())
+        .setMessage("content is missing")
+        .addDetails(
+            FakeServer.any(
+                "google.rpc.PreconditionFailure",
+                PreconditionFailure.newBuilder()
+                    .addViolations(
+                        PreconditionFailure.Violation.newBuilder()
+                            .setType("MISSING")
+                            .setSubject("blobs/" + digest))
+                    .build()))
+        .build();
+  }
+
+  @Test
+  void givesUpWhenInputsAreAlwaysEvicted() throws Exception {
+    ActionExecutor executor = fixture.executor();
+    fakeServer.execute = (_, responses) -> ErrorLocation.STREAM.sendError(fakeServer, responses, missingBlobStatus(Digest.ofUtf8("x")));
+    assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
+        .contains("content that it had a moment ago");
+    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+  }
+
+  @Test
+  void doesNotRetryFailedPreconditionWithoutMissingBlob() throws Exception {
+    ActionExecutor executor = fixture.executor();
+    fakeServer.fail("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
+    assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
+        .contains("refuses the build (no worker has a moon)");
+    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+  }
+
+  @Test
+  void reexecutesWhenOutputWasEvicted() throws Exception {
+    fakeServer.results.put(fixture.action().digest(), RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
+    fixture.assertHasWheel(fixture.execute());
+    assertThat(fakeServer.executed.stream().map(request -> request.getSkipCacheLookup()))
+        .containsExactly(false, true);
+  }
+
+  @Test
+  void givesUpWhenOutputsAreAlwaysEvicted() throws Exception {
+    ActionExecutor executor = fixture.executor();
+    fakeServer.work = _ -> RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone"));
+    assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
+        .contains("content that it had a moment ago");
+    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+  }
+
+  @Test
+  void reexecutesCachedFailure() throws Exception {
+    fakeServer.results.put(
+        fixture.action().digest(), Reapi.ActionResult.newBuilder().setExitCode(1).build());
+    fixture.assertHasWheel(fixture.execute());
+    assertThat(fakeServer.executed.stream().map(request -> request.getSkipCacheLookup()))
+        .containsExactly(false, true);
+  }
+
+  @Test
+  void returnsUncachedFailureWithoutRetry() throws Exception {
+    fakeServer.work =
+        _ ->
+            Reapi.ActionResult.newBuilder()
+                .setExitCode(3)
+                .setStderrRaw(ByteString.copyFromUtf8("it failed"))
+                .build();
+    ActionResult result = fixture.execute();
+    assertThat(result.exitCode()).isEqualTo(3);
+    assertThat(fixture.readText(result.log())).isEqualTo("it failed");
+    assertThat(fakeServer.count("Execute")).isEqualTo(1);
+  }
+
+  @Test
+  void cancelsOperationOnTimeout() throws Exception {
+    fakeServer.execute =
+        (_, responses) -> responses.onNext(FakeServer.running("slow", ExecutionStage.Value.EXECUTING));
+    ActionResult result = fixture.executor().execute(fixture.action(Duration.ofSeconds(1)), _ -> {});
+    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
+    assertThat(fakeServer.cancelled).containsExactly("slow");
+  }
+
+  @Test
+  void discardsOutputsAfterServerSideTimeout() throws Exception {
+    fakeServer.execute =
+        (_, responses) -> {
+          responses.onNext(
+              FakeServer.done(
+                  "late",
+                  ExecuteResponse.newBuilder()
+                      .setResult(fixture.wheelResult())
+                      .setStatus(
+                          com.google.rpc.Status.newBuilder()
+                              .setCode(Status.Code.DEADLINE_EXCEEDED.value()))
+                      .build()));
+          responses.onCompleted();
+        };
+    ActionResult result = fixture.execute();
+    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
+    assertThat(result.outputs()).isEmpty();
+  }
+
+  @Test
+  void resetsTimeoutWhenActionRestarts() throws Exception {
+    AtomicInteger executions = new AtomicInteger();
+    fakeServer.execute =
+        (request, responses) -> {
+          if (executions.incrementAndGet() > 1) {
+            sleep(Duration.ofSeconds(2));
+            fakeServer.honestly(request, responses);
+            return;
+          }
+          responses.onNext(FakeServer.running("lost", ExecutionStage.Value.EXECUTING));
+          sleep(Duration.ofSeconds(2));
+          responses.onError(Status.UNAVAILABLE.asException());
+        };
+    fixture.assertHasWheel(fixture.executor().execute(fixture.action(Duration.ofMillis(3500)), _ -> {}));
+  }
+
+  @Test
+  void cancelsOperationOnInterrupt() throws Exception {
+    CountDownLatch executionStarted = new CountDownLatch(1);
+    fakeServer.execute =
+        (_, responses) -> responses.onNext(FakeServer.running("left", ExecutionStage.Value.EXECUTING));
+    ActionExecutor executor = fixture.executor();
+    CompletableFuture<Object> outcome = new CompletableFuture<>();
+    Thread thread =
+        Thread.ofPlatform()
+            .start(() -> {
+              try {
+                outcome.complete(
+                    executor.execute(
+                        fixture.action(),
+                        phase -> {
+                          if (phase.equals(ActionExecutor.RUNS)) {
+                            executionStarted.countDown();
+                          }
+                        }));
+              } catch (Throwable e) {
+                outcome.complete(e);
+              }
+            });
+    await(executionStarted);
+    thread.interrupt();
+    assertThat(outcome.get(60, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
+    assertThat(fakeServer.cancelled).containsExactly("left");
+  }
+
+  @Test
+  void reportsExecutionPhasesInOrder() throws Exception {
+    List<String> phases = new java.util.ArrayList<>();
+    fixture.assertHasWheel(fixture.executor().execute(fixture.action(), phases::add));
+    assertThat(phases).containsExactly("upload", "queue", ActionExecutor.RUNS, "download");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void givesUpAfterFiveInvalidResponses(InvalidResponse invalidResponse) throws Exception {
+    ActionExecutor executor = fixture.executor();
+    fakeServer.execute =
+        (_, responses) -> {
+          responses.onNext(invalidResponse.operation(fakeServer.newName(), fixture));
+          responses.onCompleted();
+        };
+    assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
+        .contains("failed when asked for the build")
+        .contains("its answer is not the result");
+    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+  }
+
+  /// Ways in which a finished operation can lack a valid result.
+  enum InvalidResponse {
+    NOTHING,
+    NO_RESULT,
+    GARBAGE,
+    ANOTHER_TYPE;
+
+    Operation operation(String name, RemoteServerFixture fixture) {
+      Operation.Builder builder = Operation.newBuilder().setName(name).setDone(true);
+      String type = "build.bazel.remote.execution.v2.ExecuteResponse";
+      return switch (this) {
+        case NOTHING -> builder.build();
+        case NO_RESULT -> FakeServer.done(name, ExecuteResponse.getDefaultInstance());
+        case GARBAGE ->
+            builder.setResponse(
+                    FakeServer.any(type, ExecuteResponse.getDefaultInstance()).toBuilder()
+                        .setValue(ByteString.copyFrom(new byte[] {-1, -1, -1, 7})))
+                .build();
+        case ANOTHER_TYPE ->
+            builder.setResponse(
+                    FakeServer.any(
+                        "google.rpc.Status",
+                        ExecuteResponse.newBuilder()
+                            .setResult(RemoteServerFixture.resultWithFile("out/a", Digest.of(RemoteServerFixture.WHEEL_BYTES)))
+                            .build()))
+                .build();
+      };
+    }
+  }
+
+  @Test
+  void neitherRetriesNorPrintsRejectedCredentials() throws Exception {
+    for (Status.Code code : List.of(Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED)) {
+      fakeServer.calls.clear();
+      String secret = "Bearer a-very-secret-token";
+      fakeServer.fail(
+          "GetCapabilities", code.toStatus().withDescription("'" + secret + "' is not good here"));
+      RemoteConnectionOptions options =
+          new RemoteConnectionOptions(
+              fixture.connectionOptions().address(),
+              new java.util.TreeMap<>(java.util.Map.of("authorization", secret)),
+              java.util.Optional.empty(),
+              java.util.Optional.empty(),
+              java.util.Optional.empty(),
+              new java.util.TreeMap<>());
+      String message = fixture.expectServerError(() -> fixture.connectForExecution(options).close());
+      assertThat(message)
+          .contains("is not good here")
+          .contains(
+              code == Status.Code.UNAUTHENTICATED
+                  ? "does not accept the credentials"
+                  : "does not allow this")
+          .doesNotContain("secret");
+      assertThat(options.toString()).doesNotContain("secret");
+      assertThat(fakeServer.count("GetCapabilities")).isEqualTo(1);
+      assertThat(
+              fakeServer.headers
+                  .getLast()
+                  .get(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER)))
+          .isEqualTo(secret);
+    }
+  }
+
+  @Test
+  void reportsExpiredCredentialsWithoutRetry() throws Exception {
+    ActionExecutor executor = fixture.executor();
+    fixture.assertHasWheel(executor.execute(fixture.action(), _ -> {}));
+    fakeServer.fail("Execute", Status.UNAUTHENTICATED.withDescription("the token has expired"));
+    assertThat(catchThrowable(() -> executor.execute(fixture.action().withSalt("other"), _ -> {})))
+        .hasMessageContaining("does not accept the credentials (the token has expired)")
+        .hasMessageContaining("renew them");
+    assertThat(fakeServer.count("Execute")).isEqualTo(2);
+  }
+
+  @Test
+  void stripsControlCharactersFromServerErrors() throws Exception {
+    fakeServer.fail(
+        "GetCapabilities", Status.PERMISSION_DENIED.withDescription("a\u001b[2Jb\nsecond line"));
+    assertThat(fixture.expectServerError(() -> fixture.executor())).doesNotContain("\u001b", "\n", "second");
+  }
+
+  @Test
+  void appliesBackpressureToFloodingServer() throws Exception {
+    AtomicInteger sentCount = new AtomicInteger();
+    ByteString payload = ByteString.copyFrom(new byte[1 << 20]);
+    fakeServer.execute =
+        (_, responses) -> {
+          var stream = (io.grpc.stub.ServerCallStreamObserver<Operation>) responses;
+          Operation largeUpdate =
+              FakeServer.running("flood", ExecutionStage.Value.EXECUTING).toBuilder()
+                  .setResponse(com.google.protobuf.Any.newBuilder().setTypeUrl("x").setValue(payload))
+                  .build();
+          while (sentCount.get() < 100 && !Thread.currentThread().isInterrupted()) {
+            if (stream.isReady()) {
+              stream.onNext(largeUpdate);
+              sentCount.incrementAndGet();
+            } else {
+              sleep(Duration.ofMillis(5));
+            }
+          }
+        };
+    CountDownLatch firstUpdateReceived = new CountDownLatch(1);
+    Thread thread =
+        Thread.ofPlatform()
+            .start(() -> {
+              try {
+                var _ =
+                    fixture
+                        .executor()
+                        .execute(
+                            fixture.action(),
+                            phase -> {
+                              if (phase.equals(ActionExecutor.RUNS)) {
+                                firstUpdateReceived.countDown();
+                                // Simulate a slow consumer.
+                                sleep(Duration.ofMinutes(5));
+                              }
+                            });
+              } catch (Exception _) {
+                // Expected: the test interrupts this thread.
+              }
+            });
+    await(firstUpdateReceived);
+    sleep(Duration.ofSeconds(1));
+    assertThat(sentCount.get()).isLessThan(20);
+    thread.interrupt();
+    thread.join();
+  }
+
+  @Test
+  void reportsNonGrpcServer() throws Exception {
+    try (java.net.ServerSocket socket =
+        new java.net.ServerSocket(0, 50, java.net.InetAddress.getLoopbackAddress())) {
+      Thread _ =
+          Thread.ofPlatform()
+              .daemon()
+              .start(() -> {
+                while (!socket.isClosed()) {
+                  try (java.net.Socket client = socket.accept()) {
+                    client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\nhello".getBytes(UTF_8));
+                  } catch (java.io.IOException _) {
+                    // Continue with the next connection.
+                  }
+                }
+              });
+      RemoteConnectionOptions options = FakeServer.access("grpc://127.0.0.1:" + socket.getLocalPort());
+      assertThat(fixture.expectServerError(() -> fixture.connectForExecution(options).close()))
+          .containsAnyOf("does not answer", "failed when asked for its capabilities");
+    }
+  }
+
+  @Test
+  void reportsMalformedCapabilitiesResponse() {
+    fakeServer.garbled.add("GetCapabilities");
+    assertThat(fixture.expectServerError(() -> fixture.connectForExecution(fixture.connectionOptions()).close()))
+        .contains("failed when asked for its capabilities");
+    assertThat(fakeServer.calls).hasSize(3);
+  }
+
+  @Test
+  void reportsMalformedExecuteStream() throws Exception {
+    ActionExecutor executor = fixture.executor();
+    fakeServer.garbled.add("Execute");
+    assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
+        .contains("failed when asked for the build");
+    assertThat(fakeServer.count("Execute")).isEqualTo(5);
+  }
+
+  private static void await(CountDownLatch latch) {
+    try {
+      assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static void sleep(Duration duration) {
+    try {
+      Thread.sleep(duration);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

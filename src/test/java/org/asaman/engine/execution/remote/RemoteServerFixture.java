@@ -1,0 +1,220 @@
+package org.asaman.engine.execution.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import build.bazel.remote.execution.v2.Reapi;
+import build.bazel.remote.execution.v2.Reapi.OutputDirectory;
+import build.bazel.remote.execution.v2.Reapi.OutputFile;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.testing.FakeCas;
+import org.asaman.testing.FakeServer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/// Provides a fake remote server that tests can make fail, a local cache, a sample action, and
+/// clients with fast retries.
+final class RemoteServerFixture implements AutoCloseable {
+  /// Retries almost immediately, but keeps the timeouts long enough for a slow test machine.
+  static final RetryPolicy FAST_RETRIES =
+      new RetryPolicy(
+          5,
+          5,
+          Duration.ofMillis(1),
+          Duration.ofMillis(20),
+          Duration.ofSeconds(30),
+          Duration.ofSeconds(60));
+
+  static final byte[] WHEEL_BYTES = "the bytes of a wheel".getBytes(UTF_8);
+  static final String WHEEL_PATH = "out/demo-1.0-py3-none-any.whl";
+
+  final FakeServer fakeServer;
+  final CacheStore store;
+  final List<String> warnings = Collections.synchronizedList(new ArrayList<>());
+  private final List<GrpcConnection> connections = new ArrayList<>();
+
+  RemoteServerFixture(Path folder) {
+    this(folder, new FakeServer());
+  }
+
+  RemoteServerFixture(Path folder, FakeServer fakeServer) {
+    this.fakeServer = fakeServer;
+    this.store = CacheStore.open(folder.resolve("store"));
+    fakeServer.work = _ -> wheelResult();
+  }
+
+  /// Returns a result with the sample wheel inside an output folder, as BuildBox servers report
+  /// outputs.
+  Reapi.ActionResult wheelResult() {
+    return resultWithWheel(WHEEL_BYTES).build();
+  }
+
+  /// Stores the wheel on the fake server and returns a result that has it as its output.
+  Reapi.ActionResult.Builder resultWithWheel(byte[] wheel) {
+    Digest digest = fakeServer.cas.put(wheel);
+    MerkleDirectory folder =
+        new MerkleDirectory(
+            new TreeMap<>(Map.of("demo-1.0-py3-none-any.whl", new MerkleDirectory.Node.File(digest))));
+    return Reapi.ActionResult.newBuilder()
+        .addOutputDirectories(
+            OutputDirectory.newBuilder()
+                .setPath("out")
+                .setTreeDigest(FakeCas.message(fakeServer.cas.put(encodeTree(folder.toBytes())))));
+  }
+
+  /// Encodes a REAPI `Tree` with arbitrary bytes as its root. A `BytesValue` has the same wire
+  /// format, since both use field 1.
+  static byte[] encodeTree(byte[] root) {
+    return BytesValue.of(ByteString.copyFrom(root)).toByteArray();
+  }
+
+  /// Returns a result with one output file, whose blob need not exist on the server.
+  static Reapi.ActionResult resultWithFile(String path, Digest digest) {
+    return Reapi.ActionResult.newBuilder()
+        .addOutputFiles(OutputFile.newBuilder().setPath(path).setDigest(FakeCas.message(digest)))
+        .build();
+  }
+
+  Action action() {
+    return action(Duration.ofMinutes(5));
+  }
+
+  Action action(Duration timeout) {
+    return action(timeout, "input".getBytes(UTF_8));
+  }
+
+  Action action(Duration timeout, byte[] input) {
+    MerkleTreeBuilder tree = new MerkleTreeBuilder();
+    tree.file("tmp/work/input.txt", store.put(input));
+    ActionCommand command =
+        new ActionCommand(
+            List.of("/bin/true"), new TreeMap<>(Map.of("A", "b")), "tmp/work", List.of("out"));
+    return new Action(
+        store.put(command.toBytes()), tree.store(store), "salt", ExecutionProperties.USUAL, timeout);
+  }
+
+  static byte[] randomBytes(int size) {
+    byte[] bytes = new byte[size];
+    new Random(7).nextBytes(bytes);
+    return bytes;
+  }
+
+  RemoteConnectionOptions connectionOptions() {
+    return FakeServer.access(fakeServer.address());
+  }
+
+  GrpcConnection openConnection(RetryPolicy retryPolicy) {
+    return openConnection(connectionOptions(), retryPolicy);
+  }
+
+  private GrpcConnection openConnection(RemoteConnectionOptions options, RetryPolicy retryPolicy) {
+    GrpcConnection connection = new GrpcConnection(options, "asaman test", retryPolicy);
+    connections.add(connection);
+    return connection;
+  }
+
+  RemoteServer server() throws InterruptedException {
+    return server(FAST_RETRIES);
+  }
+
+  RemoteServer server(RetryPolicy retryPolicy) throws InterruptedException {
+    return server(openConnection(retryPolicy), /* executesActions= */ true);
+  }
+
+  private RemoteServer server(GrpcConnection connection, boolean executesActions) throws InterruptedException {
+    return new RemoteServer(connection, RemoteCapabilities.query(connection, executesActions), store);
+  }
+
+  /// Returns an executor for the fake server that skips the worker probe.
+  ActionExecutor executor() throws InterruptedException {
+    return executor(FAST_RETRIES);
+  }
+
+  ActionExecutor executor(RetryPolicy retryPolicy) throws InterruptedException {
+    return executor(server(retryPolicy), CachePolicy.USE);
+  }
+
+  ActionExecutor executor(RemoteServer server, CachePolicy cachePolicy) {
+    return new RemoteExecutor(server, Optional.empty(), requiredCache(server), cachePolicy, 1);
+  }
+
+  RemoteActionCache requiredCache(RemoteServer server) {
+    return new RemoteActionCache(server, /* required= */ true, warnings::add);
+  }
+
+  RemoteActionCache optionalCache(RemoteServer server) {
+    return new RemoteActionCache(server, /* required= */ false, warnings::add);
+  }
+
+  RemoteCluster connectForExecution(RemoteConnectionOptions options) throws InterruptedException {
+    return connect(options, /* executesActions= */ true);
+  }
+
+  RemoteCluster connectForCaching(RemoteConnectionOptions options) throws InterruptedException {
+    return connect(options, /* executesActions= */ false);
+  }
+
+  private RemoteCluster connect(RemoteConnectionOptions options, boolean executesActions) throws InterruptedException {
+    return new RemoteCluster(
+        server(openConnection(options, FAST_RETRIES), executesActions),
+        new RemoteCluster.Usage(executesActions, CachePolicy.USE, 2),
+        warnings::add);
+  }
+
+  ActionResult execute() throws InterruptedException {
+    return executor().execute(action(), _ -> {});
+  }
+
+  /// Asserts that the action succeeded and that the sample wheel is intact in the local cache.
+  void assertHasWheel(ActionResult result) {
+    assertThat(result.exitCode()).isZero();
+    Optional<Digest> wheel = result.output(WHEEL_PATH).map(ActionResult.OutputFile::digest);
+    assertThat(wheel).contains(Digest.of(WHEEL_BYTES));
+    assertThat(store.read(wheel.orElseThrow())).isEqualTo(WHEEL_BYTES);
+  }
+
+  /// Asserts that the call fails with a one-line error that names the server, and caches no wheel.
+  /// Returns the error message.
+  String expectServerError(ThrowingCallable call) {
+    Throwable thrown = catchThrowable(call);
+    assertThat(thrown).isInstanceOf(AsamanException.class);
+    List<String> lines = ProblemFormatter.lines(((AsamanException) thrown).problem());
+    assertThat(lines).hasSize(1);
+    assertThat(lines.getFirst()).matches("grpcs?://[^ ]+: .*");
+    assertThat(store.has(Digest.of(WHEEL_BYTES))).as("a wheel of a failed call").isFalse();
+    return lines.getFirst();
+  }
+
+  String readText(Digest digest) {
+    return new String(store.read(digest), UTF_8);
+  }
+
+  @Override
+  public void close() {
+    connections.forEach(GrpcConnection::close);
+    store.close();
+    fakeServer.close();
+  }
+}
