@@ -1,6 +1,6 @@
 package org.asaman.sync;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +72,7 @@ public record ProjectSbom(
 
   private List<SyncTarget> targets(SyncPlan plan) {
     LockOptions kind = plan.request().kind();
-    refuseIf(
+    throwUsageIf(
         !kind.minorVersions().containsAll(pythons) || !kind.platforms().containsAll(platforms),
         "your wheels are only for Python "
             + String.join(", ", kind.minorVersions())

@@ -1,6 +1,6 @@
 package org.asaman.sync;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.util.List;
 import java.util.Locale;
@@ -120,7 +120,7 @@ public record Sync(
     SyncPlan plan = plan(request, engine, log);
     watchLocalTools(plan, log);
     plan = new FetchStep(plan, engine.newPlanner(plan.project().files(), log)).run(hasher::begin);
-    refuseIf(
+    throwUsageIf(
         plan.request().kind().hermetic()
             && !Platform.BUILD_HOST.isCurrent()
             && (plan.project().needsNewLock() || !plan.hasAllWheels()),
@@ -187,7 +187,7 @@ public record Sync(
             .sorted()
             .collect(Collectors.joining(", "));
     LockOptions kind = plan.request().kind();
-    return ProblemFormatter.count(wheels.size(), "wheel")
+    return ProblemFormatter.pluralize(wheels.size(), "wheel")
         + " for Python "
         + String.join(", ", kind.minorVersions())
         + Platform.messageSuffix(kind.platforms())

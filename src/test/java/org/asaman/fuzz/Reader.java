@@ -32,12 +32,12 @@ import org.asaman.proof.project.ProjectFuzz;
 /// The readers of what strangers write. Whatever they get, they read it as others do, or refuse it
 /// with a problem.
 enum Reader {
-  VERSION(data -> RequirementsFuzz.ask("version", "v", data)),
-  SPECIFIER(data -> RequirementsFuzz.ask("spec", "s", data)),
-  MARKER(data -> RequirementsFuzz.ask("marker", "m", data)),
-  REQUIREMENT(data -> RequirementsFuzz.ask("requirement", "r", data)),
-  WHEEL_NAME(data -> RequirementsFuzz.ask("wheel", "f", data)),
-  REQUIREMENTS(data -> RequirementsFuzz.file(data, Folder.PATH)),
+  VERSION(data -> RequirementsFuzz.compareWithPackaging("version", "v", data)),
+  SPECIFIER(data -> RequirementsFuzz.compareWithPackaging("spec", "s", data)),
+  MARKER(data -> RequirementsFuzz.compareWithPackaging("marker", "m", data)),
+  REQUIREMENT(data -> RequirementsFuzz.compareWithPackaging("requirement", "r", data)),
+  WHEEL_NAME(data -> RequirementsFuzz.compareWithPackaging("wheel", "f", data)),
+  REQUIREMENTS(data -> RequirementsFuzz.compareWithPip(data, Folder.PATH)),
   TOML(data -> {
     String text = new String(data, UTF_8);
     var _ = TomlTableReader.parse("file", text, "");

@@ -308,7 +308,7 @@ public final class Program implements CurrentProgram {
                     || Stream.of(use.split(" "))
                         .filter(part -> part.startsWith("--"))
                         .allMatch(known::contains))
-            .or(() -> SpellingSuggester.to(word, known))
+            .or(() -> SpellingSuggester.suggest(word, known))
             .map(use -> "use " + use + "; ")
             .orElse("");
     String what = option ? "unknown option '" : top ? "unknown command '" : "unknown argument '";
@@ -322,9 +322,9 @@ public final class Program implements CurrentProgram {
         yield ExitCode.of(known.problem());
       }
       case SetupException setup -> {
-        int code = failure(setup.fault());
+        int code = failure(setup.error());
         // A failed login must not look like a finding.
-        yield setup.fault().problem() instanceof Problem.IndexFailed ? ExitCode.USAGE : code;
+        yield setup.error().problem() instanceof Problem.IndexFailed ? ExitCode.USAGE : code;
       }
       case InterruptedException _, CancellationException _ -> ExitCode.INTERRUPTED;
       case UncheckedIOException io -> failure(AsamanException.badFile(io));
@@ -343,7 +343,7 @@ public final class Program implements CurrentProgram {
         writer.println("Java " + Runtime.version() + ", " + System.getProperty("os.name"));
         e.printStackTrace(writer);
       }
-      Files.write(report, SecretRedactor.hide(text.toString()).getBytes(StandardCharsets.UTF_8));
+      Files.write(report, SecretRedactor.redact(text.toString()).getBytes(StandardCharsets.UTF_8));
       where = "; please report it with " + report;
     } catch (IOException _) {
       where = "";

@@ -90,7 +90,7 @@ final class CodeText {
             .orElse("");
     long code = files.stream().filter(file -> file.role() != FileRole.DATA).count();
     return "and "
-        + ProblemFormatter.count(files.size(), "more file")
+        + ProblemFormatter.pluralize(files.size(), "more file")
         + (folder.isEmpty() ? "" : " in " + folder)
         + (code == 0 ? "" : ", " + code + " with code");
   }

@@ -21,9 +21,9 @@ final class CoverageText {
 
   private static String of(Coverage coverage, Coverage.Reason reason) {
     List<String> names = coverage.names(reason);
-    String wheels = ProblemFormatter.count(names.size(), "wheel");
-    String packages = ProblemFormatter.count(names.size(), "package");
-    String files = ProblemFormatter.count(names.size(), "file");
+    String wheels = ProblemFormatter.pluralize(names.size(), "wheel");
+    String packages = ProblemFormatter.pluralize(names.size(), "package");
+    String files = ProblemFormatter.pluralize(names.size(), "file");
     return switch (reason) {
       case PLATFORM -> wheels + " for other platforms";
       case KIND -> wheels + " excluded by --wheels";
@@ -36,17 +36,17 @@ final class CoverageText {
       case UNCHANGED_WHEEL -> wheels + " unchanged";
       case UNLISTED -> packages + " not listed";
       case OWN_PROJECT -> packages + " of your own";
-      case VARIANT -> "the wheel variant " + ProblemFormatter.some(names, 1);
-      case SDIST -> "the source distribution " + ProblemFormatter.some(names, 1);
+      case VARIANT -> "the wheel variant " + ProblemFormatter.abbreviateList(names, 1);
+      case SDIST -> "the source distribution " + ProblemFormatter.abbreviateList(names, 1);
       case HASH -> names.size() + (names.size() == 1 ? " hash" : " hashes") + " not in the index";
       case NO_LOCK -> "the comparison with a lock (none found)";
-      case ACTIVATION_SCRIPT -> ProblemFormatter.count(names.size(), "activation script");
-      case WINDOWS_LAUNCHER -> ProblemFormatter.count(names.size(), "launcher") + " in Scripts";
-      case OWN_MACHINE_CODE -> "your own machine code (" + ProblemFormatter.some(names, 2) + ")";
+      case ACTIVATION_SCRIPT -> ProblemFormatter.pluralize(names.size(), "activation script");
+      case WINDOWS_LAUNCHER -> ProblemFormatter.pluralize(names.size(), "launcher") + " in Scripts";
+      case OWN_MACHINE_CODE -> "your own machine code (" + ProblemFormatter.abbreviateList(names, 2) + ")";
       case PYTEST_BYTECODE -> files + " of pytest's bytecode";
       case FILE_MANAGER -> files + " of a file manager";
-      case OUTSIDE_PATH -> "what wheels add to the path (" + ProblemFormatter.some(names, 3) + ")";
-      case NOT_IMPORTED -> files + " outside the path (" + ProblemFormatter.some(names, 2) + ")";
+      case OUTSIDE_PATH -> "what wheels add to the path (" + ProblemFormatter.abbreviateList(names, 3) + ")";
+      case NOT_IMPORTED -> files + " outside the path (" + ProblemFormatter.abbreviateList(names, 2) + ")";
     };
   }
 }

@@ -33,7 +33,7 @@ final class InputsText {
               case PUBLISHED -> name.accept("the published wheel, not built from your lock");
               case HASH_ONLY ->
                   name.accept(
-                      ProblemFormatter.count(
+                      ProblemFormatter.pluralize(
                               results.stream().filter(one -> one.hasInputs(used.kind())).count(),
                               "published wheel")
                           + " without a source distribution, checked only by hash");
@@ -50,7 +50,7 @@ final class InputsText {
     }
     List<String> lines = new ArrayList<>();
     counted.forEach(
-        (whose, wheels) -> lines.add("inputs of " + ProblemFormatter.count(wheels, "wheel") + ": " + whose));
+        (whose, wheels) -> lines.add("inputs of " + ProblemFormatter.pluralize(wheels, "wheel") + ": " + whose));
     named.forEach((label, wheels) -> lines.add(label + ": " + String.join(", ", wheels)));
     return lines;
   }

@@ -55,7 +55,7 @@ record SarifPlaces(Path root, Place project) {
 
   /// Leaves out the log that is being written, and the `.git` file of a work tree.
   private static List<Path> filesOf(Path folder) {
-    return ExceptionTranslator.orEmpty(() -> FolderListing.list(folder)).orElse(List.of()).stream()
+    return ExceptionTranslator.tryRead(() -> FolderListing.list(folder)).orElse(List.of()).stream()
         .filter(file -> !file.toString().matches(".*\\.(sarif|git)"))
         .toList();
   }

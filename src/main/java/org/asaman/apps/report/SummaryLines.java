@@ -1,6 +1,6 @@
 package org.asaman.apps.report;
 
-import static org.asaman.formats.problem.ProblemFormatter.count;
+import static org.asaman.formats.problem.ProblemFormatter.pluralize;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
         "%s of %s equal to the wheels in %s, file by file; no source was compared%s"
             .formatted(
                 with(Ruling.PASSES).count(),
-                count(counts.wheels(), "installed package"),
+                pluralize(counts.wheels(), "installed package"),
                 folder,
                 strays()));
     name("not built by asaman: ", all().filter(wheel -> wheel.has(Cause.NO_RECORD)));
@@ -137,7 +137,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
       lines.add(
           "%s hold%s machine code, which was not checked: %s"
               .formatted(
-                  count(withSource.size(), "wheel"),
+                  pluralize(withSource.size(), "wheel"),
                   withSource.size() == 1 ? "s" : "",
                   packages(withSource.stream())));
       lines.add(
@@ -220,7 +220,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     long good = counts.with(best);
     long copied = all().filter(wheel -> wheel.outcome().timesCopied()).count();
     String times = copied == 0 ? "" : " (" + copied + " except for timestamps)";
-    String ofAll = " of " + count(counts.wheels(), "wheel");
+    String ofAll = " of " + pluralize(counts.wheels(), "wheel");
     String others =
         counts.results().keySet().stream()
             .filter(word -> word != best)
@@ -286,7 +286,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
             one -> one.notes().forEach(note -> files.add(List.of(one.subject(), note.member()))));
     add(
         all().filter(wheel -> !wheel.notes().isEmpty()).count(),
-        count(files.size(), "note")
+        pluralize(files.size(), "note")
             + " on %s: differences that look harmless, or a commit that was not built; -v lists them, --strict fails them");
   }
 
@@ -300,8 +300,8 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     long patterns = used.stream().filter(one -> one.subject() instanceof AcceptedFinding.Paths).count();
     long packages = used.stream().map(AcceptedFinding::name).distinct().count();
     if (packages > 0) {
-      String what = count(findings.size(), "finding") + " of " + count(packages, "package");
-      String any = patterns == 0 ? "" : ", with " + count(patterns, "pattern") + " for any content";
+      String what = pluralize(findings.size(), "finding") + " of " + pluralize(packages, "package");
+      String any = patterns == 0 ? "" : ", with " + pluralize(patterns, "pattern") + " for any content";
       lines.add("accepted in " + AcceptedFindingsFile.FILE_NAME + ": " + what + any);
     }
   }
@@ -319,7 +319,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
           "%s of %s verified against %s repository%s%s"
               .formatted(
                   releases.size() - differing - unknown,
-                  count(releases.size(), "release"),
+                  pluralize(releases.size(), "release"),
                   releases.size() == 1 ? "its" : "their",
                   differing == 0 ? "" : "; " + counted(ResultLabel.DIFFERS, differing),
                   unknown == 0 ? "" : "; " + counted(ResultLabel.UNKNOWN, unknown)));
@@ -449,7 +449,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
   /// Adds a line with the number of wheels in place of `%s`, unless there are none.
   private void add(long wheels, String line) {
     if (wheels > 0) {
-      lines.add(line.replace("%s", count(wheels, "wheel")));
+      lines.add(line.replace("%s", pluralize(wheels, "wheel")));
     }
   }
 

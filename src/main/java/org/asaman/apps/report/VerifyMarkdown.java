@@ -140,7 +140,7 @@ public final class VerifyMarkdown {
 
   /// Renderers limit the length of a fence, so long runs of backticks are broken up.
   private static String visible(String line) {
-    return PrintableText.of(PrintableText.cut(line, 2000))
+    return PrintableText.escape(PrintableText.truncate(line, 2000))
         .replace("`".repeat(16), "`".repeat(15) + "\\u0060");
   }
 

@@ -86,7 +86,7 @@ public final class VerifySarif {
       message(
           notes.addObject(),
           "warning",
-          List.of("left out: " + ProblemFormatter.count(omitted, "result") + "; --json FILE has all"));
+          List.of("left out: " + ProblemFormatter.pluralize(omitted, "result") + "; --json FILE has all"));
     }
     run.putArray("results").addAll(shown.stream().map(Alert::result).toList());
     return ReportJson.text(log);
@@ -190,12 +190,12 @@ public final class VerifySarif {
     listedAt.filter(_ -> place.isEmpty()).ifPresent(origin -> lines.add("listed at " + origin));
     lines.addAll(item.code());
     Advice.rebuildHint(group).ifPresent(lines::add);
-    message(result, "error", lines.stream().map(line -> PrintableText.cut(line, WIDTH)).toList());
+    message(result, "error", lines.stream().map(line -> PrintableText.truncate(line, WIDTH)).toList());
     ObjectNode location = result.putArray("locations").addObject();
     location
         .putArray("logicalLocations")
         .addObject()
-        .put("name", PrintableText.of(artifact.subject()))
+        .put("name", PrintableText.escape(artifact.subject()))
         .put("kind", "package");
     place(location, place);
     identify(
@@ -227,7 +227,7 @@ public final class VerifySarif {
 
   /// In a SARIF message, brackets make links and braces make placeholders.
   private static void message(ObjectNode owner, String level, List<String> lines) {
-    String text = lines.stream().map(PrintableText::of).collect(Collectors.joining("\n"));
+    String text = lines.stream().map(PrintableText::escape).collect(Collectors.joining("\n"));
     owner
         .put("level", level)
         .putObject("message")

@@ -238,7 +238,7 @@ public record WheelGroup(
         wheels.size() == 1
             ? ""
             : " and "
-                + ProblemFormatter.count(wheels.size() - 1, "more wheel")
+                + ProblemFormatter.pluralize(wheels.size() - 1, "more wheel")
                 + (wheels.stream().map(one -> of(List.of(one)).key()).distinct().count() > 1
                         && !files.isEmpty()
                     ? ", whose findings are not all the same; -v shows each"

@@ -15,7 +15,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexProjectListing;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -195,7 +195,7 @@ final class Catalogue {
             .flatMap(file -> file.version(project.name()).stream())
             .toList();
     return wanted
-        .pick(versions, Prereleases.IF_NEEDED)
+        .selectNewest(versions, PrereleaseMode.IF_NEEDED)
         .map(version -> new Release(project.name(), version))
         .map(release -> ask(Dependency.of(release), priority))
         .orElse(List.of());

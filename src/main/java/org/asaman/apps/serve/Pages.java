@@ -126,7 +126,7 @@ record Pages(
   }
 
   private void search(ServerRequest request, ServerResponse answer) {
-    String part = ProjectName.normalise(request.query().first("q").orElse("").strip());
+    String part = ProjectName.normalize(request.query().first("q").orElse("").strip());
     List<String> found = wheels.projects(part, MOST);
     if (found.size() == 1 || found.contains(part)) {
       Answers.redirect(
@@ -139,7 +139,7 @@ record Pages(
   }
 
   private void project(ServerRequest request, ServerResponse answer) {
-    String name = ProjectName.normalise(request.path().pathParameters().get("name"));
+    String name = ProjectName.normalize(request.path().pathParameters().get("name"));
     List<Wheel> known = wheels.of(name);
     if (known.isEmpty()) {
       notice(answer, Status.NOT_FOUND_404, name, "Nobody asked for a wheel of it yet.");
@@ -227,7 +227,7 @@ record Pages(
 
   private void badge(ServerRequest request, ServerResponse answer) {
     String name =
-        ProjectName.normalise(
+        ProjectName.normalize(
             request.path().pathParameters().get("name").replaceFirst("\\.svg$", ""));
     ProjectState state = ProjectState.of(name, wheels.of(name));
     String sentence = state.sentence();

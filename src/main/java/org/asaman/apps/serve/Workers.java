@@ -125,10 +125,10 @@ final class Workers implements AutoCloseable {
     } catch (AsamanException e) {
       why = ProblemFormatter.oneLine(e.problem());
       // What it says of the wheel itself is no exception but a report.
-      mayPass = !wheel.isSource() || e.problem().mayPass();
+      mayPass = !wheel.isSource() || e.problem().isTransient();
     } catch (SetupException e) {
       // It says nothing about the wheel, which waits until the machine is repaired.
-      String reason = ProblemFormatter.oneLine(e.fault().problem());
+      String reason = ProblemFormatter.oneLine(e.error().problem());
       write(() -> wheels.postpone(wheel, name, Duration.ofMinutes(10), reason));
       return;
     } catch (CancellationException e) {

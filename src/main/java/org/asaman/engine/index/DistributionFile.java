@@ -156,7 +156,7 @@ public record DistributionFile(
     String[] parts = filename.split("-", 3);
     return !isWheel()
         ? SdistCandidate.of(this, project).map(SdistCandidate::version)
-        : parts.length == 3 && ProjectName.normalise(parts[0]).equals(project.value())
+        : parts.length == 3 && ProjectName.normalize(parts[0]).equals(project.value())
             ? Version.tryParse(parts[1])
             : Optional.empty();
   }
@@ -199,7 +199,7 @@ public record DistributionFile(
 
   /// Parses a hash. Returns empty if the algorithm is unsupported or the hex value is malformed.
   static Optional<Hash> tryParseHash(String algorithm, String hex) {
-    return ExceptionTranslator.parse(() -> Hash.parse(algorithm + ":" + hex));
+    return ExceptionTranslator.tryParse(() -> Hash.parse(algorithm + ":" + hex));
   }
 
   /// Returns a copy with one more hash that a download must match.

@@ -177,7 +177,7 @@ public final class IndexClient {
         Optional<IndexProjectListing> _ = freshListing.get();
       } catch (SetupException e) {
         // Throw a non-fatal error, so that expired credentials do not stop a server.
-        throw e.fault();
+        throw e.error();
       }
       listingCache.put(name, freshListing);
       laterIndexFiles.remove(name);
@@ -349,7 +349,7 @@ public final class IndexClient {
   /// lists it, or if the lookup fails.
   public Optional<DistributionFile> locateFile(ProjectName project, DistributionFile pinnedFile) {
     // Ignore errors here, so that the user sees why the file's original URL failed.
-    return ExceptionTranslator.find(() ->
+    return ExceptionTranslator.tryFind(() ->
         findMatchingFile(listFindLinksFiles(project), pinnedFile)
             .or(() -> findProjectOnIndex(project).flatMap(listing -> findMatchingFile(listing.files(), pinnedFile))));
   }
@@ -370,7 +370,7 @@ public final class IndexClient {
 
   /// Returns the publisher in a file's attestation, such as `GitHub psf/requests`.
   public Optional<String> fetchPublisher(DistributionFile file) {
-    return ExceptionTranslator.find(() -> fetchAttestation(file, _ -> {}).map(Attestation::publisher));
+    return ExceptionTranslator.tryFind(() -> fetchAttestation(file, _ -> {}).map(Attestation::publisher));
   }
 
   /// Downloads and parses a file's attestation. Returns empty if the index has none, or if it
@@ -615,7 +615,7 @@ public final class IndexClient {
   /// of several and be used without credentials.
   private boolean uses403ForMissingProjects(IndexUrl index, ProjectName name) {
     // Ignore errors from this probe, so that the user sees the original 403.
-    return ExceptionTranslator.get(() ->
+    return ExceptionTranslator.tryGet(() ->
             (indexesFor(name).size() > 1 && transport.get().authorizationFor(index.url()).isEmpty())
                 || fetchBytes(index.url(), 0).isPresent())
         .orElse(false);

@@ -36,7 +36,7 @@ public final class LoopbackServer implements AutoCloseable {
       throw new AsamanException(
           new Problem.BadTool(
               resolverName,
-              "needs a port on the loopback address (" + ProblemFormatter.why(e) + ")",
+              "needs a port on the loopback address (" + ProblemFormatter.describe(e) + ")",
               "allow local connections"),
           e);
     }

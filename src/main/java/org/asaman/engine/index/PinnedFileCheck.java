@@ -63,7 +63,7 @@ public final class PinnedFileCheck {
     }
 
     AsamanException notListedError() {
-      return pinFile.refuse(
+      return pinFile.invalidPin(
           "the index lacks the %s %s with sha256 %s"
               .formatted(isWheel() ? "wheel" : "source distribution", filename, digest.hash()),
           INDEX_HINT);
@@ -240,7 +240,7 @@ public final class PinnedFileCheck {
           "%s: the index does not list %s, so only the lock vouches for %s; if it was deleted, find out why, then run asaman lock --upgrade %s"
               .formatted(
                   pin.pinFile().path(),
-                  pin.release().subject(),
+                  pin.release().displayName(),
                   pin.filename(),
                   pin.release().name()));
     } else if (!hasWarned.getAndSet(true)) {

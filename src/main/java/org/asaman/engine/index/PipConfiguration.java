@@ -60,7 +60,7 @@ public final class PipConfiguration {
   private static Optional<Interpreter> findPython(
       String python, Map<String, String> environment, HostFileCache fileCache) {
     // A missing interpreter is not an error: pip's user and system configuration files still apply.
-    return ExceptionTranslator.get(() -> Interpreter.probe(python, environment, ExecutionContext.HOST, fileCache));
+    return ExceptionTranslator.tryGet(() -> Interpreter.probe(python, environment, ExecutionContext.HOST, fileCache));
   }
 
   private static Path pipDirectory(Interpreter python) {

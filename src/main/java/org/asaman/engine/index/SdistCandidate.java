@@ -28,7 +28,7 @@ public record SdistCandidate(ProjectName project, Version version, DistributionF
     }
     String stem = fileName.substring(0, fileName.length() - suffix.get().length());
     for (int dash = stem.indexOf('-'); dash >= 0; dash = stem.indexOf('-', dash + 1)) {
-      if (ProjectName.normalise(stem.substring(0, dash)).equals(project.value())) {
+      if (ProjectName.normalize(stem.substring(0, dash)).equals(project.value())) {
         return Version.tryParse(stem.substring(dash + 1));
       }
     }

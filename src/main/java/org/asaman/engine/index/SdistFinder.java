@@ -14,7 +14,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -62,7 +62,7 @@ public record SdistFinder(IndexClient index) {
   public SdistCandidate selectBest(
       ProjectName project,
       SpecifierSet specifier,
-      Prereleases prereleases,
+      PrereleaseMode prereleases,
       Version python,
       List<Hash> hashes) {
     IndexProjectListing listing = requireProject(project);
@@ -81,7 +81,7 @@ public record SdistFinder(IndexClient index) {
             pickBest(
                 compatibleSdists(listing, python, file -> file.uploadTime().map(cutoff::isAfter).orElse(true)),
                 specifier,
-                Prereleases.IF_NEEDED));
+                PrereleaseMode.IF_NEEDED));
   }
 
   private static List<SdistCandidate> compatibleSdists(
@@ -95,9 +95,9 @@ public record SdistFinder(IndexClient index) {
   }
 
   private static Optional<SdistCandidate> pickBest(
-      List<SdistCandidate> sdists, SpecifierSet specifier, Prereleases prereleases) {
+      List<SdistCandidate> sdists, SpecifierSet specifier, PrereleaseMode prereleases) {
     return specifier
-        .pick(sdists.stream().map(SdistCandidate::version).toList(), prereleases)
+        .selectNewest(sdists.stream().map(SdistCandidate::version).toList(), prereleases)
         .flatMap(version -> filterByVersion(sdists, version).findFirst());
   }
 
@@ -146,7 +146,7 @@ public record SdistFinder(IndexClient index) {
   /// Returns true if a `requires-python` specifier allows the version. As in pip, an invalid
   /// specifier allows every version.
   public static boolean allowsPython(String requiresPython, Version python) {
-    return ExceptionTranslator.parse(() -> SpecifierSet.parse(requiresPython).contains(python)).orElse(true);
+    return ExceptionTranslator.tryParse(() -> SpecifierSet.parse(requiresPython).contains(python)).orElse(true);
   }
 
   /// Returns the file names of the wheels that a requirement allows. Queries the index only if the
@@ -192,7 +192,7 @@ public record SdistFinder(IndexClient index) {
     if (sdists.isEmpty()) {
       return wheels.isEmpty()
           ? new Problem.NotFound(subject, listing.location(), "check the version")
-          : Problem.NotFound.sdistOf(
+          : Problem.NotFound.missingSdist(
               subject, listing.location(), "it has only wheels; " + onlyBinaryHint(listing.name().value()));
     }
     List<String> allowedWheels =
@@ -206,7 +206,7 @@ public record SdistFinder(IndexClient index) {
             bestSdist.filename(),
             allowedHashes.stream().map(Hash::toString).toList(),
             String.join(", ", bestSdist.hashes().stream().map(Hash::toString).toList()))
-        : Problem.NotFound.sdistOf(
+        : Problem.NotFound.missingSdist(
             subject + " with a listed hash",
             listing.location(),
             "only wheels are listed ("
@@ -227,7 +227,7 @@ public record SdistFinder(IndexClient index) {
             ? "there is none that this interpreter may use; if it has wheels, "
                 + onlyBinaryHint(listing.name().value())
             : "there are " + joinTruncated(versions),
-        /* ofSdist= */ true);
+        /* isMissingSdist= */ true);
   }
 
   private static String joinTruncated(Stream<?> items) {

@@ -126,7 +126,7 @@ public final class Wheelhouse {
     try {
       return fatalMiss.isPresent() ? fatalMiss.get() : search(request);
     } catch (SetupException e) {
-      return recordFatalError(MissReason.UNAUTHORIZED, e.fault());
+      return recordFatalError(MissReason.UNAUTHORIZED, e.error());
     } catch (AsamanException e) {
       return recordFatalError(MissReason.REQUEST_FAILED, e);
     }
@@ -144,7 +144,7 @@ public final class Wheelhouse {
     if (!(e.problem() instanceof Problem.IndexFailed failure)) {
       throw e;
     }
-    Miss miss = new Miss(reason, failure.what());
+    Miss miss = new Miss(reason, failure.message());
     fatalMiss = Optional.of(miss);
     return miss;
   }
@@ -278,7 +278,7 @@ public final class Wheelhouse {
                         : "over plain HTTP, only a --trusted-host gets a stored login");
             case Problem.IndexFailed _ when e.getCause() instanceof SocketTimeoutException ->
                 throw e;
-            case Problem.IndexFailed failure -> new Miss(MissReason.REQUEST_FAILED, failure.what());
+            case Problem.IndexFailed failure -> new Miss(MissReason.REQUEST_FAILED, failure.message());
             default -> throw e;
           });
     }

@@ -101,7 +101,7 @@ public final class BundleCreator {
         .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
     BuildToolWheelProvider wheelProvider = toolSelector.wheelProviderFor(requestedPackages.getFirst());
     for (PinnedBuildRequirement pin : pins) {
-      fetches.add(() -> fetchWithProgress(pin.release().subject(), () -> addToolWheel(wheelProvider, pin)));
+      fetches.add(() -> fetchWithProgress(pin.release().displayName(), () -> addToolWheel(wheelProvider, pin)));
     }
     listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
     ValueOrProblem.throwIfAnyFailed(ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
@@ -164,7 +164,7 @@ public final class BundleCreator {
   }
 
   private String addToolWheel(BuildToolWheelProvider wheelProvider, PinnedBuildRequirement pin) {
-    BuildToolWheel wheel = wheelProvider.fetch(pin.release().subject(), pin);
+    BuildToolWheel wheel = wheelProvider.fetch(pin.release().displayName(), pin);
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 

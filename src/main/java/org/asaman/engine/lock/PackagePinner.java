@@ -196,7 +196,7 @@ public final class PackagePinner {
       } catch (AsamanException failure) {
         // A failed build does not report its build requirements. Query the backend separately, so
         // that the lock can still be written.
-        if (!failure.problem().mayPass()) {
+        if (!failure.problem().isTransient()) {
           ValueOrProblem.capture(source.subject(), _ -> {}, () -> builder.frontend().queryRequirements(source, requirementProvider))
               .value()
               .ifPresent(attempt -> addEntry(task, source, attempt));

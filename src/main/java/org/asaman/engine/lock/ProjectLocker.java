@@ -109,7 +109,7 @@ public record ProjectLocker(
       BackendRequirements _ = queryBackend(sdistBuilder.build(plan, folder, cutoff));
       return true;
     } catch (AsamanException e) {
-      if (e.problem() instanceof Problem.StaleLock || e.problem() instanceof Problem.BadPin) {
+      if (e.problem() instanceof Problem.StaleLock || e.problem() instanceof Problem.InvalidPin) {
         return false;
       }
       throw e;

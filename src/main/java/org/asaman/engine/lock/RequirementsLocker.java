@@ -1,6 +1,6 @@
 package org.asaman.engine.lock;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -173,10 +173,10 @@ public final class RequirementsLocker {
         unpinnedTools.keySet().stream()
             .filter(tool -> sdistHashes(tool).isEmpty())
             .<Problem>map(tool ->
-                new Problem.ForBuild(
-                    tool.subject(),
-                    Problem.NotFound.sdistOf(
-                        tool.subject(),
+                new Problem.BuildDependencyFailed(
+                    tool.displayName(),
+                    Problem.NotFound.missingSdist(
+                        tool.displayName(),
                         "on the index",
                         "use its wheel with --allow-binary " + tool.name())))
             .toList());
@@ -190,7 +190,7 @@ public final class RequirementsLocker {
       return plan.fromSource() && !plan.config().allowBinary().contains(tool.name());
     }
     boolean isFromProject = requirement(tool).isFromProject();
-    refuseIf(
+    throwUsageIf(
         isFromProject && plan.fromSource(),
         "--build-deps=source cannot pin the source of " + tool.name(),
         "leave that option out");

@@ -14,7 +14,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PythonName;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -119,11 +119,11 @@ public record BuildPlan(
 
   /// Returns `ALLOW` if any input file allows pre-releases of the project, and `IF_NEEDED`
   /// otherwise.
-  public Prereleases prereleasePolicy(ProjectName name) {
+  public PrereleaseMode prereleasePolicy(ProjectName name) {
     return inputs.stream()
-            .anyMatch(input -> input.file().options().prereleases(name) == Prereleases.ALLOW)
-        ? Prereleases.ALLOW
-        : Prereleases.IF_NEEDED;
+            .anyMatch(input -> input.file().options().prereleaseMode(name) == PrereleaseMode.ALLOW)
+        ? PrereleaseMode.ALLOW
+        : PrereleaseMode.IF_NEEDED;
   }
 
   public BuildPlan withSettings(BuildSettings settings) {

@@ -250,7 +250,7 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
     }
     Map<Path, BuildRequest> locks = new LinkedHashMap<>();
     request.requirements().stream()
-        .filter(file -> PipedInput.text(file).isEmpty())
+        .filter(file -> PipedInput.capturedText(file).isEmpty())
         .forEach(file -> locks.put(BuildLockFile.pathFor(file), request.withOnlyInputs(List.of(file), List.of())));
     request
         .projects()

@@ -72,7 +72,7 @@ public final class InputFileCache {
     /// Returns the content, or empty if the file is missing or corrupt. A lock that is about to be
     /// replaced need not be valid.
     public Optional<MultiTargetLock> tryRead() {
-      return ExceptionTranslator.find(contentForUpdate);
+      return ExceptionTranslator.tryFind(contentForUpdate);
     }
 
     Optional<BuildLock> nearestTo(Interpreter python) {
@@ -99,7 +99,7 @@ public final class InputFileCache {
               new Lazy<>(() -> BuildLockFile.readHeader(file, content)),
               content,
               new Lazy<>(
-                  () -> ExceptionTranslator.get(content).orElseGet(() -> BuildLockFile.readForUpdate(file, input))));
+                  () -> ExceptionTranslator.tryGet(content).orElseGet(() -> BuildLockFile.readForUpdate(file, input))));
         });
   }
 
@@ -139,7 +139,7 @@ public final class InputFileCache {
                       file.lines().stream()
                           .filter(line ->
                               line.target().marker().isEmpty()
-                                  && !(line.target() instanceof RequirementTarget.OwnProject))
+                                  && !(line.target() instanceof RequirementTarget.WorkspaceProject))
                           .toList(),
                       !request.noHash() || file.options().requireHashes())));
     }
@@ -198,8 +198,8 @@ public final class InputFileCache {
         DependencyFileReader.SelectionResult input = reader.selectWithOmissions(parse(path), problems);
         RequirementsFile file = input.file();
         List<RequirementLine> lines =
-            file.applying(markers).stream()
-                .filter(line -> !(line.target() instanceof RequirementTarget.OwnProject))
+            file.applicableLines(markers).stream()
+                .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
                 .toList();
         if (!selection.forInstall()) {
           problems.addAll(findUnbuildable(path, lines, !noHash || file.options().requireHashes()));
@@ -240,7 +240,7 @@ public final class InputFileCache {
               unhashedCount
                   + (unhashedCount == 1 ? " line has" : " lines have")
                   + " no hash ("
-                  + ProblemFormatter.some(
+                  + ProblemFormatter.abbreviateList(
                       lines.stream()
                           .filter(RequirementLine::lacksHash)
                           .map(line -> line.target().toString())
@@ -253,7 +253,7 @@ public final class InputFileCache {
                           .formatted(sourceFile, stem))
                   + ", or pass --no-hash to trust the index"));
     }
-    lines.forEach(line -> line.unbuildable(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
+    lines.forEach(line -> line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
     // Mutually exclusive groups, extras and workspace members may need different versions.
     if (!isLockFile || !(selection.hasAllGroupsOrExtras() || parse(path).hasConflicts())) {
       problems.addAll(findVersionConflicts(lines));
@@ -293,14 +293,14 @@ public final class InputFileCache {
         RequirementLine earlierLine = firstByName.putIfAbsent(requirement.name(), line);
         if (earlierLine != null
             && earlierLine.target() instanceof RequirementTarget.Named(Requirement earlierRequirement)
-            && earlierRequirement.specifier().pin().isPresent()
+            && earlierRequirement.specifier().pinnedVersion().isPresent()
             && requirement
                 .specifier()
-                .pin()
+                .pinnedVersion()
                 .filter(pin -> !earlierRequirement.specifier().contains(pin))
                 .isPresent()) {
           problems.add(
-              new Problem.BadPlace(
+              new Problem.InvalidInput(
                   line.origin().file(),
                   line.origin().line(),
                   0,

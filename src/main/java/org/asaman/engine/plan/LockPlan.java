@@ -1,6 +1,6 @@
 package org.asaman.engine.plan;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ public record LockPlan(
       InstallerConfig installer,
       InputFileCache.LazyLock lockFile,
       LockUpdateOptions updateOptions) {
-    refuseIf(
+    throwUsageIf(
         updateOptions.buildDeps().equals(Optional.of(BuildDepsMode.SOURCE)),
         "--build-deps=source is for requirements files",
         "leave it out for a project");

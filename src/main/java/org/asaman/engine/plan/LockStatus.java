@@ -210,7 +210,7 @@ public record LockStatus(
                 || input.lines().stream().anyMatch(entry::matchesName);
         addDifference(
             isInInput ? Reason.UNSELECTED : Reason.PACKAGES,
-            entry.release().subject() + " is locked, and no line asks for it");
+            entry.release().displayName() + " is locked, and no line asks for it");
       }
     }
     lock.publishedWheels().stream()
@@ -227,8 +227,8 @@ public record LockStatus(
     }
     Release release = candidates.getFirst().release();
     return line.target().allows(release.version())
-        ? release.subject() + " is locked with another sdist than the requirements name"
-        : release.subject() + " is locked, and " + line.target() + " is asked for";
+        ? release.displayName() + " is locked with another sdist than the requirements name"
+        : release.displayName() + " is locked, and " + line.target() + " is asked for";
   }
 
   /// Compares an entry's locked settings and build tools with the current configuration.
@@ -250,7 +250,7 @@ public record LockStatus(
       addDifference(
           Reason.SETTINGS,
           entry,
-          release.subject()
+          release.displayName()
               + " has different settings: "
               + LockedSettingsCheck.describeChanges(entry.settings(), currentSettings));
     }
@@ -270,7 +270,7 @@ public record LockStatus(
           Reason.TOOL_SOURCE,
           entry,
           "it takes the wheel of the build tool %s, which '%s' in your settings does not name"
-              .formatted(tool.release().subject(), isSeed ? "seed" : "allow-binary"));
+              .formatted(tool.release().displayName(), isSeed ? "seed" : "allow-binary"));
     }
   }
 
@@ -298,7 +298,7 @@ public record LockStatus(
                 Reason.TOOL_SOURCE,
                 entry,
                 "it takes the wheel of the build tool "
-                    + tool.subject()
+                    + tool.displayName()
                     + ", which your settings build from source"));
     entry.buildRequirements().stream()
         .filter(tool -> hasSourceChanged(lock.requirement(tool), installer))
@@ -306,7 +306,7 @@ public record LockStatus(
             addDifference(
                 Reason.TOOL_SOURCE,
                 entry,
-                "its build tool " + tool.subject() + " is not the one that your project names"));
+                "its build tool " + tool.displayName() + " is not the one that your project names"));
   }
 
   /// Returns true if a locked build tool does not come from the location that the project now

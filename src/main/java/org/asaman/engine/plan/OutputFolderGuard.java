@@ -1,6 +1,6 @@
 package org.asaman.engine.plan;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.net.URI;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) 
     if (outputLocations.isEmpty()) {
       return options;
     }
-    refuseIf(
+    throwUsageIf(
         options.index().filter(mainIndex -> contains(mainIndex.url())).isPresent(),
         "the index lies in " + outputFolder + ", which must supply no input",
         "move it to another folder");
@@ -85,14 +85,14 @@ public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) 
               .flatMap(LockedIndex::address)
               .filter(indexUrl -> contains(indexUrl, Path.of(line.origin().file()).resolveSibling("")))
               .isPresent();
-      case RequirementTarget.Git _, RequirementTarget.NoArchive _ -> false;
+      case RequirementTarget.Git _, RequirementTarget.Unbuildable _ -> false;
     };
   }
 
   /// Returns true if `location`, a URL or a path relative to `base`, is inside the output folder.
   public boolean contains(String location, Path base) {
     // A malformed location cannot refer to the output folder.
-    return ExceptionTranslator.parse(() ->
+    return ExceptionTranslator.tryParse(() ->
             (location.contains("://") || location.startsWith("file:"))
                 ? contains(IndexOptions.parseLocation(location))
                 : contains(base.resolve(location)))

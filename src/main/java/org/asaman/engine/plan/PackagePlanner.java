@@ -1,6 +1,6 @@
 package org.asaman.engine.plan;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ record PackagePlanner(
           "does not say how to build the build tools from source",
           "make it with " + lockCommand());
     }
-    refuseIf(
+    throwUsageIf(
         request.settings().asOf().filter(cutoff -> !wasLockedWithCutoff(lock.get(), cutoff)).isPresent(),
         "--exclude-newer has no effect with the lock file " + lockPath,
         "use it with asaman lock");

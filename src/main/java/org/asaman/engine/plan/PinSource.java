@@ -35,11 +35,11 @@ public sealed interface PinSource {
     public void requireLockedPython(Interpreter sharedPython) {
       LockedInterpreter actualPython = LockedInterpreter.of(sharedPython);
       if (pinsPython() && !actualPython.equals(lock.interpreter())) {
-        throw pinFile.refuse("it names " + lock.interpreter() + ", but pins " + actualPython);
+        throw pinFile.invalidPin("it names " + lock.interpreter() + ", but pins " + actualPython);
       }
       if (entry.pins().packages().stream().anyMatch(pin -> pin.name().equals("python"))) {
-        throw pinFile.refuse(
-            entry.release().subject() + ": its pins replace the Python of all builds");
+        throw pinFile.invalidPin(
+            entry.release().displayName() + ": its pins replace the Python of all builds");
       }
     }
   }

@@ -1,6 +1,6 @@
 package org.asaman.engine.plan;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -44,7 +44,7 @@ record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressLi
       return ProjectPlan.unlocked(folder, installer);
     }
     Optional<ResolutionCutoff> lockedCutoff = lock.projectEntry().cutoff();
-    refuseIf(
+    throwUsageIf(
         lockedCutoff.isPresent()
             && settings
                 .asOf()

@@ -46,7 +46,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
     Release release = WheelName.parse(wheel.filename()).release();
     List<BestWheelSelector> selectors = candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
     if (selectors.stream().noneMatch(selector -> selector.isCompatible(wheel))) {
-      throw file.refuse(
+      throw file.invalidPin(
           "the published " + wheel.filename() + " does not fit Python " + lock.target(),
           lock.hermeticToolchain().isPresent() ? "" : "verify on the kind of system that made this lock");
     }
@@ -85,7 +85,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
             .map(DistributionFile::filename)
             .toList();
     if (!filenames.isEmpty() && !filenames.contains(wheel.filename())) {
-      throw file.refuse(
+      throw file.invalidPin(
           wheel.filename()
               + " is not a wheel of your index, which has this hash for "
               + filenames.getFirst());

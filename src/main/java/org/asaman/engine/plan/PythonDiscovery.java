@@ -75,7 +75,7 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache,
     // installed version.
     return rootfs.map(PythonDiscovery::rootfsExecutables)
         .orElseGet(this::hostExecutables)
-        .flatMap(executable -> ExceptionTranslator.get(() -> probe(executable.toString())).stream())
+        .flatMap(executable -> ExceptionTranslator.tryGet(() -> probe(executable.toString())).stream())
         .toList();
   }
 

@@ -58,7 +58,7 @@ public record RequirementsInput(
   public boolean isPatched(RequirementLine line) {
     Optional<Version> version =
         line.target() instanceof RequirementTarget.Named(Requirement requirement)
-            ? requirement.specifier().pin()
+            ? requirement.specifier().pinnedVersion()
             : Optional.empty();
     return config.entries().stream()
         .anyMatch(entry ->

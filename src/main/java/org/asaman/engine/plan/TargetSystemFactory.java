@@ -1,6 +1,6 @@
 package org.asaman.engine.plan;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -71,13 +71,13 @@ public final class TargetSystemFactory {
   /// Like [#openHost], but throws if this machine cannot run a hermetic build.
   TargetSystem openForCondaClient(BuildRequest request) {
     rejectInHermeticBuild(request.root().isPresent(), "--root");
-    refuseIf(!Platform.BUILD_HOST.isCurrent(), Platform.UNSUPPORTED_HOST_MESSAGE, Platform.BUILD_IN_CI_HINT);
+    throwUsageIf(!Platform.BUILD_HOST.isCurrent(), Platform.UNSUPPORTED_HOST_MESSAGE, Platform.BUILD_IN_CI_HINT);
     try {
       requireSandbox(request);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.NoSandbox(String message, String hint, _)
+      throw e.problem() instanceof Problem.SandboxUnavailable(String message, String hint, _)
           ? new AsamanException(
-              new Problem.NoSandbox(
+              new Problem.SandboxUnavailable(
                   message,
                   (hint.isEmpty() ? "" : hint + "; ")
                       + "an emulated processor, as in Docker on an Arm Mac, may have none: then "
@@ -105,7 +105,7 @@ public final class TargetSystemFactory {
         new PythonDiscovery(projectFinder.trustedEnvironment(), context.hostFileCache(), Optional.empty());
     Predicate<Interpreter> matches = filter.and(python -> python.name().minor().equals(minor));
     for (String executable : List.of(projectFinder.defaultExecutable(), minor)) {
-      Optional<Interpreter> pythonOnPath = ExceptionTranslator.get(() -> discovery.resolve(executable)).filter(matches);
+      Optional<Interpreter> pythonOnPath = ExceptionTranslator.tryGet(() -> discovery.resolve(executable)).filter(matches);
       if (pythonOnPath.isPresent()) {
         return pythonOnPath;
       }
@@ -136,7 +136,7 @@ public final class TargetSystemFactory {
   }
 
   static void rejectInHermeticBuild(boolean isOptionSet, String option) {
-    refuseIf(isOptionSet, option + " cannot give the bytes of a hermetic build", "leave it out");
+    throwUsageIf(isOptionSet, option + " cannot give the bytes of a hermetic build", "leave it out");
   }
 
   /// Returns the index clients of a plan. Plans with equal index options share cached pages and
@@ -277,7 +277,7 @@ public final class TargetSystemFactory {
         new ProjectPythonFinder(List.of(), context.environment()).trustedEnvironment();
     PythonDiscovery discovery = new PythonDiscovery(trustedEnvironment, context.hostFileCache(), Optional.empty());
     List<Interpreter> interpreters = new ArrayList<>(discovery.findAll());
-    ExceptionTranslator.get(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON)).ifPresent(interpreters::add);
+    ExceptionTranslator.tryGet(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON)).ifPresent(interpreters::add);
     return interpreters;
   }
 }

@@ -1,6 +1,6 @@
 package org.asaman.engine.plan;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
               .toList()
           : List.of();
     }
-    refuseIf(
+    throwUsageIf(
         !options.hermetic()
             && bundleLock.isEmpty()
             && hermeticLocks.size() < locks.size() + request.sources().size(),
@@ -94,9 +94,9 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
     List<String> requestedPythons = request.pythons().isEmpty() ? lockedPythons : requestedMinorVersions();
     String relockHint =
         "run asaman lock "
-            + hermeticLocks.stream().findFirst().map(lock -> lock.file().input() + " ").orElse("");
+            + hermeticLocks.stream().findFirst().map(lock -> lock.file().inputPath() + " ").orElse("");
     for (String python : requestedPythons) {
-      refuseIf(
+      throwUsageIf(
           !lockedPythons.contains(python),
           "the hermetic lock is for Python "
               + String.join(" and ", lockedPythons)
@@ -108,12 +108,12 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
     List<Platform> lockedPlatforms = lockedToolchains.stream().map(toolchain -> toolchain.spec().platform()).distinct().toList();
     List<Platform> platforms = options.platforms().isEmpty() ? lockedPlatforms : options.platforms();
     for (Platform platform : platforms) {
-      refuseIf(
+      throwUsageIf(
           !lockedPlatforms.contains(platform),
           "the hermetic lock has no pins for " + platform,
           "leave --platform out, or " + relockHint + formatRepeatedOption("--platform", lockedPlatforms, platforms));
     }
-    refuseIf(
+    throwUsageIf(
         options.spec().isPresent() && !options.isSatisfiedBy(lockedToolchains.stream().findFirst()),
         "the hermetic lock does not pin the toolchain "
             + options.spec().map(Object::toString).orElse(""),
@@ -147,7 +147,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
             .filter(toolchain -> toolchain.isPresent() || fallback.isEmpty())
             .distinct()
             .toList();
-    refuseIf(
+    throwUsageIf(
         pinnedToolchains.size() > 1,
         "these targets are pinned to different toolchains",
         "run the command for each of them");
@@ -178,12 +178,12 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
     Optional<ToolchainSpec> headerSpec = lockFile.hermeticToolchains().stream().findFirst();
     HermeticBuildRules rules = lockOptions.rules();
     List<String> pythons = lockOptions.minorVersions();
-    refuseIf(
+    throwUsageIf(
         (pythons.size() > 1 || !lockOptions.platforms().equals(List.of(Platform.BUILD_HOST)))
             && !rules.hasLockTargets(),
         "a lock with the first build rules holds one Python, on " + Platform.BUILD_HOST,
-        "run asaman lock " + lockFile.file().input() + " --upgrade first, which changes your wheels");
-    refuseIf(
+        "run asaman lock " + lockFile.file().inputPath() + " --upgrade first, which changes your wheels");
+    throwUsageIf(
         pythons.size() > MultiTargetLock.MAX_PYTHONS,
         "a lock holds at most " + MultiTargetLock.MAX_PYTHONS + " Pythons",
         "name fewer");
@@ -210,7 +210,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
             .or(() -> locks.getFirst().header().get().options())
             .orElse(LockOptions.DEFAULT);
     boolean hermetic = baseOptions.hermetic() || request.settings().toolchain().hermetic();
-    refuseIf(
+    throwUsageIf(
         !hermetic && Math.max(request.pythons().size(), baseOptions.pythons().size()) > 1,
         "only a hermetic lock holds several Pythons",
         "add --hermetic, or name one");
@@ -237,7 +237,7 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
 
   private String probeMinorVersion(String python) {
     Interpreter interpreter = pythonDiscovery.resolve(python);
-    refuseIf(
+    throwUsageIf(
         !interpreter.implementation().equals("cpython"),
         python + " is not CPython, and hermetic builds support nothing else",
         "name a version, such as --python 3.13");
@@ -248,11 +248,11 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
     String python = target.python();
     ToolchainSpec compilers = requestedSpec.orElse(ToolchainSpec.DEFAULT);
     String minVersion = PythonName.of(python).freeThreaded() ? MIN_FREE_THREADED_PYTHON : MIN_PYTHON;
-    refuseIf(
+    throwUsageIf(
         PythonName.OLDEST_FIRST.compare(python, minVersion) < 0,
         "hermetic builds need Python " + minVersion + " or newer, not " + python,
         "name one with --python");
-    refuseIf(
+    throwUsageIf(
         compilers.versions().containsKey(Component.CLANG),
         "hermetic builds use GCC",
         "leave clang out of --toolchain, or name it in the setting 'libraries' of a package");

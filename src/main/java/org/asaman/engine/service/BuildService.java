@@ -1,6 +1,6 @@
 package org.asaman.engine.service;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -247,7 +247,7 @@ public final class BuildService implements AutoCloseable {
     if (!hasWork(plan, "verify", listener)) {
       return List.of();
     }
-    refuseIf(
+    throwUsageIf(
         writeOutput && selectServer(plan).isPresent(),
         "--check cannot be combined with a build server",
         "leave it out, or run asaman stress --remote");
@@ -482,7 +482,7 @@ public final class BuildService implements AutoCloseable {
   private static BuildPlan requireSinglePlan(BuildPlanner planner, BuildRequest request) {
     List<BuildPlan> plans = planner.planBuild(requireSinglePython(request));
     PythonTarget firstTarget = plans.getFirst().python().target();
-    refuseIf(
+    throwUsageIf(
         plans.size() > 1,
         "the lock has several Pythons or platforms, and this takes one",
         "name it, as in --python "
@@ -495,7 +495,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   private static BuildRequest requireSinglePython(BuildRequest request) {
-    refuseIf(
+    throwUsageIf(
         request.pythons().size() > 1,
         "--python is given several times, and this takes one",
         "run it for each of them");
@@ -522,8 +522,8 @@ public final class BuildService implements AutoCloseable {
   }
 
   private static boolean isPackageFailure(Problem problem) {
-    return problem instanceof Problem.Located
-        || (problem instanceof Problem.Several group
+    return problem instanceof Problem.AtLine
+        || (problem instanceof Problem.Multiple group
             && group.problems().stream().allMatch(BuildService::isPackageFailure));
   }
 

@@ -59,7 +59,7 @@ record CompiledRequirements(Path file, String text) {
   boolean isCommentedOut(ProjectName name) {
     return text.lines()
         .anyMatch(line ->
-            line.startsWith("# ") && ProjectName.normalise(line.substring(2)).equals(name.value()));
+            line.startsWith("# ") && ProjectName.normalize(line.substring(2)).equals(name.value()));
   }
 
   /// Returns the packages whose `# via` comment names only this manifest, such as

@@ -39,7 +39,7 @@ record DependencyEdge(
           markers -> evaluateIgnoringExtras(table, requirement.marker(), markers),
           /* optional= */ false);
     } catch (IllegalArgumentException e) {
-      throw table.refuse(
+      throw table.error(
           "dependencies",
           "cannot read a dependency: " + e.getMessage(),
           "lock the project again with a newer tool");
@@ -47,7 +47,7 @@ record DependencyEdge(
   }
 
   static List<DependencyEdge> parseAll(TomlTableReader table, String key) {
-    return table.texts(key).stream().map(text -> parse(table, text)).toList();
+    return table.strings(key).stream().map(text -> parse(table, text)).toList();
   }
 
   /// Evaluates a marker, treating conditions on `extra` as true. Poetry and PDM locks list the

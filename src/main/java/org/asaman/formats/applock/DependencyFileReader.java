@@ -77,7 +77,7 @@ public record DependencyFileReader(
     public boolean supportsEnvironment(Map<String, String> markers) {
       List<Marker> supportedMarkers =
           lock.orElse(null) instanceof UvLock uvLock
-              ? uvLock.root().parsedAll("supported-markers", Marker::parse)
+              ? uvLock.root().parseEach("supported-markers", Marker::parse)
               : List.of();
       return supportedMarkers.isEmpty() || supportedMarkers.stream().anyMatch(marker -> marker.evaluate(markers));
     }
@@ -121,7 +121,7 @@ public record DependencyFileReader(
     problems.addAll(parsedFile.problems());
     return parsedFile
         .requirements()
-        .map(requirements -> selection.forInstall() ? requirements.withOddEntries(markers.get()) : requirements)
+        .map(requirements -> selection.forInstall() ? requirements.markInvalidLines(markers.get()) : requirements)
         .orElseGet(() ->
             new LockSelector(parsedFile.file(), parsedFile.lock().orElseThrow(), markers)
                 .select(selection, problems));
@@ -141,7 +141,7 @@ public record DependencyFileReader(
         (lock.isPresent() ? parsedFile.allEntries() : selectedRequirements.lines())
             .stream()
                 .filter(line ->
-                    !(line.target() instanceof RequirementTarget.Named || line.target() instanceof RequirementTarget.Odd))
+                    !(line.target() instanceof RequirementTarget.Named || line.target() instanceof RequirementTarget.Invalid))
                 .flatMap(line -> line.project().stream())
                 .collect(Collectors.toSet());
     if (!problems.isEmpty() || (lock.isEmpty() && !selection.forInstall())) {
@@ -162,7 +162,7 @@ public record DependencyFileReader(
   /// Gives a piped lock its standard file name, such as `uv.lock`, because the name determines
   /// which package manager's settings apply. Returns other paths unchanged.
   public static Path withStandardLockName(Path file) {
-    return PipedInput.text(file)
+    return PipedInput.capturedText(file)
         .flatMap(_ -> PackageManager.detectFormat(file))
         .map(format -> file.resolveSibling(format.lockName()))
         .orElse(file);
@@ -195,7 +195,7 @@ public record DependencyFileReader(
     List<Problem> problems = new ArrayList<>();
     Path projectFolder = ProjectFiles.projectFolderOf(file);
     RequirementsFile requirements =
-        RequirementsReader.forInstalled(projectFolder, new LocalProjects(projectFolder, file)::identify)
+        RequirementsReader.forInstallation(projectFolder, new LocalProjects(projectFolder, file)::identify)
             .read(file, problems);
     AsamanException.throwIfAny(problems);
     Set<Optional<ProjectName>> listedNames =

@@ -128,7 +128,7 @@ public record DependencySelection(
   }
 
   private static boolean containsNormalized(Collection<String> names, String name) {
-    return names.stream().map(ProjectName::normalise).anyMatch(ProjectName.normalise(name)::equals);
+    return names.stream().map(ProjectName::normalize).anyMatch(ProjectName.normalize(name)::equals);
   }
 
   /// Returns the normalized names of the selected groups among `knownNames`.
@@ -141,7 +141,7 @@ public record DependencySelection(
   }
 
   private static Set<String> normalize(Stream<String> names) {
-    return names.map(ProjectName::normalise).collect(Collectors.toCollection(TreeSet::new));
+    return names.map(ProjectName::normalize).collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Throws if a selected group or extra does not exist in the lock.

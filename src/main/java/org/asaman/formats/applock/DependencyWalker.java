@@ -80,7 +80,7 @@ final class DependencyWalker {
             .add(
                 RequirementLineFactory.create(
                     edge.table(),
-                    new RequirementTarget.Odd(Optional.of(edge.name()), Optional.empty(), e.problem()),
+                    new RequirementTarget.Invalid(Optional.of(edge.name()), Optional.empty(), e.problem()),
                     List.of()));
       }
     }
@@ -89,7 +89,7 @@ final class DependencyWalker {
 
   private void follow(DependencyEdge edge, boolean pickHighest) {
     List<String> extras =
-        Stream.concat(Stream.of(""), edge.extras().stream().map(ProjectName::normalise)).toList();
+        Stream.concat(Stream.of(""), edge.extras().stream().map(ProjectName::normalize)).toList();
     List<TomlTableReader> lockedEntries = graph.packages().getOrDefault(edge.name(), List.of());
     if (graph.project().name().equals(Optional.of(edge.name()))) {
       extras.stream()
@@ -97,7 +97,7 @@ final class DependencyWalker {
           .forEach(extra -> pendingEdges.addAll(graph.project().extraDependencies(extra)));
     } else if (lockedEntries.isEmpty() && !UNLOCKED_PACKAGES.contains(edge.name().value())) {
       throw edge.table()
-          .refuse(
+          .error(
               "",
               edge.name() + " is needed, and the lock has no such package",
               "lock the project again");
@@ -133,7 +133,7 @@ final class DependencyWalker {
       // version.
       needsBacktracking |=
           lockedEntries.stream()
-                  .map(entry -> entry.tableOrEmpty("source").textIfAny("url"))
+                  .map(entry -> entry.tableOrEmpty("source").optionalString("url"))
                   .distinct()
                   .count()
               > 1;
@@ -149,13 +149,13 @@ final class DependencyWalker {
   private boolean supportsPython(TomlTableReader entry) {
     return PoetryConstraint.parsePython(
             entry
-                .textIfAny("python-versions")
-                .or(() -> entry.textIfAny("requires_python"))
+                .optionalString("python-versions")
+                .or(() -> entry.optionalString("requires_python"))
                 .orElse("*"))
         .allowsPython(graph.markers());
   }
 
   private static Version version(TomlTableReader entry) {
-    return entry.parsed("version", Version::parse);
+    return entry.parseRequired("version", Version::parse);
   }
 }

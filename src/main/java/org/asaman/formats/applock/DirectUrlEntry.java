@@ -34,7 +34,7 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
             ? Optional.empty()
             : gitUrl.isEmpty()
                 ? parseArchive()
-                : GitSource.of(
+                : GitSource.parse(
                         gitUrl.get(),
                         findFirstString("resolved_reference", "commit-id", "revision"),
                         findFirstString("subdirectory"))
@@ -43,12 +43,12 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
                             name,
                             version,
                             marker,
-                            gitSource.asked(findFirstString("reference", "requested-revision", "ref"))));
+                            gitSource.withRevision(findFirstString("reference", "requested-revision", "ref"))));
     return buildableTarget
         .map(target -> RequirementLineFactory.create(entry, target, hashes()))
         .orElseGet(() ->
             RequirementLineFactory.create(
-                entry, new RequirementTarget.Elsewhere(name, version, marker, directSource()), List.of()));
+                entry, new RequirementTarget.NonIndexDependency(name, version, marker, directSource()), List.of()));
   }
 
   private boolean isFolder() {
@@ -70,7 +70,7 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
     if (!ArchiveExtensions.isSdist(path) && !ArchiveExtensions.isWheel(path)) {
       return Optional.empty();
     }
-    return ExceptionTranslator.parse(() ->
+    return ExceptionTranslator.tryParse(() ->
         location.matches("https?://[^/]+/.*")
             ? new RequirementTarget.Url(
                 Optional.of(name),
@@ -88,11 +88,11 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
 
   private List<Hash> hashes() {
     return Stream.of(
-            entry.tableIfAny("sdist").stream().toList(),
+            entry.optionalTable("sdist").stream().toList(),
             entry.tables("wheels"),
             entry.tables("files"))
         .flatMap(List::stream)
-        .flatMap(file -> file.parsedIfAny("hash", Hash::parse).stream())
+        .flatMap(file -> file.parseOptional("hash", Hash::parse).stream())
         .toList();
   }
 
@@ -125,6 +125,6 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
             .toList();
     return Stream.of(keys)
         .flatMap(key ->
-            tables.stream().filter(table -> table.isText(key)).map(table -> table.text(key)));
+            tables.stream().filter(table -> table.isString(key)).map(table -> table.string(key)));
   }
 }

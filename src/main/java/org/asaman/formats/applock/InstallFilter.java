@@ -1,6 +1,6 @@
 package org.asaman.formats.applock;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.Collection;
@@ -53,7 +53,7 @@ public record InstallFilter(
     String memberNames =
         memberFolders.keySet().stream().map(ProjectName::value).collect(Collectors.joining(", "));
     for (ProjectName member : members) {
-      refuseIf(
+      throwUsageIf(
           !memberFolders.containsKey(member),
           input.file() + " has no workspace member " + member,
           memberFolders.isEmpty() ? "--package is for uv.lock; leave it out" : "name one of " + memberNames);
@@ -63,7 +63,7 @@ public record InstallFilter(
     if (!members.isEmpty() || (atRoot && !input.hasConflictingMembers())) {
       return this;
     }
-    refuseIf(
+    throwUsageIf(
         currentMember.isEmpty(),
         "the members of " + input.file() + " cannot be installed together",
         "add --package with one of " + memberNames);
@@ -93,7 +93,7 @@ public record InstallFilter(
   /// Returns true if `--no-install-project` excludes the requirement. If exactly one workspace
   /// member is selected, the option refers to that member.
   public boolean isExcludedProject(RequirementLine requirement, Path root) {
-    if (!noInstallProject || !(requirement.target() instanceof RequirementTarget.OwnProject ownProject)) {
+    if (!noInstallProject || !(requirement.target() instanceof RequirementTarget.WorkspaceProject ownProject)) {
       return false;
     }
     return members.isEmpty()
@@ -142,7 +142,7 @@ public record InstallFilter(
     Collection<String> groups = selection.allGroups() ? lock.optionalGroups() : selection.groups();
     return DependencySelection.toBuild(
             groups.stream()
-                .filter(group -> !excludedGroups.contains(ProjectName.normalise(group)))
+                .filter(group -> !excludedGroups.contains(ProjectName.normalize(group)))
                 .collect(Collectors.toSet()),
             selection.extras())
         .withAll(/* addAllGroups= */ false, selection.allExtras());

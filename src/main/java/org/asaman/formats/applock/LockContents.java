@@ -9,7 +9,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 
 /// A parsed application lock, with one implementation per format. An invalid entry becomes a
-/// [RequirementTarget.Odd] instead of failing the whole file.
+/// [RequirementTarget.Invalid] instead of failing the whole file.
 interface LockContents {
   /// Returns the requirements that the package manager installs for the selected groups and extras.
   /// The caller must still evaluate any markers on them.

@@ -28,7 +28,7 @@ import org.asaman.formats.toml.TomlTableReader;
 record LockSelector(Path file, LockContents contents, Supplier<Map<String, String>> markers) {
   /// Parses a TOML lock from a file or a pipe.
   static TomlTableReader readToml(Path file) {
-    String text = PipedInput.text(file).orElseGet(() -> TomlTableReader.text(file, TomlTableReader.LOCK_LIMIT, ""));
+    String text = PipedInput.capturedText(file).orElseGet(() -> TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES, ""));
     return TomlTableReader.parseLock(file.toString(), text, "");
   }
 
@@ -37,7 +37,7 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
   RequirementsFile select(DependencySelection selection, List<Problem> problems) {
     List<RequirementLine> requirements = new ArrayList<>();
     for (RequirementLine requirement : distinctDependencies(contents.select(selection, markers))) {
-      if (!selection.forInstall() && requirement.target() instanceof RequirementTarget.Odd invalidEntry) {
+      if (!selection.forInstall() && requirement.target() instanceof RequirementTarget.Invalid invalidEntry) {
         problems.add(invalidEntry.problem());
       } else {
         requirements.add(requirement);
@@ -53,7 +53,7 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
         RequirementTarget target, List<Hash> hashes, List<LockedFile> files, Optional<LockedIndex> index) {}
     Set<Key> seenKeys = new HashSet<>();
     return requirements.stream()
-        .filter(requirement -> !(requirement.target() instanceof RequirementTarget.OwnProject))
+        .filter(requirement -> !(requirement.target() instanceof RequirementTarget.WorkspaceProject))
         .filter(requirement -> seenKeys.add(new Key(requirement.target(), requirement.hashes(), requirement.files(), requirement.index())))
         .toList();
   }
@@ -102,7 +102,7 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
     Optional<ProjectName> rootProject = LocalProjects.readName(file.resolveSibling(""));
     return contents.select(selection, markers).stream()
         .map(RequirementLine::target)
-        .filter(target -> target instanceof RequirementTarget.OwnProject && !target.name().equals(rootProject))
+        .filter(target -> target instanceof RequirementTarget.WorkspaceProject && !target.name().equals(rootProject))
         .map(RequirementTarget::toString)
         .distinct()
         .toList();
@@ -120,6 +120,6 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
   }
 
   private Stream<String> displayNames(RequirementsFile selectedRequirements) {
-    return selectedRequirements.applying(markers.get()).stream().map(OmittedPackages::displayName);
+    return selectedRequirements.applicableLines(markers.get()).stream().map(OmittedPackages::displayName);
   }
 }

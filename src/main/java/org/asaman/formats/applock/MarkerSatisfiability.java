@@ -35,7 +35,7 @@ record MarkerSatisfiability(
   private List<Set<Assignment>> solve(Marker marker) {
     return switch (marker) {
       case Marker.Comparison comparison -> solveComparison(comparison);
-      case Marker.Sequence sequence -> solveSequence(sequence);
+      case Marker.Compound sequence -> solveSequence(sequence);
     };
   }
 
@@ -53,12 +53,12 @@ record MarkerSatisfiability(
         .toList();
   }
 
-  private List<Set<Assignment>> solveSequence(Marker.Sequence sequence) {
+  private List<Set<Assignment>> solveSequence(Marker.Compound sequence) {
     List<Set<Assignment>> solutions = new ArrayList<>();
-    List<Set<Assignment>> conjunction = solve(sequence.parts().getFirst());
-    for (int i = 0; i < sequence.words().size(); i++) {
-      List<Set<Assignment>> nextOperand = solve(sequence.parts().get(i + 1));
-      if (sequence.words().get(i).equals("or")) {
+    List<Set<Assignment>> conjunction = solve(sequence.operands().getFirst());
+    for (int i = 0; i < sequence.operators().size(); i++) {
+      List<Set<Assignment>> nextOperand = solve(sequence.operands().get(i + 1));
+      if (sequence.operators().get(i).equals("or")) {
         solutions.addAll(conjunction);
         conjunction = nextOperand;
       } else {

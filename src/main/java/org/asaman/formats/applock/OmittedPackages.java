@@ -30,7 +30,7 @@ public record OmittedPackages(
 
   /// Returns true if only unselected groups or extras need the release.
   public boolean isOmittedByGroupOrExtra(Release release) {
-    return byGroup.contains(release.subject()) || byExtra.contains(release.subject());
+    return byGroup.contains(release.displayName()) || byExtra.contains(release.displayName());
   }
 
   /// Returns messages about the omitted groups and extras, with the options that include them.
@@ -41,7 +41,7 @@ public record OmittedPackages(
           "%s: left out %s in groups (%s)%s; add --group NAME or --all-groups"
               .formatted(
                   file,
-                  ProblemFormatter.count(byGroup.size(), "package"),
+                  ProblemFormatter.pluralize(byGroup.size(), "package"),
                   String.join(", ", unselectedGroups),
                   uvDefaultGroups.isEmpty()
                       ? ""
@@ -50,7 +50,7 @@ public record OmittedPackages(
     if (!byExtra.isEmpty()) {
       notes.add(
           "%s: left out %s in extras (%s); add --extra NAME or --all-extras"
-              .formatted(file, ProblemFormatter.count(byExtra.size(), "package"), ProblemFormatter.some(byExtra, 3)));
+              .formatted(file, ProblemFormatter.pluralize(byExtra.size(), "package"), ProblemFormatter.abbreviateList(byExtra, 3)));
     }
     return notes;
   }
@@ -61,14 +61,14 @@ public record OmittedPackages(
     if (!localProjects.isEmpty()) {
       notes.add(
           "%s: left out your own project folders (%s); your installer builds them, and so does asaman build FOLDER"
-              .formatted(file, ProblemFormatter.some(localProjects, 5)));
+              .formatted(file, ProblemFormatter.abbreviateList(localProjects, 5)));
     }
     return notes;
   }
 
   static String displayName(RequirementLine line) {
     return line.target() instanceof RequirementTarget.Named(Requirement requirement)
-        ? requirement.name() + requirement.specifier().pin().map(version -> " " + version).orElse("")
+        ? requirement.name() + requirement.specifier().pinnedVersion().map(version -> " " + version).orElse("")
         : line.target().toString();
   }
 }

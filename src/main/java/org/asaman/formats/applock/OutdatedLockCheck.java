@@ -168,7 +168,7 @@ public final class OutdatedLockCheck {
         .noneMatch(target ->
             target.name().equals(Optional.of(name))
                 && (!(target instanceof RequirementTarget.Named namedTarget)
-                    || namedTarget.requirement().specifier().pin().map(versionConstraint::test).orElse(true)))) {
+                    || namedTarget.requirement().specifier().pinnedVersion().map(versionConstraint::test).orElse(true)))) {
       unmetDependencies.add(name.value());
     }
   }

@@ -80,7 +80,7 @@ public enum PackageManager {
         .filter(format -> format.recognizesName(file))
         .findFirst()
         .or(() ->
-            PipedInput.text(file)
+            PipedInput.capturedText(file)
                 .flatMap(text ->
                     formats()
                         .filter(format -> format.lockSignature().matcher(text).find())

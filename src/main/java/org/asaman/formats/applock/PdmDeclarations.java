@@ -10,7 +10,7 @@ record PdmDeclarations(TomlTableReader pyproject) implements ToolDeclarations {
 
   @Override
   public boolean hasOverrides() {
-    return Stream.of("overrides", "excludes").anyMatch(pyproject.at("tool.pdm.resolution")::has);
+    return Stream.of("overrides", "excludes").anyMatch(pyproject.tableAt("tool.pdm.resolution")::has);
   }
 
   @Override
@@ -29,6 +29,6 @@ record PdmDeclarations(TomlTableReader pyproject) implements ToolDeclarations {
   }
 
   private TomlTableReader groupTable() {
-    return pyproject.at("tool.pdm.dev-dependencies");
+    return pyproject.tableAt("tool.pdm.dev-dependencies");
   }
 }

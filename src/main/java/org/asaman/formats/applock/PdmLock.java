@@ -23,9 +23,9 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
 
   static PdmLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
-    String version = metadata.text("lock_version");
+    String version = metadata.string("lock_version");
     if (!version.matches("[34](\\.[0-9.]+)?")) {
-      throw metadata.refuse(
+      throw metadata.error(
           "lock_version", "pdm.lock of format " + version + " is not known", "3.x and 4.x are");
     }
     List<TomlTableReader> entries = root.tables("package");
@@ -44,19 +44,19 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     Set<String> selectedGroups = new TreeSet<>(Set.of(DEFAULT_GROUP));
     selectedGroups.addAll(selection.filterGroups(optionalGroups()));
     selectedGroups.addAll(selection.filterExtras(extras));
-    selection.groups().forEach(group -> selectedGroups.add(ProjectName.normalise(group)));
-    if (project.isPresent() && !metadata.texts("strategy").contains("inherit_metadata")) {
+    selection.groups().forEach(group -> selectedGroups.add(ProjectName.normalize(group)));
+    if (project.isPresent() && !metadata.strings("strategy").contains("inherit_metadata")) {
       return findReachable(project.get(), selectedGroups, markers.get())
           .toRequirements(entries, entry -> toRequirement(entry, Optional.empty(), selection.purpose()));
     }
     return RequirementLineFactory.convertEntries(
         entries,
         entry -> {
-          List<String> entryGroups = entry.parsedAll("groups", ProjectName::normalise);
+          List<String> entryGroups = entry.parseEach("groups", ProjectName::normalize);
           boolean isNeeded =
               (entryGroups.isEmpty() || entryGroups.stream().anyMatch(selectedGroups::contains))
                   && entry
-                      .parsedIfAny("marker", Marker::parse)
+                      .parseOptional("marker", Marker::parse)
                       .map(marker -> RequirementLineFactory.evaluateMarker(entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return isNeeded
@@ -76,7 +76,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   /// Returns an entry's dependencies, unless the entry is for other extras. PDM writes an
   /// additional entry for each required set of a package's extras.
   private static List<DependencyEdge> dependenciesOf(TomlTableReader entry, String extra) {
-    List<String> extras = entry.parsedAll("extras", ProjectName::normalise);
+    List<String> extras = entry.parseEach("extras", ProjectName::normalize);
     return extras.isEmpty() || extras.contains(extra)
         ? DependencyEdge.parseAll(entry, "dependencies")
         : List.of();
@@ -88,7 +88,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         entries,
         entry ->
             Optional.of(
-                toRequirement(entry, entry.parsedIfAny("marker", Marker::parse), RequirementPurpose.INSTALL)));
+                toRequirement(entry, entry.parseOptional("marker", Marker::parse), RequirementPurpose.INSTALL)));
   }
 
   @Override
@@ -105,12 +105,12 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   private List<String> lockedGroups(Optional<PyprojectDependencies> project) {
     Stream<String> declaredGroups =
         metadata.has("groups")
-            ? metadata.texts("groups").stream()
+            ? metadata.strings("groups").stream()
             : project.stream()
                 .flatMap(pyproject -> Stream.concat(pyproject.groups().stream(), pyproject.extras().stream()));
     return Stream.concat(
-            declaredGroups, RequirementLineFactory.collectNames(entries, entry -> entry.texts("groups")).stream())
-        .map(ProjectName::normalise)
+            declaredGroups, RequirementLineFactory.collectNames(entries, entry -> entry.strings("groups")).stream())
+        .map(ProjectName::normalize)
         .distinct()
         .toList();
   }
@@ -120,7 +120,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     List<SpecifierSet> ranges =
         metadata.tables("targets").stream()
             .flatMap(target ->
-                PoetryConstraint.parse(target.textIfAny("requires_python").orElse("*"))
+                PoetryConstraint.parse(target.optionalString("requires_python").orElse("*"))
                     .alternatives()
                     .stream())
             .distinct()
@@ -129,13 +129,13 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   }
 
   private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
-    ProjectName name = entry.parsed("name", ProjectName::of);
+    ProjectName name = entry.parseRequired("name", ProjectName::of);
     Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry::has).findFirst();
     if (sourceKey.isEmpty()) {
       List<TomlTableReader> files =
           entry.has("files")
               ? entry.tables("files")
-              : metadata.tableOrEmpty("files").tables(name + " " + entry.text("version"));
+              : metadata.tableOrEmpty("files").tables(name + " " + entry.string("version"));
       return files.isEmpty()
           ? RequirementLineFactory.pinned(entry, name, List.of(), marker)
           : RequirementLineFactory.indexRelease(entry, files, marker, purpose);
@@ -143,7 +143,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     String key = sourceKey.get();
     if (Set.of("url", "path").contains(key)
         && RequirementLineFactory.isOwnProjectPath(
-            entry.text(key).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
+            entry.string(key).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
       return RequirementLineFactory.ownProject(entry, marker);
     }
     return new DirectUrlEntry(entry, name, marker).toRequirement(purpose);
@@ -157,7 +157,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
           lockCheck.checkLocked(project.dependencies(), project);
           // PDM locks only the requested groups and extras, so ignore the others.
           for (String group : lockedGroups(Optional.of(project))) {
-            lockCheck.checkLocked(project.extraDependencies(ProjectName.normalise(group)), project);
+            lockCheck.checkLocked(project.extraDependencies(ProjectName.normalize(group)), project);
             lockCheck.checkLocked(project.groupDependencies(Set.of(group)), project);
           }
           lockCheck.checkForUnneeded(

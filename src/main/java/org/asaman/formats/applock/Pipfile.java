@@ -41,7 +41,7 @@ record Pipfile(TomlTableReader root) {
   private static Optional<Pipfile> readNextTo(Path lock) {
     return Optional.of(FileSnapshot.track(lock.resolveSibling("Pipfile")))
         .filter(Files::isRegularFile)
-        .map(file -> new Pipfile(TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT)));
+        .map(file -> new Pipfile(TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)));
   }
 
   /// Returns the packages declared with a plain version string. Packages declared with a table are
@@ -49,20 +49,20 @@ record Pipfile(TomlTableReader root) {
   List<DependencyEdge> dependencies() {
     TomlTableReader packages = root.tableOrEmpty("packages");
     return packages.keys().stream()
-        .filter(key -> packages.isText(key) && packages.text(key).matches("\\*|[<>=!~].*"))
+        .filter(key -> packages.isString(key) && packages.string(key).matches("\\*|[<>=!~].*"))
         .map(key ->
-            DependencyEdge.parse(packages, key + packages.text(key).replaceFirst("^\\*$", "")))
+            DependencyEdge.parse(packages, key + packages.string(key).replaceFirst("^\\*$", "")))
         .toList();
   }
 
   /// Returns the hashes that Pipenv may have recorded for this `Pipfile`. There are two, because
   /// only newer Pipenv versions normalize package names.
   List<String> contentHashes() {
-    return List.of(computeHash(ProjectName::normalise), computeHash(name -> name));
+    return List.of(computeHash(ProjectName::normalize), computeHash(name -> name));
   }
 
   private String computeHash(UnaryOperator<String> nameNormalizer) {
-    Map<String, Object> values = root.values();
+    Map<String, Object> values = root.toMap();
     Map<String, Object> content = new TreeMap<>(Map.of("default", Map.of(), "develop", Map.of()));
     content.put(
         "_meta",
@@ -76,7 +76,7 @@ record Pipfile(TomlTableReader root) {
         root.keys().stream().filter(key -> !NON_CATEGORY_KEYS.contains(key)).toList()) {
       Map<String, Object> packages = new TreeMap<>();
       root.table(category)
-          .values()
+          .toMap()
           .forEach((name, value) -> packages.put(nameNormalizer.apply(name), value));
       content.put(
           Map.of("packages", "default", "dev-packages", "develop").getOrDefault(category, category),

@@ -86,7 +86,7 @@ final class PipfileLock implements LockContents {
     }
 
     RequirementLine toInvalidRequirement(String message, String hint) {
-      return toRequirement(new RequirementTarget.Odd(ProjectName.tryParse(name), version(), origin.problem(message, hint)));
+      return toRequirement(new RequirementTarget.Invalid(ProjectName.tryParse(name), version(), origin.problem(message, hint)));
     }
   }
 
@@ -100,16 +100,16 @@ final class PipfileLock implements LockContents {
   }
 
   static PipfileLock read(Path file) {
-    Optional<String> pipedText = PipedInput.text(file);
+    Optional<String> pipedText = PipedInput.capturedText(file);
     if (pipedText.isEmpty() && !Files.isRegularFile(FileSnapshot.track(file))) {
       throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found", "");
     }
     PipfileLock lock = new PipfileLock(file);
     try (JsonParser parser =
         pipedText.isPresent() ? JSON.createParser(pipedText.get()) : JSON.createParser(file)) {
-      if (pipedText.isEmpty() && Files.size(file) > TomlTableReader.LOCK_LIMIT) {
+      if (pipedText.isEmpty() && Files.size(file) > TomlTableReader.MAX_LOCK_BYTES) {
         throw AsamanException.badFile(
-            file, "is larger than " + (TomlTableReader.LOCK_LIMIT >> 20) + " MiB", "");
+            file, "is larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB", "");
       }
       lock.parse(parser);
     } catch (IOException e) {
@@ -117,7 +117,7 @@ final class PipfileLock implements LockContents {
     } catch (JacksonException e) {
       int line = e.getLocation() == null ? 1 : Math.max(1, e.getLocation().getLineNr());
       throw new LineLocation(file.toString(), line)
-          .refuse(
+          .error(
               "cannot be read as JSON: "
                   + e.getOriginalMessage().replaceFirst("(?s)(:| \\().*", ""),
               RELOCK_HINT);
@@ -147,13 +147,13 @@ final class PipfileLock implements LockContents {
       }
     }
     if (parser.nextToken() != null) {
-      throw currentLocation(parser).refuse("has text after its end", RELOCK_HINT);
+      throw currentLocation(parser).error("has text after its end", RELOCK_HINT);
     }
   }
 
   private void expectObjectStart(JsonParser parser) {
     if (parser.nextToken() != JsonToken.START_OBJECT) {
-      throw currentLocation(parser).refuse("expected a JSON object", RELOCK_HINT);
+      throw currentLocation(parser).error("expected a JSON object", RELOCK_HINT);
     }
   }
 
@@ -247,10 +247,10 @@ final class PipfileLock implements LockContents {
                     && DirectUrlEntry.parseArchive(path, file, name, marker).isEmpty()))
         .isPresent()) {
       return entry.toRequirement(
-          new RequirementTarget.OwnProject(
+          new RequirementTarget.WorkspaceProject(
               Optional.of(name),
               marker,
-              sourceKey.flatMap(entry::text).flatMap(location -> LocalFolder.of(location, editable, file))));
+              sourceKey.flatMap(entry::text).flatMap(location -> LocalFolder.resolve(location, editable, file))));
     }
     Optional<RequirementTarget> buildableTarget =
         purpose == RequirementPurpose.INSTALL
@@ -259,10 +259,10 @@ final class PipfileLock implements LockContents {
                 .text(sourceKey.get())
                 .flatMap(location ->
                     sourceKey.get().equals("git")
-                        ? GitSource.of(location, entry.text("ref"), entry.text("subdirectory"))
+                        ? GitSource.parse(location, entry.text("ref"), entry.text("subdirectory"))
                             .map(gitSource ->
                                 new RequirementTarget.Git(
-                                    name, entry.version(), marker, gitSource.asked(entry.text("ref"))))
+                                    name, entry.version(), marker, gitSource.withRevision(entry.text("ref"))))
                         : DirectUrlEntry.parseArchive(location, file, name, marker));
     if (buildableTarget.isPresent()) {
       return new RequirementLine(entry.origin(), buildableTarget.get(), entry.hashes(), Map.of());
@@ -272,7 +272,7 @@ final class PipfileLock implements LockContents {
             Stream.of(sourceKey.get(), "ref", "subdirectory")
                 .flatMap(key -> entry.text(key).stream())
                 .collect(Collectors.joining(" ")));
-    return entry.toRequirement(new RequirementTarget.Elsewhere(name, entry.version(), marker, directSource));
+    return entry.toRequirement(new RequirementTarget.NonIndexDependency(name, entry.version(), marker, directSource));
   }
 
   /// Looks up an index by name in the lock's sources. Without a name, the first source is the

@@ -59,7 +59,7 @@ record Poetry1Selector(Map<ProjectName, List<TomlTableReader>> packages, Depende
   /// Returns the package names in an extra's list, such as `h2` for `["h2 (>=3,<5)"]`.
   private static List<ProjectName> packagesOfExtra(TomlTableReader extrasTable, String extra) {
     return PyprojectDependencies.matchingKeys(extrasTable, extra).stream()
-        .flatMap(key -> extrasTable.texts(key).stream())
+        .flatMap(key -> extrasTable.strings(key).stream())
         .flatMap(text -> ProjectName.tryParse(text.split("[^\\w.-]", 2)[0]).stream())
         .toList();
   }

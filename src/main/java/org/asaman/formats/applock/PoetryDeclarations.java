@@ -32,7 +32,7 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
   @Override
   public List<DependencyEdge> dependencies() {
     return Stream.of("dependencies", "group.main.dependencies")
-        .flatMap(key -> parseDependencies(poetryTable().at(key)).stream())
+        .flatMap(key -> parseDependencies(poetryTable().tableAt(key)).stream())
         .toList();
   }
 
@@ -51,7 +51,7 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
     List<DependencyEdge> edges = new ArrayList<>();
     for (String key : PyprojectDependencies.matchingKeys(groups, name)) {
       edges.addAll(parseDependencies(groups.table(key).tableOrEmpty("dependencies")));
-      groups.table(key).texts("include-groups").forEach(includeGroup);
+      groups.table(key).strings("include-groups").forEach(includeGroup);
     }
     return edges;
   }
@@ -71,7 +71,7 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
   }
 
   private TomlTableReader poetryTable() {
-    return pyproject.at("tool.poetry");
+    return pyproject.tableAt("tool.poetry");
   }
 
   /// Parses a Poetry dependency table, which maps each name to a constraint, a table or an array of
@@ -81,17 +81,17 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
     for (String key : table.keys()) {
       ProjectName name =
           ProjectName.tryParse(key)
-              .orElseThrow(() -> table.refuse(key, "'" + key + "' is not a project name", ""));
+              .orElseThrow(() -> table.error(key, "'" + key + "' is not a project name", ""));
       if (name.value().equals("python")) {
         continue;
       }
-      if (table.isText(key)) {
+      if (table.isString(key)) {
         edges.add(
             new DependencyEdge(
                 table,
                 name,
                 List.of(),
-                PoetryConstraint.parse(table.text(key))::allows,
+                PoetryConstraint.parse(table.string(key))::allows,
                 _ -> true,
                 /* optional= */ false));
       } else {
@@ -100,8 +100,8 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
               new DependencyEdge(
                   dependency,
                   name,
-                  dependency.texts("extras"),
-                  PoetryConstraint.parse(dependency.textIfAny("version").orElse("*"))::allows,
+                  dependency.strings("extras"),
+                  PoetryConstraint.parse(dependency.optionalString("version").orElse("*"))::allows,
                   markers -> appliesTo(dependency, markers),
                   dependency.isTrue("optional")));
         }
@@ -111,13 +111,13 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
   }
 
   private static boolean appliesTo(TomlTableReader dependency, Map<String, String> markers) {
-    return DependencyEdge.evaluateIgnoringExtras(dependency, dependency.parsedIfAny("markers", Marker::parse), markers)
-        && PoetryConstraint.parsePython(dependency.textIfAny("python").orElse("*")).allowsPython(markers)
+    return DependencyEdge.evaluateIgnoringExtras(dependency, dependency.parseOptional("markers", Marker::parse), markers)
+        && PoetryConstraint.parsePython(dependency.optionalString("python").orElse("*")).allowsPython(markers)
         && DependencyEdge.evaluateIgnoringExtras(
             dependency,
-            dependency.textIfAny("platform").equals(Optional.of("*"))
+            dependency.optionalString("platform").equals(Optional.of("*"))
                 ? Optional.empty()
-                : dependency.parsedIfAny("platform", PoetryDeclarations::parsePlatform),
+                : dependency.parseOptional("platform", PoetryDeclarations::parsePlatform),
             markers);
   }
 

@@ -36,9 +36,9 @@ record PoetryLock(
 
   static PoetryLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
-    String version = metadata.text("lock-version");
+    String version = metadata.string("lock-version");
     if (!version.matches("1\\.[01]|2\\.[0-9]+")) {
-      throw metadata.refuse(
+      throw metadata.error(
           "lock-version", "poetry.lock of format " + version + " is not known", "1.x and 2.x are");
     }
     List<TomlTableReader> entries = root.tables("package");
@@ -49,7 +49,7 @@ record PoetryLock(
         version.matches("1\\..|2\\.0"),
         () -> PyprojectDependencies.readNextTo(file),
         metadata.tableOrEmpty("files").keys().stream()
-            .collect(Collectors.toMap(ProjectName::normalise, key -> key, (first, _) -> first)));
+            .collect(Collectors.toMap(ProjectName::normalize, key -> key, (first, _) -> first)));
   }
 
   @Override
@@ -110,7 +110,7 @@ record PoetryLock(
             entry ->
                 reachable.entries().contains(entry)
                         && (!entry.isTrue("optional")
-                            || extraPackages.contains(entry.parsed("name", ProjectName::of)))
+                            || extraPackages.contains(entry.parseRequired("name", ProjectName::of)))
                     ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
                     : Optional.empty());
     return Stream.concat(requirements.stream(), reachable.invalidEntries().stream()).toList();
@@ -134,37 +134,37 @@ record PoetryLock(
   @Override
   public Optional<SpecifierSet> requiresPython() {
     return root.table("metadata")
-        .textIfAny("python-versions")
+        .optionalString("python-versions")
         .map(text -> PoetryConstraint.parsePython(text).alternatives())
         .filter(ranges -> ranges.size() == 1)
         .map(List::getFirst);
   }
 
   private static List<String> groupsOf(TomlTableReader entry) {
-    return entry.has("groups") ? entry.texts("groups") : List.of(MAIN_GROUP);
+    return entry.has("groups") ? entry.strings("groups") : List.of(MAIN_GROUP);
   }
 
   /// Returns an entry's marker for a group. Poetry writes either a single marker or a table with
   /// one per group.
   private static Optional<Marker> markerForGroup(TomlTableReader table, String group) {
     return table.isTable("markers")
-        ? table.table("markers").parsedIfAny(group, Marker::parse)
-        : table.parsedIfAny("markers", Marker::parse);
+        ? table.table("markers").parseOptional(group, Marker::parse)
+        : table.parseOptional("markers", Marker::parse);
   }
 
   private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
-    ProjectName name = entry.parsed("name", ProjectName::of);
+    ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.tableOrEmpty("source");
-    String type = source.textIfAny("type").orElse("");
+    String type = source.optionalString("type").orElse("");
     if (type.equals("directory")
-        && RequirementLineFactory.isOwnProjectPath(source.text("url"), entry.isTrue("develop"))) {
+        && RequirementLineFactory.isOwnProjectPath(source.string("url"), entry.isTrue("develop"))) {
       return RequirementLineFactory.ownProject(entry, marker);
     }
     if (DIRECT_SOURCE_TYPES.contains(type)) {
       return new DirectUrlEntry(entry, name, marker).toRequirement(purpose);
     }
     return RequirementLineFactory.withIndex(
-        LockedIndex.of(source.textIfAny("url"), source.textIfAny("reference")),
+        LockedIndex.of(source.optionalString("url"), source.optionalString("reference")),
         RequirementLineFactory.indexRelease(entry, filesOf(entry, name), marker, purpose));
   }
 
@@ -176,17 +176,17 @@ record PoetryLock(
     }
     List<String> otherVersionFragments =
         packages.getOrDefault(name, List.of()).stream()
-            .map(otherEntry -> otherEntry.text("version"))
-            .filter(version -> !version.equals(entry.text("version")))
+            .map(otherEntry -> otherEntry.string("version"))
+            .filter(version -> !version.equals(entry.string("version")))
             .flatMap(version -> Stream.of("-", ".tar", ".zip").map(suffix -> "-" + version + suffix))
             .toList();
     return root
-        .at("metadata.files")
+        .tableAt("metadata.files")
         .tables(fileKeys.getOrDefault(name.value(), name.value()))
         .stream()
         .filter(file ->
-            file.text("file").contains("-" + entry.text("version") + "-")
-                || otherVersionFragments.stream().noneMatch(file.text("file")::contains))
+            file.string("file").contains("-" + entry.string("version") + "-")
+                || otherVersionFragments.stream().noneMatch(file.string("file")::contains))
         .toList();
   }
 

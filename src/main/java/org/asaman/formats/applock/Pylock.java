@@ -24,9 +24,9 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
   private static final String RELOCK_HINT = "lock it again with the tool that wrote it";
 
   static Pylock of(Path file, TomlTableReader root) {
-    String version = root.text("lock-version");
+    String version = root.string("lock-version");
     if (!version.matches("1\\.[0-9]+")) {
-      throw root.refuse(
+      throw root.error(
           "lock-version", "pylock.toml of format " + version + " is not known", "1.0 is");
     }
     return new Pylock(file.toAbsolutePath().resolveSibling(""), root);
@@ -34,15 +34,15 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
 
   @Override
   public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
-    selection.requireKnownNames(root.file(), root.texts("dependency-groups"), root.texts("extras"));
-    Set<String> groups = new TreeSet<>(root.parsedAll("default-groups", ProjectName::normalise));
-    groups.addAll(selection.filterGroups(root.texts("dependency-groups")));
+    selection.requireKnownNames(root.file(), root.strings("dependency-groups"), root.strings("extras"));
+    Set<String> groups = new TreeSet<>(root.parseEach("default-groups", ProjectName::normalize));
+    groups.addAll(selection.filterGroups(root.strings("dependency-groups")));
     Map<String, Set<String>> extrasAndGroups =
-        Map.of("extras", selection.filterExtras(root.texts("extras")), "dependency_groups", groups);
+        Map.of("extras", selection.filterExtras(root.strings("extras")), "dependency_groups", groups);
     return RequirementLineFactory.convertEntries(
         root.tables("packages"),
         entry -> {
-          Optional<Marker> marker = entry.parsedIfAny("marker", Marker::parse);
+          Optional<Marker> marker = entry.parseOptional("marker", Marker::parse);
           // Keep the marker for asaman-generate to copy, unless it refers to extras or groups.
           if (marker.isEmpty()
               || (!selection.forInstall() && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
@@ -65,25 +65,25 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
         root.tables("packages"),
         entry ->
             Optional.of(
-                toRequirement(entry, entry.parsedIfAny("marker", Marker::parse), RequirementPurpose.INSTALL)));
+                toRequirement(entry, entry.parseOptional("marker", Marker::parse), RequirementPurpose.INSTALL)));
   }
 
   @Override
   public Optional<SpecifierSet> requiresPython() {
-    return root.parsedIfAny("requires-python", SpecifierSet::parse);
+    return root.parseOptional("requires-python", SpecifierSet::parse);
   }
 
   private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
-    ProjectName name = entry.parsed("name", ProjectName::of);
-    List<TomlTableReader> sdist = entry.tableIfAny("sdist").stream().toList();
+    ProjectName name = entry.parseRequired("name", ProjectName::of);
+    List<TomlTableReader> sdist = entry.optionalTable("sdist").stream().toList();
     List<TomlTableReader> files = Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
     if (Stream.of("vcs", "directory", "archive").filter(entry::has).count()
         > (files.isEmpty() ? 1 : 0)) {
-      throw entry.refuse("name", name + " is locked from several sources", RELOCK_HINT);
+      throw entry.error("name", name + " is locked from several sources", RELOCK_HINT);
     }
     if (entry
-        .tableIfAny("directory")
-        .filter(directory -> RequirementLineFactory.isOwnProjectPath(directory.text("path"), directory.isTrue("editable")))
+        .optionalTable("directory")
+        .filter(directory -> RequirementLineFactory.isOwnProjectPath(directory.string("path"), directory.isTrue("editable")))
         .isPresent()) {
       return RequirementLineFactory.ownProject(entry, marker);
     }
@@ -93,7 +93,7 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
           : new DirectUrlEntry(entry, name, marker).toRequirement(purpose);
     }
     return RequirementLineFactory.withIndex(
-        LockedIndex.of(entry.textIfAny("index"), Optional.empty()),
+        LockedIndex.of(entry.optionalString("index"), Optional.empty()),
         RequirementLineFactory.pinnedWithFiles(
             entry,
             name,
@@ -109,7 +109,7 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
   private static List<Hash> requireStrongHashes(TomlTableReader file, ProjectName name) {
     List<Hash> hashes = readStrongHashes(file);
     if (hashes.isEmpty()) {
-      throw file.refuse("hashes", "a file of " + name + " has no strong hash", RELOCK_HINT);
+      throw file.error("hashes", "a file of " + name + " has no strong hash", RELOCK_HINT);
     }
     return hashes;
   }
@@ -119,17 +119,17 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
     TomlTableReader hashes = file.tableOrEmpty("hashes");
     return hashes.keys().stream()
         .filter(Set.of("sha256", "sha384", "sha512")::contains)
-        .map(algorithm -> hashes.parsed(algorithm, hex -> new Hash(algorithm, hex)))
+        .map(algorithm -> hashes.parseRequired(algorithm, hex -> new Hash(algorithm, hex)))
         .toList();
   }
 
   private RequirementLine toArchiveRequirement(TomlTableReader archive, ProjectName name, Optional<Marker> marker) {
     List<Hash> hashes = readStrongHashes(archive);
     if (hashes.isEmpty()) {
-      throw archive.refuse("hashes", "the archive of " + name + " has no hash that is taken", RELOCK_HINT);
+      throw archive.error("hashes", "the archive of " + name + " has no hash that is taken", RELOCK_HINT);
     }
     if (archive.has("subdirectory")) {
-      throw archive.refuse(
+      throw archive.error(
           "subdirectory",
           "the source of " + name + " is a folder of its archive",
           "name it as directory in asaman.toml, and leave it out here");
@@ -139,23 +139,23 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
             ? new RequirementTarget.ArchivePath(
                 Optional.of(name),
                 new TreeSet<>(),
-                archive.parsed("path", text -> folder.resolve(text).normalize()),
+                archive.parseRequired("path", text -> folder.resolve(text).normalize()),
                 marker)
-            : new RequirementTarget.Url(Optional.of(name), new TreeSet<>(), archive.address("url"), marker);
+            : new RequirementTarget.Url(Optional.of(name), new TreeSet<>(), archive.httpUrl("url"), marker);
     return RequirementLineFactory.create(archive, target, hashes);
   }
 
   @Override
   public List<String> optionalGroups() {
-    return root.texts("dependency-groups").stream()
-        .filter(group -> !root.texts("default-groups").contains(group))
+    return root.strings("dependency-groups").stream()
+        .filter(group -> !root.strings("default-groups").contains(group))
         .toList();
   }
 
   @Override
   public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
     lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.ADDITIONS);
-    root.textIfAny("created-by")
+    root.optionalString("created-by")
         .flatMap(PackageManager::ofPylockCreator)
         .orElse(PackageManager.PIP)
         .format()

@@ -21,7 +21,7 @@ record PyprojectDependencies(TomlTableReader root) {
   static Optional<PyprojectDependencies> readNextTo(Path lock) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
         .filter(FileSnapshot::isRegularFile)
-        .map(file -> new PyprojectDependencies(TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT)))
+        .map(file -> new PyprojectDependencies(TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)))
         .filter(pyproject ->
             pyproject.root.has("project")
                 || pyproject.toolDeclarations().anyMatch(ToolDeclarations::describesProject));
@@ -45,7 +45,7 @@ record PyprojectDependencies(TomlTableReader root) {
 
   /// Returns true if some dependencies are known only after running the build backend.
   boolean hasDynamicDependencies() {
-    return projectTable().texts("dynamic").stream().anyMatch(key -> key.endsWith("dependencies"))
+    return projectTable().strings("dynamic").stream().anyMatch(key -> key.endsWith("dependencies"))
         && toolDeclarations().noneMatch(ToolDeclarations::listsDynamicDependencies);
   }
 
@@ -63,7 +63,7 @@ record PyprojectDependencies(TomlTableReader root) {
 
   List<String> extras() {
     return projectTable().tableOrEmpty("optional-dependencies").keys().stream()
-        .map(ProjectName::normalise)
+        .map(ProjectName::normalize)
         .toList();
   }
 
@@ -85,7 +85,7 @@ record PyprojectDependencies(TomlTableReader root) {
     Set<String> visitedGroups = new HashSet<>();
     Deque<String> queue = new ArrayDeque<>(names);
     while (!queue.isEmpty()) {
-      String name = ProjectName.normalise(queue.remove());
+      String name = ProjectName.normalize(queue.remove());
       if (!visitedGroups.add(name)) {
         continue;
       }
@@ -94,10 +94,10 @@ record PyprojectDependencies(TomlTableReader root) {
           .forEach(tool -> edges.addAll(tool.groupDependencies(name, queue::add)));
       for (String key : matchingKeys(standardGroups, name)) {
         var _ =
-            standardGroups.textsAndTables(
+            standardGroups.mapStringsAndTables(
                 key,
                 text -> edges.add(DependencyEdge.parse(standardGroups, text)),
-                include -> queue.add(include.text("include-group")));
+                include -> queue.add(include.string("include-group")));
       }
       toolDeclarations()
           .filter(tool -> !tool.precedesStandardGroups())
@@ -115,7 +115,7 @@ record PyprojectDependencies(TomlTableReader root) {
 
   /// Returns the table's keys that normalize to the given name, such as `My_Extra` for `my-extra`.
   static List<String> matchingKeys(TomlTableReader table, String normalizedName) {
-    return table.keys().stream().filter(key -> ProjectName.normalise(key).equals(normalizedName)).toList();
+    return table.keys().stream().filter(key -> ProjectName.normalize(key).equals(normalizedName)).toList();
   }
 
   private TomlTableReader projectTable() {

@@ -55,16 +55,16 @@ final class RequirementLineFactory {
   static RequirementLine invalid(TomlTableReader entry, AsamanException error) {
     return create(
         entry,
-        new RequirementTarget.Odd(nameIfValid(entry), versionIfValid(entry), error.problem()),
+        new RequirementTarget.Invalid(nameIfValid(entry), versionIfValid(entry), error.problem()),
         List.of());
   }
 
   static Optional<ProjectName> nameIfValid(TomlTableReader entry) {
-    return entry.isText("name") ? ProjectName.tryParse(entry.text("name")) : Optional.empty();
+    return entry.isString("name") ? ProjectName.tryParse(entry.string("name")) : Optional.empty();
   }
 
   static Optional<Version> versionIfValid(TomlTableReader entry) {
-    return entry.isText("version") ? Version.tryParse(entry.text("version")) : Optional.empty();
+    return entry.isString("version") ? Version.tryParse(entry.string("version")) : Optional.empty();
   }
 
   static Map<ProjectName, List<TomlTableReader>> groupByName(List<TomlTableReader> entries) {
@@ -128,25 +128,25 @@ final class RequirementLineFactory {
             .map(entry::table)
             .orElse(entry);
     boolean editable =
-        source.isText("editable") || source.isTrue("editable") || entry.isTrue("develop");
+        source.isString("editable") || source.isTrue("editable") || entry.isTrue("develop");
     Optional<LocalFolder> folder =
         Stream.of("editable", "directory", "path", "url")
-            .filter(source::isText)
+            .filter(source::isString)
             .findFirst()
-            .flatMap(key -> LocalFolder.of(source.text(key), editable, Path.of(entry.file())));
-    return create(entry, new RequirementTarget.OwnProject(nameIfValid(entry), marker, folder), List.of());
+            .flatMap(key -> LocalFolder.resolve(source.string(key), editable, Path.of(entry.file())));
+    return create(entry, new RequirementTarget.WorkspaceProject(nameIfValid(entry), marker, folder), List.of());
   }
 
   /// Creates the requirement for an index package in Poetry's or PDM's format, where each file has
   /// a `hash` key.
   static RequirementLine indexRelease(
       TomlTableReader entry, List<TomlTableReader> files, Optional<Marker> marker, RequirementPurpose purpose) {
-    ProjectName name = entry.parsed("name", ProjectName::of);
+    ProjectName name = entry.parseRequired("name", ProjectName::of);
     return pinnedWithFiles(entry, name, files, RequirementLineFactory::readHash, marker, purpose);
   }
 
   private static List<Hash> readHash(TomlTableReader file) {
-    return List.of(file.parsed("hash", Hash::parse));
+    return List.of(file.parseRequired("hash", Hash::parse));
   }
 
   static RequirementLine withIndex(Optional<LockedIndex> index, RequirementLine line) {
@@ -159,7 +159,7 @@ final class RequirementLineFactory {
   private static Optional<Instant> readUploadTime(TomlTableReader file) {
     String key = file.has("upload_time") ? "upload_time" : "upload-time";
     try {
-      return file.isText(key) ? Optional.of(Instant.parse(file.text(key))) : file.instantIfAny(key);
+      return file.isString(key) ? Optional.of(Instant.parse(file.string(key))) : file.optionalInstant(key);
     } catch (DateTimeParseException | AsamanException _) {
       return Optional.empty();
     }
@@ -168,7 +168,7 @@ final class RequirementLineFactory {
   /// Creates a `name==version` requirement for a lock entry, with the given hashes.
   static RequirementLine pinned(
       TomlTableReader entry, ProjectName name, List<Hash> hashes, Optional<Marker> marker) {
-    SpecifierSet pin = SpecifierSet.pinnedTo(entry.parsed("version", Version::parse));
+    SpecifierSet pin = SpecifierSet.pinnedTo(entry.parseRequired("version", Version::parse));
     Requirement requirement = new Requirement(name, new TreeSet<>(), pin, marker, Optional.empty());
     return create(entry, new RequirementTarget.Named(requirement), hashes);
   }
@@ -208,7 +208,7 @@ final class RequirementLineFactory {
   private static List<String> fileNames(TomlTableReader file) {
     List<String> names =
         Stream.of("name", "file", "filename", "url", "path")
-            .flatMap(key -> file.textIfAny(key).stream())
+            .flatMap(key -> file.optionalString(key).stream())
             .map(RequirementLineFactory::fileName)
             .distinct()
             .toList();
@@ -221,7 +221,7 @@ final class RequirementLineFactory {
 
   private static String fileName(String location) {
     String path = location.replaceFirst("[?#].*", "");
-    return DirectReference.decoded(path.substring(path.lastIndexOf('/') + 1));
+    return DirectReference.percentDecode(path.substring(path.lastIndexOf('/') + 1));
   }
 
   static RequirementLine create(TomlTableReader table, RequirementTarget target, List<Hash> hashes) {
@@ -232,7 +232,7 @@ final class RequirementLineFactory {
       TomlTableReader table, Marker marker, Map<String, String> markers, Map<String, Set<String>> extrasAndGroups) {
     return ExceptionTranslator.parse(
         () -> marker.evaluate(markers, extrasAndGroups),
-        reason -> table.refuse("marker", "'marker': " + reason, ""));
+        reason -> table.error("marker", "'marker': " + reason, ""));
   }
 
   /// Returns the marker with every comparison of `variable` replaced by true.
@@ -242,10 +242,10 @@ final class RequirementLineFactory {
           List.of(comparison.left(), comparison.right()).contains(Marker.Operand.variable(variable))
               ? ALWAYS_TRUE
               : comparison;
-      case Marker.Sequence sequence ->
-          new Marker.Sequence(
-              sequence.parts().stream().map(part -> ignoreVariable(variable, part)).toList(),
-              sequence.words());
+      case Marker.Compound sequence ->
+          new Marker.Compound(
+              sequence.operands().stream().map(part -> ignoreVariable(variable, part)).toList(),
+              sequence.operators());
     };
   }
 }

@@ -130,11 +130,11 @@ final class UvDependencyWalker {
   }
 
   private void follow(TomlTableReader dependency) {
-    Optional<Marker> marker = dependency.parsedIfAny("marker", Marker::parse);
+    Optional<Marker> marker = dependency.parseOptional("marker", Marker::parse);
     if (marker.isEmpty() || evaluateWithOwnExtras(dependency, marker.get())) {
       for (TomlTableReader entry : resolveEntries(dependency)) {
-        enqueue(entry, dependency.textOrTexts("extra"));
-        enqueue(entry, dependency.texts("extras"));
+        enqueue(entry, dependency.stringOrStrings("extra"));
+        enqueue(entry, dependency.strings("extras"));
       }
     }
   }
@@ -143,7 +143,7 @@ final class UvDependencyWalker {
   /// marker may test them.
   private boolean evaluateWithOwnExtras(TomlTableReader dependency, Marker marker) {
     List<String> addedExtras =
-        dependency.textOrTexts("extra").stream()
+        dependency.stringOrStrings("extra").stream()
             .map(extra -> encodeItem("extra", name(dependency), extra))
             .filter(activeItems::add)
             .toList();
@@ -164,7 +164,7 @@ final class UvDependencyWalker {
   /// is ambiguous.
   private List<TomlTableReader> resolveEntries(TomlTableReader dependency) {
     ProjectName name = name(dependency);
-    Optional<Version> version = dependency.parsedIfAny("version", Version::parse);
+    Optional<Version> version = dependency.parseOptional("version", Version::parse);
     List<TomlTableReader> candidates =
         packages.getOrDefault(name, List.of()).stream()
             .filter(entry -> version.isEmpty() || RequirementLineFactory.versionIfValid(entry).equals(version))
@@ -179,31 +179,31 @@ final class UvDependencyWalker {
               .toList();
     }
     if (candidates.isEmpty()) {
-      throw dependency.refuse(
+      throw dependency.error(
           "name", name + " is needed, and the lock has no such package", "run uv lock again");
     }
     return candidates;
   }
 
   private boolean matchesResolutionMarkers(TomlTableReader entry) {
-    List<Marker> forkMarkers = entry.parsedAll("resolution-markers", Marker::parse);
+    List<Marker> forkMarkers = entry.parseEach("resolution-markers", Marker::parse);
     return forkMarkers.isEmpty() || forkMarkers.stream().anyMatch(marker -> evaluate(entry, marker));
   }
 
   private static Map<String, String> source(TomlTableReader entry) {
     TomlTableReader source = entry.table("source");
-    return source.keys().stream().collect(Collectors.toMap(key -> key, source::text));
+    return source.keys().stream().collect(Collectors.toMap(key -> key, source::string));
   }
 
   private static ProjectName name(TomlTableReader entry) {
-    return entry.parsed("name", ProjectName::of);
+    return entry.parseRequired("name", ProjectName::of);
   }
 
   private static String encodeConflictItem(TomlTableReader item) {
-    ProjectName project = item.parsed("package", ProjectName::of);
+    ProjectName project = item.parseRequired("package", ProjectName::of);
     return Stream.of("extra", "group")
         .filter(item::has)
-        .map(kind -> encodeItem(kind, project, item.text(kind)))
+        .map(kind -> encodeItem(kind, project, item.string(kind)))
         .findFirst()
         .orElse(encodeItem("project", project));
   }
@@ -211,7 +211,7 @@ final class UvDependencyWalker {
   /// Encodes an extra or group as in uv's conflict markers. For example, extra `gpu` of project
   /// `app` becomes `extra-3-app-gpu`.
   private static String encodeItem(String kind, ProjectName project, String name) {
-    return encodeItem(kind, project) + "-" + ProjectName.normalise(name);
+    return encodeItem(kind, project) + "-" + ProjectName.normalize(name);
   }
 
   private static String encodeItem(String kind, ProjectName project) {

@@ -92,7 +92,7 @@ final class UvFormatAdapter implements FormatAdapter {
     @Override
     public boolean hasOverrides() {
       return Stream.of("override-dependencies", "exclude-dependencies")
-          .anyMatch(pyproject.at("tool.uv")::has);
+          .anyMatch(pyproject.tableAt("tool.uv")::has);
     }
   }
 }

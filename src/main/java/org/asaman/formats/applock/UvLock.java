@@ -40,15 +40,15 @@ record UvLock(
   record CacheKey(TomlTableReader entry, RequirementPurpose purpose) {}
 
   static UvLock of(TomlTableReader root) {
-    long version = root.numberIfAny("version").orElse(0);
+    long version = root.optionalNumber("version").orElse(0);
     if (version != 1) {
-      throw root.refuse("version", "uv.lock of format " + version + " is not known", "1 is");
+      throw root.error("version", "uv.lock of format " + version + " is not known", "1 is");
     }
     return new UvLock(
         root,
         root.tables("package"),
-        Set.copyOf(root.tableOrEmpty("manifest").parsedAll("members", ProjectName::of)),
-        root.at("manifest.dependency-groups"),
+        Set.copyOf(root.tableOrEmpty("manifest").parseEach("members", ProjectName::of)),
+        root.tableAt("manifest.dependency-groups"),
         /* isMemberSubset= */ false,
         new ConcurrentHashMap<>());
   }
@@ -70,7 +70,7 @@ record UvLock(
         && memberEntries().isEmpty()
         && rootGroups.keys().isEmpty()
         && scriptRequirements().isEmpty()) {
-      throw root.refuse("package", "no package is the project that was locked", "");
+      throw root.error("package", "no package is the project that was locked", "");
     }
     selection.requireKnownNames(root.file(), optionalGroups(), optionalExtras());
     return new UvDependencyWalker(this, markers.get(), selection)
@@ -92,7 +92,7 @@ record UvLock(
 
   @Override
   public Optional<SpecifierSet> requiresPython() {
-    return root.parsedIfAny("requires-python", SpecifierSet::parse);
+    return root.parseOptional("requires-python", SpecifierSet::parse);
   }
 
   List<TomlTableReader> memberEntries() {
@@ -108,18 +108,18 @@ record UvLock(
     Map<ProjectName, Path> folders = new TreeMap<>();
     memberEntries()
         .forEach(member ->
-            folders.put(member.parsed("name", ProjectName::of), RealPath.of(memberFolder(member))));
+            folders.put(member.parseRequired("name", ProjectName::of), RealPath.of(memberFolder(member))));
     return folders;
   }
 
   private static String sourcePath(TomlTableReader member) {
     TomlTableReader source = member.table("source");
-    return source.text(source.keys().getFirst());
+    return source.string(source.keys().getFirst());
   }
 
   Path memberFolder(TomlTableReader member) {
     TomlTableReader source = member.table("source");
-    return source.parsed(source.keys().getFirst(), Path.of(root.file())::resolveSibling);
+    return source.parseRequired(source.keys().getFirst(), Path.of(root.file())::resolveSibling);
   }
 
   boolean hasOverrides() {
@@ -140,18 +140,18 @@ record UvLock(
         .map(items ->
             items.stream()
                 .filter(item ->
-                    item.parsedIfAny("package", ProjectName::of)
+                    item.parseOptional("package", ProjectName::of)
                         .filter(memberNames::contains)
                         .isPresent())
                 .flatMap(item ->
                     Stream.concat(
                         item
-                            .textIfAny("extra")
+                            .optionalString("extra")
                             .filter(selection::hasExtra)
                             .map("--extra "::concat)
                             .stream(),
                         item
-                            .textIfAny("group")
+                            .optionalString("group")
                             .filter(selection::hasGroup)
                             .map("--group "::concat)
                             .stream()))
@@ -186,7 +186,7 @@ record UvLock(
   static List<String> extraNames(TomlTableReader project) {
     return Stream.concat(
             project.tableOrEmpty("optional-dependencies").keys().stream(),
-            project.tableOrEmpty("metadata").texts("provides-extras").stream())
+            project.tableOrEmpty("metadata").strings("provides-extras").stream())
         .toList();
   }
 
@@ -200,8 +200,8 @@ record UvLock(
     return members.isEmpty()
         ? FOLDER_SOURCE_KEYS.stream()
             .anyMatch(key ->
-                source.isText(key)
-                    && RequirementLineFactory.isOwnProjectPath(source.text(key), /* editable= */ false))
+                source.isString(key)
+                    && RequirementLineFactory.isOwnProjectPath(source.string(key), /* editable= */ false))
         : RequirementLineFactory.nameIfValid(entry).filter(members::contains).isPresent();
   }
 
@@ -216,7 +216,7 @@ record UvLock(
   }
 
   private static RequirementLine parseRequirement(TomlTableReader entry, RequirementPurpose purpose) {
-    ProjectName name = entry.parsed("name", ProjectName::of);
+    ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
     // A local folder has no wheel to verify, and no hashed archive to build from.
     if (hasFolderSource(entry)) {
@@ -225,7 +225,7 @@ record UvLock(
     if (!source.has("registry")) {
       return new DirectUrlEntry(entry, name, Optional.empty()).toRequirement(purpose);
     }
-    List<TomlTableReader> files = new ArrayList<>(entry.tableIfAny("sdist").stream().toList());
+    List<TomlTableReader> files = new ArrayList<>(entry.optionalTable("sdist").stream().toList());
     files.addAll(entry.tables("wheels"));
     if (purpose == RequirementPurpose.BUILD) {
       // uv writes no hashes for a flat index. Building such a requirement needs --no-hash.
@@ -233,17 +233,17 @@ record UvLock(
       files.removeIf(file -> sdistLacksHash || !file.has("hash"));
     }
     return RequirementLineFactory.withIndex(
-        LockedIndex.of(source.textIfAny("registry"), Optional.empty()),
+        LockedIndex.of(source.optionalString("registry"), Optional.empty()),
         RequirementLineFactory.pinnedWithFiles(
             entry, name, files, file -> requireHash(file, name), Optional.empty(), purpose));
   }
 
   private static List<Hash> requireHash(TomlTableReader file, ProjectName name) {
     if (!file.has("hash")) {
-      throw file.refuse(
+      throw file.error(
           "url", "a file of " + name + " has no hash: uv installs whatever it gets", "");
     }
-    return List.of(file.parsed("hash", Hash::parse));
+    return List.of(file.parseRequired("hash", Hash::parse));
   }
 
   /// Filters `groups` to those that `uv sync` installs by default.
@@ -252,10 +252,10 @@ record UvLock(
     List<String> defaults =
         Optional.of(pyproject)
             .filter(FileSnapshot::isRegularFile)
-            .map(file -> TomlTableReader.readSettings(file, TomlTableReader.LOCK_LIMIT).at("tool.uv"))
+            .map(file -> TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv"))
             .filter(uvSettings -> uvSettings.has("default-groups"))
             .map(uvSettings ->
-                uvSettings.textOrTexts("default-groups").stream().map(ProjectName::normalise).toList())
+                uvSettings.stringOrStrings("default-groups").stream().map(ProjectName::normalize).toList())
             .orElse(List.of("dev"));
     return groups.stream()
         .filter(group -> defaults.contains("all") || defaults.contains(group))

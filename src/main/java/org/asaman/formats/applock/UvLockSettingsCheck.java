@@ -33,7 +33,7 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
     if (!FileSnapshot.isRegularFile(pyproject)) {
       return List.of();
     }
-    TomlTableReader uvSettings = TomlTableReader.readSettings(pyproject, TomlTableReader.LOCK_LIMIT).at("tool.uv");
+    TomlTableReader uvSettings = TomlTableReader.readSettings(pyproject, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv");
     Map<String, Boolean> upToDateBySetting = new LinkedHashMap<>();
     upToDateBySetting.put("requires-python", matchesRequiresPython());
     upToDateBySetting.put("workspace", workspaceFolders.stream().allMatch(this::isMemberLockedOrIgnored));
@@ -44,8 +44,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
     upToDateBySetting.put("environments", uvSettings.has("environments") || !lock.root().has("supported-markers"));
     upToDateBySetting.put(
         "resolution",
-        uvSettings.textIfAny("resolution")
-            .map(lock.root().at("options").textIfAny("resolution-mode").orElse("highest")::equals)
+        uvSettings.optionalString("resolution")
+            .map(lock.root().tableAt("options").optionalString("resolution-mode").orElse("highest")::equals)
             .orElse(true));
     // A lock without member metadata was written with --preview. It omits settings that did not
     // affect the resolution, so those cannot be compared.
@@ -55,9 +55,9 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
       upToDateBySetting.put("override-dependencies", matchesRequirements(uvSettings, "override-dependencies", "overrides"));
       upToDateBySetting.put(
           "exclude-dependencies",
-          Set.copyOf(uvSettings.parsedAll("exclude-dependencies", ProjectName::of))
+          Set.copyOf(uvSettings.parseEach("exclude-dependencies", ProjectName::of))
               .equals(
-                  Set.copyOf(lock.root().at("manifest").parsedAll("excludes", ProjectName::of))));
+                  Set.copyOf(lock.root().tableAt("manifest").parseEach("excludes", ProjectName::of))));
     }
     return upToDateBySetting.entrySet().stream()
         .filter(check -> !check.getValue())
@@ -77,8 +77,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
             .flatMap(member ->
                 member
                     .root()
-                    .at("project")
-                    .parsedIfAny("requires-python", SpecifierSet::parse)
+                    .tableAt("project")
+                    .parseOptional("requires-python", SpecifierSet::parse)
                     .stream())
             .reduce(SpecifierSet::and);
     // Members may be missing, as in an early Docker layer that has only the root's pyproject.toml.
@@ -95,7 +95,7 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
     return lock.memberFolders().containsValue(RealPath.of(folder))
         || PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder))
             .filter(member ->
-                member.root().has("project") && !member.root().at("tool.uv").has("managed"))
+                member.root().has("project") && !member.root().tableAt("tool.uv").has("managed"))
             .isEmpty();
   }
 
@@ -114,8 +114,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
             Stream.of("extra", "group")
                 .flatMap(kind ->
                     item
-                        .textIfAny(kind)
-                        .map(name -> kind + " " + ProjectName.normalise(name))
+                        .optionalString(kind)
+                        .map(name -> kind + " " + ProjectName.normalize(name))
                         .stream()))
         .collect(Collectors.toSet());
   }
@@ -131,21 +131,21 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
             .filter(name -> sources.isTable(name) && isDirectDependency(ProjectName.of(name)))
             .allMatch(name ->
                 entries.getOrDefault(ProjectName.of(name), List.of()).stream()
-                    .anyMatch(entry -> matchesSource(entry.at("source"), sources.table(name), uvSettings)));
+                    .anyMatch(entry -> matchesSource(entry.tableAt("source"), sources.table(name), uvSettings)));
   }
 
   private static boolean matchesSource(TomlTableReader lockedSource, TomlTableReader declaredSource, TomlTableReader uvSettings) {
     if (declaredSource.has("git")) {
       String gitUrl =
-          URLDecoder.decode(lockedSource.textIfAny("git").orElse("").replace("+", "%2B"), UTF_8);
+          URLDecoder.decode(lockedSource.optionalString("git").orElse("").replace("+", "%2B"), UTF_8);
       return lockedSource.has("git")
           && Stream.of("tag", "branch", "rev")
-              .flatMap(key -> declaredSource.textIfAny(key).stream())
+              .flatMap(key -> declaredSource.optionalString(key).stream())
               .allMatch(reference -> gitUrl.contains("=" + reference + "#"));
     }
     return declaredSource.has("marker")
         || findIndexUrl(declaredSource, uvSettings)
-            .map(url -> url.equals(normalizeUrl(lockedSource.textIfAny("registry").orElse(""))))
+            .map(url -> url.equals(normalizeUrl(lockedSource.optionalString("registry").orElse(""))))
             .orElse(true);
   }
 
@@ -155,15 +155,15 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
     TomlTableReader sources = uvSettings.tableOrEmpty("sources");
     return lock.memberEntries().size() > 1
         || lock.memberEntries().stream()
-            .map(project -> project.at("metadata"))
+            .map(project -> project.tableAt("metadata"))
             .flatMap(metadata ->
                 Stream.concat(
                     metadata.tables("requires-dist").stream(),
-                    metadata.at("requires-dev").keys().stream()
-                        .flatMap(group -> metadata.at("requires-dev").tables(group).stream())))
+                    metadata.tableAt("requires-dev").keys().stream()
+                        .flatMap(group -> metadata.tableAt("requires-dev").tables(group).stream())))
             .filter(requirement -> requirement.has("index"))
             .allMatch(requirement ->
-                PyprojectDependencies.matchingKeys(sources, requirement.text("name")).stream()
+                PyprojectDependencies.matchingKeys(sources, requirement.string("name")).stream()
                     .flatMap(name ->
                         sources.isTable(name)
                             ? Stream.of(sources.table(name))
@@ -171,7 +171,7 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
                     .anyMatch(source ->
                         source.has("index")
                             && findIndexUrl(source, uvSettings)
-                                .map(normalizeUrl(requirement.text("index"))::equals)
+                                .map(normalizeUrl(requirement.string("index"))::equals)
                                 .orElse(true)));
   }
 
@@ -180,8 +180,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
   private static Optional<String> findIndexUrl(TomlTableReader source, TomlTableReader uvSettings) {
     return uvSettings.tables("index").stream()
         .filter(index ->
-            source.has("index") && index.textIfAny("name").equals(source.textIfAny("index")))
-        .map(index -> normalizeUrl(index.text("url")))
+            source.has("index") && index.optionalString("name").equals(source.optionalString("index")))
+        .map(index -> normalizeUrl(index.string("url")))
         .filter(url -> url.matches("https?://[^@$]*"))
         .findFirst();
   }
@@ -199,8 +199,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
   }
 
   private boolean matchesRequirements(TomlTableReader uvSettings, String setting, String manifestKey) {
-    Set<UvRequirement> declaredRequirements = UvRequirement.fromDeclared("", uvSettings.parsedAll(setting, Requirement::parse), markers);
-    Set<UvRequirement> lockedRequirements = UvRequirement.fromLocked("", lock.root().at("manifest").tables(manifestKey), markers);
+    Set<UvRequirement> declaredRequirements = UvRequirement.fromDeclared("", uvSettings.parseEach(setting, Requirement::parse), markers);
+    Set<UvRequirement> lockedRequirements = UvRequirement.fromLocked("", lock.root().tableAt("manifest").tables(manifestKey), markers);
     return declaredRequirements.stream().allMatch(requirement -> lockedRequirements.stream().anyMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
         && lockedRequirements.stream().allMatch(lockedRequirement -> declaredRequirements.stream().anyMatch(lockedRequirement::matches));
   }

@@ -30,7 +30,7 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
     compare(
         UvRequirement.fromLocked("", lock.scriptRequirements(), lockCheck.markers()),
         UvRequirement.fromDeclared(
-            "", script.metadata().parsedAll("dependencies", Requirement::parse), lockCheck.markers()));
+            "", script.metadata().parseEach("dependencies", Requirement::parse), lockCheck.markers()));
   }
 
   /// Compares each workspace member's `pyproject.toml` with the requirements that uv recorded for
@@ -52,7 +52,7 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
                 Set<UvRequirement> declaredRequirements = UvRequirement.fromDeclared(project.root(), lockCheck.markers());
                 // Skip groups, because uv adds markers in the lock for a group with its own
                 // requires-python.
-                if (project.root().at("tool.uv").has("dependency-groups")) {
+                if (project.root().tableAt("tool.uv").has("dependency-groups")) {
                   lockedRequirements.removeIf(UvRequirement::isInGroup);
                   declaredRequirements.removeIf(UvRequirement::isInGroup);
                 }
@@ -84,7 +84,7 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
     for (UvRequirement requirement : UvRequirement.fromDeclared(project.root(), lockCheck.markers())) {
       ProjectName name = requirement.projectName();
       declaredNames.add(name.value());
-      if (lockedDependencies.stream().anyMatch(entry -> entry.text("name").equals(name.value()))) {
+      if (lockedDependencies.stream().anyMatch(entry -> entry.string("name").equals(name.value()))) {
         if (!lock.hasOverrides()) {
           lockCheck.checkLockedVersion(name, requirement.specifier()::contains);
         }
@@ -95,7 +95,7 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
     }
     lockedDependencies.stream()
         .filter(entry -> !entry.has("marker"))
-        .map(entry -> entry.text("name"))
+        .map(entry -> entry.string("name"))
         .filter(name -> !declaredNames.contains(name))
         .forEach(lockCheck::addUnneeded);
   }

@@ -51,22 +51,22 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
     Set<UvRequirement> result = new LinkedHashSet<>();
     BiConsumer<String, List<Requirement>> addSection =
         (section, requirements) -> result.addAll(fromDeclared(section, requirements, markers));
-    TomlTableReader extras = pyproject.at("project.optional-dependencies");
+    TomlTableReader extras = pyproject.tableAt("project.optional-dependencies");
     TomlTableReader groups = pyproject.tableOrEmpty("dependency-groups");
-    addSection.accept("", pyproject.at("project").parsedAll("dependencies", Requirement::parse));
+    addSection.accept("", pyproject.tableAt("project").parseEach("dependencies", Requirement::parse));
     addSection.accept(
-        "group dev", pyproject.at("tool.uv").parsedAll("dev-dependencies", Requirement::parse));
+        "group dev", pyproject.tableAt("tool.uv").parseEach("dev-dependencies", Requirement::parse));
     extras
         .keys()
         .forEach(name ->
             addSection.accept(
-                "extra " + ProjectName.normalise(name),
-                extras.parsedAll(name, Requirement::parse)));
+                "extra " + ProjectName.normalize(name),
+                extras.parseEach(name, Requirement::parse)));
     groups
         .keys()
         .forEach(name ->
             addSection.accept(
-                "group " + ProjectName.normalise(name), expandGroup(groups, name, new HashSet<>())));
+                "group " + ProjectName.normalize(name), expandGroup(groups, name, new HashSet<>())));
     return result;
   }
 
@@ -78,14 +78,14 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
   }
 
   private static List<Requirement> expandGroup(TomlTableReader groups, String name, Set<String> visitedGroups) {
-    return PyprojectDependencies.matchingKeys(groups, ProjectName.normalise(name)).stream()
+    return PyprojectDependencies.matchingKeys(groups, ProjectName.normalize(name)).stream()
         .filter(visitedGroups::add)
         .flatMap(key ->
             groups
-                .textsAndTables(
+                .mapStringsAndTables(
                     key,
-                    text -> List.of(groups.parse(key, text, Requirement::parse)),
-                    include -> expandGroup(groups, include.text("include-group"), visitedGroups))
+                    text -> List.of(groups.parseValue(key, text, Requirement::parse)),
+                    include -> expandGroup(groups, include.string("include-group"), visitedGroups))
                 .stream())
         .flatMap(List::stream)
         .toList();
@@ -95,9 +95,9 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
     Set<UvRequirement> result = new LinkedHashSet<>();
     BiConsumer<String, List<TomlTableReader>> addSection =
         (section, entries) -> result.addAll(fromLocked(section, entries, markers));
-    addSection.accept("", member.at("metadata").tables("requires-dist"));
+    addSection.accept("", member.tableAt("metadata").tables("requires-dist"));
     for (TomlTableReader groups :
-        List.of(member.at("metadata.requires-dev"), member.at("metadata.dependency-groups"))) {
+        List.of(member.tableAt("metadata.requires-dev"), member.tableAt("metadata.dependency-groups"))) {
       groups.keys().forEach(name -> addSection.accept("group " + name, groups.tables(name)));
     }
     return result;
@@ -108,10 +108,10 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
     for (TomlTableReader entry : entries) {
       Requirement requirement =
           new Requirement(
-              entry.parsed("name", ProjectName::of),
-              new TreeSet<>(entry.texts("extras")),
-              entry.parsedIfAny("specifier", SpecifierSet::parse).orElse(SpecifierSet.ANY),
-              entry.parsedIfAny("marker", Marker::parse),
+              entry.parseRequired("name", ProjectName::of),
+              new TreeSet<>(entry.strings("extras")),
+              entry.parseOptional("specifier", SpecifierSet::parse).orElse(SpecifierSet.ANY),
+              entry.parseOptional("marker", Marker::parse),
               Optional.empty());
       result.addAll(
           normalize(
@@ -126,7 +126,7 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
 
   private static List<UvRequirement> normalize(
       String section, Requirement requirement, boolean withVersions, Map<String, String> markers) {
-    if (requirement.marker().filter(Marker::ordersText).isPresent()) {
+    if (requirement.marker().filter(Marker::hasInvalidVersionOrdering).isPresent()) {
       throw new IllegalArgumentException("uv leaves this condition out of its lock: " + requirement);
     }
     String name =
@@ -134,7 +134,7 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
             + (requirement.extras().isEmpty()
                 ? ""
                 : requirement.extras().stream()
-                    .map(ProjectName::normalise)
+                    .map(ProjectName::normalize)
                     .sorted()
                     .collect(Collectors.joining(",", "[", "]")));
     Optional<Set<String>> versionClauses =

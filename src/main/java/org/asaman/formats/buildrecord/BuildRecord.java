@@ -218,7 +218,7 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
     } catch (JacksonException e) {
       throw new AsamanException(refused(file, "is not a build record"), e);
     } catch (IOException e) {
-      throw new AsamanException(refused(file, "cannot be read (" + ProblemFormatter.why(e) + ")"), e);
+      throw new AsamanException(refused(file, "cannot be read (" + ProblemFormatter.describe(e) + ")"), e);
     }
   }
 

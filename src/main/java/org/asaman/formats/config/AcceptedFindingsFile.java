@@ -74,7 +74,7 @@ public final class AcceptedFindingsFile {
     return new AcceptedFindingsFile(
         file.toString(),
         Files.exists(file, LinkOption.NOFOLLOW_LINKS)
-            ? TomlTableReader.text(
+            ? TomlTableReader.readText(
                 file,
                 MAX_FILE_BYTES,
                 Files.exists(file)
@@ -90,19 +90,19 @@ public final class AcceptedFindingsFile {
     List<String> lines =
         text.lines().map(line -> HEADING_PATTERN.matcher(line).matches() ? "" : line).toList();
     TomlTableReader root = parse(file, text, lines);
-    if (root.numberIfAny("version").orElse(0) != FORMAT_VERSION) {
-      throw root.refuse(
+    if (root.optionalNumber("version").orElse(0) != FORMAT_VERSION) {
+      throw root.error(
           "version",
           "this asaman reads only version = " + FORMAT_VERSION,
           "upgrade asaman if the file is newer");
     }
-    root.allowOnly("version accepted", "");
+    root.rejectUnknownKeys("version accepted", "");
     TomlTableReader acceptedTable = root.tableOrEmpty("accepted");
     NavigableMap<Integer, AcceptedFinding> findingsByLine = new TreeMap<>();
     for (String key : acceptedTable.keys()) {
       for (TomlTableReader table : acceptedTable.tables(key)) {
         if (!lines.get(table.line() - 1).strip().startsWith("[[")) {
-          throw acceptedTable.refuse(
+          throw acceptedTable.error(
               key, "a decision needs a table of its own", "start it with [[accepted." + key + "]]");
         }
         findingsByLine.put(table.line() - 1, parseFinding(parseProjectName(acceptedTable, key), table));
@@ -138,7 +138,7 @@ public final class AcceptedFindingsFile {
               .findFirst()
               .orElseThrow(() -> e);
       throw new AsamanException(
-          new Problem.BadPlace(
+          new Problem.InvalidInput(
               file,
               line + 1,
               0,
@@ -159,7 +159,7 @@ public final class AcceptedFindingsFile {
   }
 
   private static ProjectName parseProjectName(TomlTableReader acceptedTable, String key) {
-    return ExceptionTranslator.parse(() -> ProjectName.of(key), reason -> acceptedTable.refuse(key, reason, ""));
+    return ExceptionTranslator.parse(() -> ProjectName.of(key), reason -> acceptedTable.error(key, reason, ""));
   }
 
   /// Returns the index just past the last line before `nextTableLine` that is neither blank nor a
@@ -179,30 +179,30 @@ public final class AcceptedFindingsFile {
   private static AcceptedFinding parseFinding(ProjectName name, TomlTableReader table) {
     AcceptedFinding.Subject subject;
     if (table.has("cause")) {
-      table.allowOnly("cause detail sha256 check seen-in reason", "");
+      table.rejectUnknownKeys("cause detail sha256 check seen-in reason", "");
       subject =
           new AcceptedFinding.Cause(
-              table.text("cause"),
-              table.textIfAny("detail").orElse(""),
-              table.parsedIfAny("sha256", text -> parseHash(text, "")).orElse(""));
+              table.string("cause"),
+              table.optionalString("detail").orElse(""),
+              table.parseOptional("sha256", text -> parseHash(text, "")).orElse(""));
     } else if (table.has("paths")) {
-      table.allowOnly("paths check seen-in reason", "");
-      subject = new AcceptedFinding.Paths(table.parsed("paths", PathPattern::new));
+      table.rejectUnknownKeys("paths check seen-in reason", "");
+      subject = new AcceptedFinding.Paths(table.parseRequired("paths", PathPattern::new));
     } else {
-      table.allowOnly("path sha256 source check seen-in reason", "");
+      table.rejectUnknownKeys("path sha256 source check seen-in reason", "");
       subject =
           new AcceptedFinding.File(
-              table.text("path"),
-              table.parsed("sha256", text -> parseHash(text, ABSENT_FROM_RELEASE)),
-              table.parsed("source", text -> parseHash(text, ABSENT_FROM_SOURCE)));
+              table.string("path"),
+              table.parseRequired("sha256", text -> parseHash(text, ABSENT_FROM_RELEASE)),
+              table.parseRequired("source", text -> parseHash(text, ABSENT_FROM_SOURCE)));
     }
 
     return new AcceptedFinding(
         name,
-        table.parsed("check", text -> ConfigReader.parseChoice(text, List.of(AcceptedFinding.Check.values()))),
+        table.parseRequired("check", text -> ConfigReader.parseChoice(text, List.of(AcceptedFinding.Check.values()))),
         subject,
-        table.textIfAny("seen-in").orElse(""),
-        table.parsed("reason", VerifyConfigReader::validateReason));
+        table.optionalString("seen-in").orElse(""),
+        table.parseRequired("reason", VerifyConfigReader::validateReason));
   }
 
   /// Validates a hash, and returns an empty string for `absentKeyword`. A 40-digit git object ID is
@@ -282,7 +282,7 @@ public final class AcceptedFindingsFile {
             Stream.of("[[accepted." + TomlLiterals.key(finding.name().value()) + "]]"),
             fields.entrySet().stream()
                 .filter(field -> !field.getValue().isEmpty())
-                .map(field -> field.getKey() + " = " + TomlLiterals.visible(field.getValue())))
+                .map(field -> field.getKey() + " = " + TomlLiterals.printableString(field.getValue())))
         .toList();
   }
 }

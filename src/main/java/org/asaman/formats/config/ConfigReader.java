@@ -78,11 +78,11 @@ public record ConfigReader(Path folder) {
     Path folder = Optional.ofNullable(requirements.getParent()).orElse(Path.of(""));
     Optional<InlineScript> script =
         InlineScript.readForLock(requirements)
-            .filter(candidate -> candidate.metadata().at("tool").has("asaman"));
+            .filter(candidate -> candidate.metadata().tableAt("tool").has("asaman"));
     if (script.isPresent()) {
       ownershipCheck.accept(script.get().file());
       Config inlineConfig =
-          new ConfigReader(folder).read(script.get().metadata().at("tool.asaman"), TOP_LEVEL_KEYS);
+          new ConfigReader(folder).read(script.get().metadata().tableAt("tool.asaman"), TOP_LEVEL_KEYS);
       return inlineConfig.withOptionsAndSyncTables(
           inlineConfig.options(), readSyncProject(requirements, ownershipCheck).map(Config::syncTables).orElse(List.of()));
     }
@@ -110,8 +110,8 @@ public record ConfigReader(Path folder) {
     Optional<TomlTableReader> pyprojectTable =
         mayContainSettings(pyproject, ownershipCheck)
             ? TomlTableReader.readSettings(pyproject, MAX_FILE_BYTES)
-                .tableIfAny("tool")
-                .flatMap(toolTable -> toolTable.tableIfAny("asaman"))
+                .optionalTable("tool")
+                .flatMap(toolTable -> toolTable.optionalTable("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
     if (!Files.exists(FileSnapshot.track(asamanToml), LinkOption.NOFOLLOW_LINKS)) {
@@ -120,7 +120,7 @@ public record ConfigReader(Path folder) {
     }
     if (pyprojectTable.isPresent()) {
       throw new AsamanException(
-          new Problem.BadPlace(
+          new Problem.InvalidInput(
               pyproject.toString(),
               pyprojectTable.get().line(),
               0,
@@ -138,7 +138,7 @@ public record ConfigReader(Path folder) {
     TomlTableReader root = TomlTableReader.parse(file.toString(), text, "");
     return file.endsWith(ASAMAN_TOML)
         ? reader.read(root, TOP_LEVEL_KEYS)
-        : reader.read(root.at("tool.asaman"), PYPROJECT_KEYS);
+        : reader.read(root.tableAt("tool.asaman"), PYPROJECT_KEYS);
   }
 
   /// Returns true if a `pyproject.toml` must be parsed for settings. A file that never mentions
@@ -159,7 +159,7 @@ public record ConfigReader(Path folder) {
   }
 
   private Config read(TomlTableReader table, String allowedKeys) {
-    table.allowOnly(allowedKeys, "");
+    table.rejectUnknownKeys(allowedKeys, "");
     TomlTableReader packages = table.tableOrEmpty("packages");
     TomlTableReader sync = table.tableOrEmpty("sync");
     return new Config(
@@ -167,16 +167,16 @@ public record ConfigReader(Path folder) {
         packages.keys().stream()
             .map(key -> parsePackageEntry(packages, key, PackageSettings.keys(_ -> true)))
             .toList(),
-        new TreeSet<>(table.parsedAll("seed", ProjectName::of)),
-        new TreeSet<>(table.parsedAll("allow-binary", ProjectName::of)),
-        new TreeSet<>(table.parsedAll("only-binary", ProjectName::of)),
+        new TreeSet<>(table.parseEach("seed", ProjectName::of)),
+        new TreeSet<>(table.parseEach("allow-binary", ProjectName::of)),
+        new TreeSet<>(table.parseEach("only-binary", ProjectName::of)),
         table
-            .tableIfAny("verify")
+            .optionalTable("verify")
             .map(new VerifyConfigReader(folder)::read)
             .orElse(VerifyConfig.NONE),
-        table.tableIfAny("trust").map(this::parseTrust),
+        table.optionalTable("trust").map(this::parseTrust),
         Stream.concat(parseOptions(table).stream(), parsePythonOption(table).stream()).toList(),
-        table.tableIfAny("remote").map(this::parseRemote),
+        table.optionalTable("remote").map(this::parseRemote),
         sync.keys().stream()
             .map(name -> SyncTable.read(folder, sync, name, this::parseOptions))
             .toList());
@@ -185,14 +185,14 @@ public record ConfigReader(Path folder) {
   private List<String> parseOptions(TomlTableReader table) {
     List<String> options = new ArrayList<>();
     Optional<String> _ =
-        table.parsedIfAny("build-deps", text -> parseChoice(text, List.of("binary", "source")));
-    Optional<String> _ = table.parsedIfAny("build-tag", ConfigReader::validateProjectBuildTag);
+        table.parseOptional("build-deps", text -> parseChoice(text, List.of("binary", "source")));
+    Optional<String> _ = table.parseOptional("build-tag", ConfigReader::validateProjectBuildTag);
     Stream.of(STRING_OPTIONS.split(" "))
         .filter(table::has)
-        .forEach(key -> options.add("--" + key + "=" + table.text(key)));
+        .forEach(key -> options.add("--" + key + "=" + table.string(key)));
     Stream.of(PATH_OPTIONS.split(" "))
         .filter(table::has)
-        .flatMap(key -> table.textOrTexts(key).stream().map(text -> "--" + key + "=" + resolveUrlOrPath(text)))
+        .flatMap(key -> table.stringOrStrings(key).stream().map(text -> "--" + key + "=" + resolveUrlOrPath(text)))
         .forEach(options::add);
     Stream.of(BOOLEAN_OPTIONS.split(" ")).filter(table::isTrue).forEach(key -> options.add("--" + key));
     parseTimeout(table).ifPresent(timeout -> options.add("--timeout=" + timeout.toSeconds()));
@@ -208,9 +208,9 @@ public record ConfigReader(Path folder) {
   }
 
   private static Optional<String> parsePythonOption(TomlTableReader table) {
-    Optional<String> python = table.textIfAny("python");
+    Optional<String> python = table.optionalString("python");
     if (python.isPresent() && !python.get().matches("[A-Za-z0-9.]+")) {
-      throw table.refuse(
+      throw table.error(
           "python", "'" + python.get() + "' is not the name of a program", "write python3.12");
     }
     return python.map("--python="::concat);
@@ -222,21 +222,21 @@ public record ConfigReader(Path folder) {
   }
 
   private TrustConfig parseTrust(TomlTableReader table) {
-    table.allowOnly("quorum builder", "");
+    table.rejectUnknownKeys("quorum builder", "");
     List<TrustConfig.TrustedBuilder> builders = new ArrayList<>();
     Set<String> seenNamesAndKeys = new HashSet<>();
     for (TomlTableReader builderTable : table.tables("builder")) {
       boolean revoked = builderTable.isTrue("revoked");
       TrustConfig.TrustedBuilder builder = parseBuilder(builderTable, revoked);
       if (!revoked && !seenNamesAndKeys.add(builder.name())) {
-        throw builderTable.refuse(
+        throw builderTable.error(
             "name",
             "there are two builders '" + builder.name() + "'",
             "write the keys of one builder as a list");
       }
       for (VerifyingKey key : builder.keys()) {
         if (!seenNamesAndKeys.add(key.toString())) {
-          throw builderTable.refuse("key", "another builder has the same key", "one key counts once");
+          throw builderTable.error("key", "another builder has the same key", "one key counts once");
         }
       }
       if (!revoked) {
@@ -246,12 +246,12 @@ public record ConfigReader(Path folder) {
     int maxQuorum = builders.size() + 1; // A local rebuild also counts toward the quorum.
     long quorum =
         table
-            .numberIfAny("quorum")
+            .optionalNumber("quorum")
             .orElseThrow(() ->
-                table.refuse(
+                table.error(
                     "quorum", "'quorum' is missing", "it says how many builders must agree"));
     if (quorum < 1 || quorum > maxQuorum) {
-      throw table.refuse(
+      throw table.error(
           "quorum",
           "'quorum' must be a number from 1 to " + maxQuorum,
           "it says how many builders must agree");
@@ -260,34 +260,34 @@ public record ConfigReader(Path folder) {
   }
 
   private TrustConfig.TrustedBuilder parseBuilder(TomlTableReader table, boolean revoked) {
-    table.allowOnly("name key evidence format from until projects revoked", "");
+    table.rejectUnknownKeys("name key evidence format from until projects revoked", "");
     List<VerifyingKey> keys = new ArrayList<>();
-    for (String line : table.textOrTexts("key")) {
+    for (String line : table.stringOrStrings("key")) {
       try {
         keys.add(VerifyingKey.parse(line));
       } catch (IllegalArgumentException e) {
-        throw table.refuse("key", "'key': " + e.getMessage(), "ask the builder for the line");
+        throw table.error("key", "'key': " + e.getMessage(), "ask the builder for the line");
       }
     }
     if (keys.isEmpty()) {
-      throw table.refuse("key", "has no 'key'", "ask the builder for what asaman key show prints");
+      throw table.error("key", "has no 'key'", "ask the builder for what asaman key show prints");
     }
     return new TrustConfig.TrustedBuilder(
-        table.parsed("name", ConfigReader::validateBuilderName),
+        table.parseRequired("name", ConfigReader::validateBuilderName),
         keys,
         revoked ? "" : parseEvidenceLocation(table),
         table
-            .parsedIfAny("format", text -> parseChoice(text, List.of("asaman", "oss-rebuild")))
+            .parseOptional("format", text -> parseChoice(text, List.of("asaman", "oss-rebuild")))
             .filter("oss-rebuild"::equals)
             .isPresent(),
-        table.instantIfAny("from"),
-        table.instantIfAny("until"),
-        Set.copyOf(table.parsedAll("projects", ProjectName::of)));
+        table.optionalInstant("from"),
+        table.optionalInstant("until"),
+        Set.copyOf(table.parseEach("projects", ProjectName::of)));
   }
 
   private String parseEvidenceLocation(TomlTableReader table) {
-    String text = table.text("evidence");
-    return text.contains("://") ? table.address("evidence").toString() : resolveUrlOrPath(text);
+    String text = table.string("evidence");
+    return text.contains("://") ? table.httpUrl("evidence").toString() : resolveUrlOrPath(text);
   }
 
   private static String validateBuilderName(String text) {
@@ -310,24 +310,24 @@ public record ConfigReader(Path folder) {
   }
 
   private RemoteConfig parseRemote(TomlTableReader table) {
-    table.allowOnly("address cache headers properties ca cert key jobs", "");
+    table.rejectUnknownKeys("address cache headers properties ca cert key jobs", "");
     if (table.has("address") == table.has("cache")) {
-      throw table.refuse("address", "a server has either an 'address' or a 'cache'", "");
+      throw table.error("address", "a server has either an 'address' or a 'cache'", "");
     }
     return new RemoteConfig(
         table.file() + ":" + table.line(),
-        table.textIfAny("address"),
-        table.textIfAny("cache"),
+        table.optionalString("address"),
+        table.optionalString("cache"),
         parseStringMap(table, "headers"),
         parseStringMap(table, "properties"),
-        table.parsedIfAny("ca", this::resolvePath),
-        table.parsedIfAny("cert", this::resolvePath),
-        table.parsedIfAny("key", this::resolvePath),
-        table.numberIfAny("jobs"));
+        table.parseOptional("ca", this::resolvePath),
+        table.parseOptional("cert", this::resolvePath),
+        table.parseOptional("key", this::resolvePath),
+        table.optionalNumber("jobs"));
   }
 
   private static SortedMap<String, String> parseStringMap(TomlTableReader table, String key) {
-    return new TreeMap<>(table.tableOrEmpty(key).pairs());
+    return new TreeMap<>(table.tableOrEmpty(key).toStringMap());
   }
 
   /// Parses one `[packages.NAME]` table.
@@ -338,15 +338,15 @@ public record ConfigReader(Path folder) {
     try {
       requirement = Requirement.parse(key);
     } catch (IllegalArgumentException e) {
-      throw packages.refuse(
+      throw packages.error(
           key, String.valueOf(e.getMessage()), "write [packages.NAME] or [packages.\"NAME==1.0\"]");
     }
     if (!requirement.extras().isEmpty() || requirement.marker().isPresent() || requirement.url().isPresent()) {
-      throw packages.refuse(
+      throw packages.error(
           key, "'" + key + "' has more than a name and versions", "write [packages.\"NAME==1.0\"]");
     }
     TomlTableReader table = packages.table(key);
-    table.allowOnly(allowedKeys, "");
+    table.rejectUnknownKeys(allowedKeys, "");
     return new Config.PackageEntry(requirement.name(), requirement.specifier(), new PackageTable(table, this).parse());
   }
 
@@ -366,12 +366,12 @@ public record ConfigReader(Path folder) {
   }
 
   static Optional<Duration> parseTimeout(TomlTableReader table) {
-    OptionalLong seconds = table.numberIfAny("timeout");
+    OptionalLong seconds = table.optionalNumber("timeout");
     if (seconds.isEmpty()) {
       return Optional.empty();
     }
     if (seconds.getAsLong() < 1 || seconds.getAsLong() > MAX_TIMEOUT_SECONDS) {
-      throw table.refuse("timeout", "'timeout' is not between 1 and " + MAX_TIMEOUT_SECONDS, "");
+      throw table.error("timeout", "'timeout' is not between 1 and " + MAX_TIMEOUT_SECONDS, "");
     }
     return Optional.of(Duration.ofSeconds(seconds.getAsLong()));
   }

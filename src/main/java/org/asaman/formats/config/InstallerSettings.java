@@ -90,7 +90,7 @@ public record InstallerSettings(List<Setting> entries) {
       return switch (kind) {
         case BUILD_CONSTRAINT_DEPENDENCIES, EXTRA_BUILD_DEPENDENCIES, NO_BINARY_PACKAGE -> value;
         case EXTRA_BUILD_VARIABLES, CONFIG_SETTINGS_PACKAGE -> pairKey(value);
-        case EXCLUDE_NEWER_PACKAGE -> ProjectName.normalise(pairKey(value));
+        case EXCLUDE_NEWER_PACKAGE -> ProjectName.normalize(pairKey(value));
         case EXCLUDE_NEWER -> "";
       };
     }

@@ -210,7 +210,7 @@ public record PackageConfig(
             .with(PackageSettings.CONFIG_SETTINGS, new TreeMap<>(line.configSettings()))
             .with(
                 PackageSettings.DIRECTORY,
-                line.target() instanceof RequirementTarget.Git git ? git.source().directory() : ""));
+                line.target() instanceof RequirementTarget.Git git ? git.source().subdirectory() : ""));
   }
 
   PackageConfig withAutoBuildTag(boolean enabled) {

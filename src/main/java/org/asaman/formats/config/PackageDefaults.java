@@ -51,11 +51,11 @@ public final class PackageDefaults {
       TomlTableReader packages = TomlTableReader.parse("asaman's defaults", text, "").tableOrEmpty("packages");
       for (String key : packages.keys()) {
         TomlTableReader table = packages.table(key);
-        if (!table.has("platform") || table.text("platform").equals(platform)) {
+        if (!table.has("platform") || table.string("platform").equals(platform)) {
           defaults.add(
               new DefaultEntry(
                   reader.parsePackageEntry(packages, key, ALLOWED_KEYS),
-                  table.text("reason"),
+                  table.string("reason"),
                   table.isTrue("together")));
         }
       }

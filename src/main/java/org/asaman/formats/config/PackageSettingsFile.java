@@ -39,9 +39,9 @@ public record PackageSettingsFile(String path, boolean hasTable) {
     suggestion
         .lists()
         .forEach((setting, newValues) ->
-            changes.put(setting.key(), new TomlEdit.Change.Elements(newValues, comment)));
+            changes.put(setting.key(), new TomlEdit.Change.AppendElements(newValues, comment)));
     if (!suggestion.environment().isEmpty()) {
-      changes.put("environment", new TomlEdit.Change.Keys(suggestion.environment(), comment));
+      changes.put("environment", new TomlEdit.Change.SetKeys(suggestion.environment(), comment));
     }
     return new TomlEdit(keyPath("packages", suggestion.packages()), changes);
   }
@@ -63,7 +63,7 @@ public record PackageSettingsFile(String path, boolean hasTable) {
 
   public String formatHint(SuggestedBuildSettings suggestion) {
     return formatSnippet(
-        toEdit(suggestion).lines().stream()
+        toEdit(suggestion).previewLines().stream()
             .filter(line -> !line.startsWith("#"))
             .collect(Collectors.joining("\n")));
   }

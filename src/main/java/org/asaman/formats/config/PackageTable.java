@@ -37,18 +37,18 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
 
   /// Validates requirements, and returns them as they are written.
   List<String> parseRequirements(String key) {
-    List<Requirement> _ = toml.parsedAll(key, Requirement::parse);
-    return toml.texts(key);
+    List<Requirement> _ = toml.parseEach(key, Requirement::parse);
+    return toml.strings(key);
   }
 
   SortedMap<String, String> parseEnvironment(String key) {
     TomlTableReader variables = toml.tableOrEmpty(key);
-    SortedMap<String, String> environment = new TreeMap<>(variables.pairs());
+    SortedMap<String, String> environment = new TreeMap<>(variables.toStringMap());
     environment.forEach((name, value) -> {
       try {
         ConfigReader.validateVariable(name, value);
       } catch (IllegalArgumentException e) {
-        throw variables.refuse(name, String.valueOf(e.getMessage()), "leave it out");
+        throw variables.error(name, String.valueOf(e.getMessage()), "leave it out");
       }
     });
     return environment;
@@ -57,23 +57,23 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
   SortedMap<String, List<String>> parseConfigSettings(String key) {
     TomlTableReader values = toml.tableOrEmpty(key);
     SortedMap<String, List<String>> settings = new TreeMap<>();
-    values.keys().forEach(name -> settings.put(name, values.textOrTexts(name)));
+    values.keys().forEach(name -> settings.put(name, values.stringOrStrings(name)));
     return settings;
   }
 
   List<PackageConfig.Patch> parsePatches(String key) {
-    return toml.parsedAll(key, this::readPatch);
+    return toml.parseEach(key, this::readPatch);
   }
 
   private PackageConfig.Patch readPatch(String name) {
     Path file = reader.resolvePath(name);
     try {
       if (!Files.isRegularFile(file) || Files.size(file) > MAX_PATCH_BYTES) {
-        throw toml.refuse("patches", "'" + name + "' is not a file that can be a patch", "");
+        throw toml.error("patches", "'" + name + "' is not a file that can be a patch", "");
       }
       return new PackageConfig.Patch(name, file, Digest.of(PackageConfig.Patch.read(file)));
     } catch (IOException e) {
-      throw toml.refuse("patches", "'" + name + "' cannot be read (" + ProblemFormatter.why(e) + ")", "");
+      throw toml.error("patches", "'" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")", "");
     }
   }
 
@@ -82,14 +82,14 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
   }
 
   private PackageConfig.ExtraSource parseSource(TomlTableReader table) {
-    table.allowOnly("to url path hashes unpack", "");
+    table.rejectUnknownKeys("to url path hashes unpack", "");
     if (table.has("url") == table.has("path")) {
-      throw table.refuse("url", "a source has either a 'url' or a 'path'", "");
+      throw table.error("url", "a source has either a 'url' or a 'path'", "");
     }
-    URI url = table.has("url") ? table.address("url") : table.parsed("path", reader::resolvePath).toUri();
+    URI url = table.has("url") ? table.httpUrl("url") : table.parseRequired("path", reader::resolvePath).toUri();
     List<Hash> hashes = table.hashes();
     if (hashes.stream().noneMatch(hash -> hash.algorithm().equals("sha256"))) {
-      throw table.refuse("hashes", "a source without a sha256 is not taken", "add it");
+      throw table.error("hashes", "a source without a sha256 is not taken", "add it");
     }
     return new PackageConfig.ExtraSource(
         parseSourcePath(table, "to"), url, hashes, table.isTrue("unpack"));
@@ -100,15 +100,15 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
   }
 
   private static String parseSourcePath(TomlTableReader table, String key) {
-    String text = table.text(key);
+    String text = table.string(key);
     if (!ConfigReader.isSafeRelativePath(text)) {
-      throw table.refuse(key, "'" + text + "' is not a plain path inside the source", "");
+      throw table.error(key, "'" + text + "' is not a plain path inside the source", "");
     }
     return text;
   }
 
   List<String> parseLibraries(String key) {
-    return toml.parsedAll(key, PackageTable::validateLibrary);
+    return toml.parseEach(key, PackageTable::validateLibrary);
   }
 
   /// Accepts only a package name with an optional version constraint, because conda's full syntax
@@ -125,10 +125,10 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
 
   SortedMap<String, String> parseIncludedPaths(String key) {
     TomlTableReader table = toml.tableOrEmpty(key);
-    SortedMap<String, String> paths = new TreeMap<>(table.pairs());
+    SortedMap<String, String> paths = new TreeMap<>(table.toStringMap());
     paths.forEach((from, to) -> {
       if (!ConfigReader.isSafeRelativePath(from) || !ConfigReader.isSafeRelativePath(to)) {
-        throw table.refuse(
+        throw table.error(
             from, "'include' takes plain relative paths", "write \"share/proj\" = \"pyproj/data\"");
       }
     });
@@ -136,12 +136,12 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
   }
 
   List<String> parseSystemLibraries(String key) {
-    return toml.parsedAll(
+    return toml.parseEach(
         key, text -> requireMatch(text, "\\w[\\w.+*-]{0,100}", "a library such as \"libodbc\""));
   }
 
   BuildTag parseBuildTag(String key) {
-    return toml.parsed(
+    return toml.parseRequired(
         key,
         text ->
             BuildTag.parse(
@@ -155,7 +155,7 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
   }
 
   List<String> parseModules(String key) {
-    return toml.parsedAll(
+    return toml.parseEach(
         key,
         text ->
             requireMatch(
@@ -164,7 +164,7 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
 
   private static String requireMatch(String text, String regex, String description) {
     if (!text.matches(regex)) {
-      throw new IllegalArgumentException("'" + PrintableText.cut(text, 100) + "' is not " + description);
+      throw new IllegalArgumentException("'" + PrintableText.truncate(text, 100) + "' is not " + description);
     }
     return text;
   }

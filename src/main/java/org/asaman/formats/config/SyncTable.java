@@ -42,33 +42,33 @@ public record SyncTable(
       Path folder, TomlTableReader syncTables, String name, Function<TomlTableReader, List<String>> optionParser) {
     TomlTableReader table = syncTables.table(name);
     if (!ConfigReader.isSafeRelativePath(name)) {
-      throw syncTables.refuse(
+      throw syncTables.error(
           name,
           "'" + name + "' is no file of this project",
           "write a path such as \"requirements/prod.txt\"");
     }
-    table.allowOnly(
+    table.rejectUnknownKeys(
         "python platform groups extras all-groups all-extras only-binary hermetic build-rules output wheels-from no-hash build-deps source-date-epoch repair plat strip",
         name.contains(".") ? "" : "put the file's name in quotes, as in sync.\"uv.lock\"");
-    Optional<Path> _ = table.parsedIfAny("output", Path::of);
+    Optional<Path> _ = table.parseOptional("output", Path::of);
     return new SyncTable(
         name,
         folder.resolve(name),
         new DependencySelection(
             false,
-            new TreeSet<>(table.texts("groups")),
-            new TreeSet<>(table.texts("extras")),
+            new TreeSet<>(table.strings("groups")),
+            new TreeSet<>(table.strings("extras")),
             table.isTrue("all-groups"),
             table.isTrue("all-extras")),
-        new TreeSet<>(table.parsedAll("only-binary", OnlyBinary::parse)),
-        table.textOrTexts("python").stream()
-            .map(text -> table.parse("python", text, SyncTable::validatePython))
+        new TreeSet<>(table.parseEach("only-binary", OnlyBinary::parse)),
+        table.stringOrStrings("python").stream()
+            .map(text -> table.parseValue("python", text, SyncTable::validatePython))
             .distinct()
             .toList(),
         /* inBuildOrder= */ false,
-        table.textOrTexts("platform"),
+        table.stringOrStrings("platform"),
         !table.has("hermetic") || table.isTrue("hermetic"),
-        table.numberIfAny("build-rules").orElse(DEFAULT_BUILD_RULES),
+        table.optionalNumber("build-rules").orElse(DEFAULT_BUILD_RULES),
         table.keys(),
         optionParser.apply(table));
   }

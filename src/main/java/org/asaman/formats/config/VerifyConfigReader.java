@@ -17,66 +17,66 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param folder the folder against which relative paths are resolved
 record VerifyConfigReader(Path folder) {
   VerifyConfig read(TomlTableReader table) {
-    table.allowOnly(
+    table.rejectUnknownKeys(
         Stream.of(VerifyFlag.values())
             .map(VerifyFlag::toString)
             .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
         "");
     return new VerifyConfig(
-        table.parsedIfAny("require", text -> ConfigReader.parseChoice(text, ResultLabel.validForRequire())),
+        table.parseOptional("require", text -> ConfigReader.parseChoice(text, ResultLabel.validForRequire())),
         Stream.of(VerifyFlag.values())
             .filter(flag -> table.isTrue(flag.toString()))
             .collect(Collectors.toSet()),
         table.tables("allow").stream().map(VerifyConfigReader::parseAllowEntry).toList(),
         new RepositoryConfig(
             parseRepositories(table.tableOrEmpty("repositories")),
-            table.parsedAll("repository-hosts", VerifyConfigReader::parseHost)),
+            table.parseEach("repository-hosts", VerifyConfigReader::parseHost)),
         List.of());
   }
 
   private static VerifyConfig.AllowEntry parseAllowEntry(TomlTableReader table) {
-    if (table.textIfAny("result").equals(Optional.of(ResultLabel.GENERATED.toString()))) {
+    if (table.optionalString("result").equals(Optional.of(ResultLabel.GENERATED.toString()))) {
       return parseGeneratedPathsEntry(table);
     }
-    table.allowOnly("package result sha256 reason", "");
+    table.rejectUnknownKeys("package result sha256 reason", "");
     Optional<Release> release =
-        table.text("package").contains("=") || !table.text("result").equals("unknown")
-            ? Optional.of(table.parsed("package", Release::parse))
+        table.string("package").contains("=") || !table.string("result").equals("unknown")
+            ? Optional.of(table.parseRequired("package", Release::parse))
             : Optional.empty();
     return new VerifyConfig.AllowEntry(
-        release.map(Release::name).orElseGet(() -> table.parsed("package", ProjectName::of)),
+        release.map(Release::name).orElseGet(() -> table.parseRequired("package", ProjectName::of)),
         release.map(Release::version),
-        table.parsed("result", text -> ConfigReader.parseChoice(text, ResultLabel.validForAllow())),
-        table.textIfAny("sha256"),
-        table.parsed("reason", VerifyConfigReader::validateReason),
+        table.parseRequired("result", text -> ConfigReader.parseChoice(text, ResultLabel.validForAllow())),
+        table.optionalString("sha256"),
+        table.parseRequired("reason", VerifyConfigReader::validateReason),
         List.of());
   }
 
   private static VerifyConfig.AllowEntry parseGeneratedPathsEntry(TomlTableReader table) {
-    table.allowOnly("package result paths reason", "");
-    if (table.text("package").contains("=")) {
-      throw table.refuse(
+    table.rejectUnknownKeys("package result paths reason", "");
+    if (table.string("package").contains("=")) {
+      throw table.error(
           "package", "generated paths hold for every version", "write only the name");
     }
-    List<PathPattern> paths = table.parsedAll("paths", PathPattern::new);
+    List<PathPattern> paths = table.parseEach("paths", PathPattern::new);
     if (paths.isEmpty()) {
-      throw table.refuse("result", "the exception has no 'paths'", "list the generated files");
+      throw table.error("result", "the exception has no 'paths'", "list the generated files");
     }
     return new VerifyConfig.AllowEntry(
-        table.parsed("package", ProjectName::of),
+        table.parseRequired("package", ProjectName::of),
         Optional.empty(),
         ResultLabel.GENERATED,
         Optional.empty(),
-        table.parsed("reason", VerifyConfigReader::validateReason),
+        table.parseRequired("reason", VerifyConfigReader::validateReason),
         paths);
   }
 
   private Map<ProjectName, String> parseRepositories(TomlTableReader table) {
     Map<ProjectName, String> repositories = new TreeMap<>();
     for (String key : table.keys()) {
-      ProjectName name = table.parsed(key, _ -> ProjectName.of(key));
-      if (repositories.put(name, table.parsed(key, this::parseRepositoryLocation)) != null) {
-        throw table.refuse(key, name + " has two repositories", "keep one");
+      ProjectName name = table.parseRequired(key, _ -> ProjectName.of(key));
+      if (repositories.put(name, table.parseRequired(key, this::parseRepositoryLocation)) != null) {
+        throw table.error(key, name + " has two repositories", "keep one");
       }
     }
     return repositories;

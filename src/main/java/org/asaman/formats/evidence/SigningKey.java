@@ -81,7 +81,7 @@ public record SigningKey(PrivateKey secret, VerifyingKey verifying) {
 
   private static SecretKey key(String algorithm, char[] passphrase)
       throws GeneralSecurityException {
-    AsamanException.refuseIf(
+    AsamanException.throwUsageIf(
         !new String(passphrase).matches("[ -~]*"), // Java takes no others
         "a passphrase has letters that are not ASCII",
         "use a key with another one");

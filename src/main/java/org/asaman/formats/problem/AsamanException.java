@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Carries a [Problem] that the user can mend.
+/// An error that the user can fix, described by a [Problem].
 ///
-/// Other exceptions than this and [SetupException] are bugs, and end the program with exit code 70.
+/// Any exception other than this one and [SetupException] is a bug, and ends the program with exit
+/// code 70.
 public final class AsamanException extends RuntimeException {
-  /// What helps, whatever was read or written.
-  private static final Map<String, String> REMEDIES =
+  /// Hints for operating system errors whose fix does not depend on the file. They override the
+  /// caller's hint.
+  private static final Map<String, String> HINTS_BY_OS_ERROR =
       Map.of(
           "No space left on device",
           "free some space there; asaman cache --unused 7 removes old results",
@@ -35,78 +37,82 @@ public final class AsamanException extends RuntimeException {
     this.problem = problem;
   }
 
-  /// A file or folder that cannot be read, and why.
+  /// Returns the error for a file or folder that cannot be read.
   public static AsamanException unreadable(Object file, IOException cause) {
     return badFile(file, "cannot be read", cause, "");
   }
 
-  /// A file or folder of which something failed, and why.
-  public static AsamanException badFile(Object file, String what, IOException cause, String hint) {
-    String why = ProblemFormatter.why(cause);
+  /// Returns the error for a failed file operation, with the reason from `cause` appended to
+  /// `message`.
+  public static AsamanException badFile(Object file, String message, IOException cause, String hint) {
+    String reason = ProblemFormatter.describe(cause);
     return new AsamanException(
         new Problem.BadFile(
-            file.toString(), what + " (" + why + ")", REMEDIES.getOrDefault(why, hint)),
+            file.toString(), message + " (" + reason + ")", HINTS_BY_OS_ERROR.getOrDefault(reason, hint)),
         cause);
   }
 
-  /// What failed where no code expects that it does, such as on a full disk.
-  public static AsamanException badFile(UncheckedIOException unexpected) {
-    IOException cause = Objects.requireNonNull(unexpected.getCause());
-    String file = cause instanceof FileSystemException of ? of.getFile() : null;
+  /// Converts an unexpected I/O failure, such as a full disk, to a user-facing error.
+  public static AsamanException badFile(UncheckedIOException exception) {
+    IOException cause = Objects.requireNonNull(exception.getCause());
+    String file = cause instanceof FileSystemException fileError ? fileError.getFile() : null;
     return badFile(file == null ? "a file" : file, "cannot be read or written", cause, "");
   }
 
-  /// A file or folder that cannot be used as what it was named for.
-  public static AsamanException badFile(Object file, String what, String hint) {
-    return new AsamanException(new Problem.BadFile(file.toString(), what, hint));
+  /// Returns the error for a file or folder that is unsuitable for its purpose.
+  public static AsamanException badFile(Object file, String message, String hint) {
+    return new AsamanException(new Problem.BadFile(file.toString(), message, hint));
   }
 
-  /// An archive that is refused. `member` is empty if the fault is not in one member.
-  public static AsamanException badArchive(Object archive, String member, String what) {
-    return new AsamanException(new Problem.BadArchive(archive.toString(), member, what));
+  /// Returns the error for a rejected archive. `member` is the offending entry, or empty if the
+  /// whole archive is invalid.
+  public static AsamanException badArchive(Object archive, String member, String message) {
+    return new AsamanException(new Problem.BadArchive(archive.toString(), member, message));
   }
 
-  /// A wheel that is rejected as a whole.
-  public static AsamanException badWheel(Object wheel, String what) {
-    return new AsamanException(new Problem.BadWheel(wheel.toString(), "", what));
+  /// Returns the error for a wheel that is rejected as a whole.
+  public static AsamanException badWheel(Object wheel, String message) {
+    return new AsamanException(new Problem.BadWheel(wheel.toString(), "", message));
   }
 
-  /// A generated file or folder that is not up to date.
+  /// Returns the error for a generated file or folder that is out of date.
   public static AsamanException outdated(
-      Object file, String what, List<String> differences, String hint) {
-    return new AsamanException(new Problem.Outdated(file.toString(), what, differences, hint));
+      Object file, String message, List<String> differences, String hint) {
+    return new AsamanException(new Problem.Outdated(file.toString(), message, differences, hint));
   }
 
-  public static AsamanException notFound(String what, String where, String hint) {
-    return new AsamanException(new Problem.NotFound(what, where, hint));
+  public static AsamanException notFound(String description, String location, String hint) {
+    return new AsamanException(new Problem.NotFound(description, location, hint));
   }
 
-  public static AsamanException staleLock(PinFile lock, String what) {
-    return new AsamanException(new Problem.StaleLock(lock, what, ""));
+  public static AsamanException staleLock(PinFile lock, String message) {
+    return new AsamanException(new Problem.StaleLock(lock, message, ""));
   }
 
-  /// The same for another package that waited for the same build requirements.
-  public AsamanException about(String subject) {
-    return problem instanceof Problem.Unresolved u && !u.subject().equals(subject)
+  /// Attributes a failure to install build requirements to the package `subject`, because several
+  /// packages can wait for the same requirements. Returns any other error unchanged.
+  public AsamanException forPackage(String subject) {
+    return problem instanceof Problem.UnresolvedBuildRequirements failure && !failure.subject().equals(subject)
         ? new AsamanException(
-            new Problem.Unresolved(subject, u.detail(), u.hint(), u.unreached()), this)
+            new Problem.UnresolvedBuildRequirements(subject, failure.resolverOutput(), failure.hint(), failure.indexUnreachable()), this)
         : this;
   }
 
-  /// Refuses a command line if it does not fit.
-  public static void refuseIf(boolean unfit, String what, String hint) {
-    if (unfit) {
-      throw new AsamanException(new Problem.Usage(what, hint));
+  /// Throws a command-line usage error if `condition` is true.
+  public static void throwUsageIf(boolean condition, String message, String hint) {
+    if (condition) {
+      throw new AsamanException(new Problem.Usage(message, hint));
     }
   }
 
-  /// Throws the problems together if there are any; a single one is thrown as itself.
+  /// Throws one exception for all `problems`, unless the list is empty. A single problem is not
+  /// wrapped.
   public static void throwIfAny(List<Problem> problems) {
     if (problems.size() == 1) {
       throw new AsamanException(problems.getFirst());
     }
     if (!problems.isEmpty()) {
-      throw new AsamanException(new Problem.Several(problems));
+      throw new AsamanException(new Problem.Multiple(problems));
     }
   }
 
@@ -114,8 +120,8 @@ public final class AsamanException extends RuntimeException {
     return problem;
   }
 
-  /// An error in the command line.
-  public static AsamanException usage(String what, String hint) {
-    return new AsamanException(new Problem.Usage(what, hint));
+  /// Returns the error for an invalid command line.
+  public static AsamanException usage(String message, String hint) {
+    return new AsamanException(new Problem.Usage(message, hint));
   }
 }

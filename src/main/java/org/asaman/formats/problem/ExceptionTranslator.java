@@ -9,11 +9,12 @@ import org.apache.commons.io.function.IOFunction;
 import org.apache.commons.io.function.IORunnable;
 import org.apache.commons.io.function.IOSupplier;
 
-/// Runs one step, and turns its exception into an error for the user or into an empty result.
+/// Runs an operation and converts its exception to a user-facing error or an empty result.
 public final class ExceptionTranslator {
   private ExceptionTranslator() {}
 
-  /// Returns what `reader` reads from a file, or throws that the file cannot be read.
+  /// Returns the result of `reader`, converting an [IOException] to a "cannot be read" error for
+  /// `file`.
   public static <T> T read(Object file, IOSupplier<T> reader) {
     try {
       return reader.get();
@@ -22,7 +23,8 @@ public final class ExceptionTranslator {
     }
   }
 
-  /// Opens a file, returns what `reader` reads from it, and closes it.
+  /// Opens a stream, applies `reader` and closes the stream. Converts an [IOException] to a "cannot
+  /// be read" error for `file`.
   public static <T> T read(
       Object file, IOSupplier<InputStream> opener, IOFunction<InputStream, T> reader) {
     try (InputStream in = opener.get()) {
@@ -32,37 +34,37 @@ public final class ExceptionTranslator {
     }
   }
 
-  /// Returns what `parser` gives, or throws the error for the message of its
-  /// [IllegalArgumentException].
-  public static <T> T parse(Supplier<T> parser, Function<String, AsamanException> error) {
+  /// Returns the result of `parser`. On an [IllegalArgumentException], throws the error that
+  /// `errorFactory` creates from its message.
+  public static <T> T parse(Supplier<T> parser, Function<String, AsamanException> errorFactory) {
     try {
       return parser.get();
     } catch (IllegalArgumentException e) {
-      throw error.apply(String.valueOf(e.getMessage()));
+      throw errorFactory.apply(String.valueOf(e.getMessage()));
     }
   }
 
-  /// Parses a value of the command line, or throws a usage error that starts with `prefix`.
+  /// Parses a command-line argument, or throws a usage error that starts with `prefix`.
   public static <T> T parseArgument(Supplier<T> parser, String prefix, String hint) {
     return parse(parser, reason -> AsamanException.usage(prefix + reason, hint));
   }
 
-  /// Returns what `step` finds, or empty if it throws an [AsamanException].
-  public static <T> Optional<T> find(Supplier<Optional<T>> step) {
+  /// Returns the optional result of `operation`, or empty if it throws an [AsamanException].
+  public static <T> Optional<T> tryFind(Supplier<Optional<T>> operation) {
     try {
-      return step.get();
+      return operation.get();
     } catch (AsamanException _) {
       return Optional.empty();
     }
   }
 
-  /// Returns the result of `step`, or empty if it throws an [AsamanException].
-  public static <T> Optional<T> get(Supplier<T> step) {
-    return find(() -> Optional.of(step.get()));
+  /// Returns the result of `operation`, or empty if it throws an [AsamanException].
+  public static <T> Optional<T> tryGet(Supplier<T> operation) {
+    return tryFind(() -> Optional.of(operation.get()));
   }
 
-  /// Empty if `parser` throws an [IllegalArgumentException].
-  public static <T> Optional<T> parse(Supplier<T> parser) {
+  /// Returns the result of `parser`, or empty if it throws an [IllegalArgumentException].
+  public static <T> Optional<T> tryParse(Supplier<T> parser) {
     try {
       return Optional.of(parser.get());
     } catch (IllegalArgumentException _) {
@@ -70,8 +72,8 @@ public final class ExceptionTranslator {
     }
   }
 
-  /// Empty if `reader` throws an [IOException].
-  public static <T> Optional<T> orEmpty(IOSupplier<T> reader) {
+  /// Returns the result of `reader`, or empty if it throws an [IOException].
+  public static <T> Optional<T> tryRead(IOSupplier<T> reader) {
     try {
       return Optional.of(reader.get());
     } catch (IOException _) {
@@ -79,16 +81,16 @@ public final class ExceptionTranslator {
     }
   }
 
-  /// Runs a step that may fail with an [IOException] without harm.
-  public static void quietly(IORunnable step) {
+  /// Runs a best-effort operation, ignoring any [IOException].
+  public static void runQuietly(IORunnable operation) {
     try {
-      step.run();
+      operation.run();
     } catch (IOException _) {
-      // Each caller says why that does no harm.
+      // Each caller documents why the failure is safe to ignore.
     }
   }
 
-  /// Runs `writer`, or throws that the file cannot be written.
+  /// Runs `writer`, converting an [IOException] to a "cannot be written" error for `file`.
   public static void write(Object file, String hint, IORunnable writer) {
     try {
       writer.run();

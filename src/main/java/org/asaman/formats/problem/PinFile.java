@@ -3,10 +3,11 @@ package org.asaman.formats.problem;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// A file that pins the inputs of a build. Its kind decides how the user renews it.
+/// A file that pins the inputs of a build: a build lock, bundle, build record or recipe. Its kind
+/// determines how errors tell the user to regenerate it.
 ///
-/// @param strict whether a pin that cannot be checked fails, as in a verification. A build only
-///   warns
+/// @param strict true if a pin that cannot be checked is an error, as in verification. A build only
+///   warns.
 public record PinFile(Path path, Kind kind, boolean strict) {
   public PinFile(Path path, Kind kind) {
     this(path, kind, kind == Kind.RECORD_OR_RECIPE);
@@ -16,18 +17,20 @@ public record PinFile(Path path, Kind kind, boolean strict) {
     return new PinFile(path, kind, /* strict= */ true);
   }
 
-  /// The error for a pin that the source, the settings or the index do not support.
-  public AsamanException refuse(String what) {
-    return refuse(what, "");
+  /// Returns the error for a pin that is inconsistent with the source, the settings or the index.
+  public AsamanException invalidPin(String message) {
+    return invalidPin(message, "");
   }
 
-  /// The same, with what helps if the file is honest.
-  public AsamanException refuse(String what, String remedy) {
-    return new AsamanException(new Problem.BadPin(this, what, remedy));
+  /// Returns the error for an invalid pin, with a hint for the case that the file was not tampered
+  /// with.
+  public AsamanException invalidPin(String message, String hint) {
+    return new AsamanException(new Problem.InvalidPin(this, message, hint));
   }
 
-  /// The requirements file or project folder that a lock is for, as far as its name tells.
-  public String input() {
+  /// Returns the requirements file or project folder that this build lock belongs to, inferred from
+  /// the lock's path.
+  public String inputPath() {
     return kind == Kind.PROJECT_LOCK
         ? Objects.toString(path.getParent(), ".")
         : path.toString()

@@ -1,35 +1,33 @@
 package org.asaman.formats.problem;
 
-/// Text of unknown origin, made fit to be shown: what has no face of its own is written as
-/// `\u202e`.
+/// Makes untrusted text safe to display by replacing invisible characters with Unicode escapes.
 public final class PrintableText {
-  /// Letters and marks that are drawn as nothing.
-  private static final String FILLERS = "\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uffa0";
+  /// Letters, marks and symbols that render as blank, such as the Hangul fillers.
+  private static final String BLANK_GLYPHS = "\u034f\u115f\u1160\u17b4\u17b5\u2800\u3164\uffa0";
 
   private PrintableText() {}
 
-  /// The text with all characters made visible that are none of their own, and all spaces but the
-  /// one of ASCII.
-  public static String of(String text) {
+  /// Escapes control characters, other invisible characters and all spaces except the ASCII space.
+  public static String escape(String text) {
     StringBuilder out = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(c -> {
-          if (isInvisible(c)) {
-            out.append(String.format("\\u%04x", c));
+        .forEach(codePoint -> {
+          if (isInvisible(codePoint)) {
+            out.append(String.format("\\u%04x", codePoint));
           } else {
-            out.appendCodePoint(c);
+            out.appendCodePoint(codePoint);
           }
         });
     return out.toString();
   }
 
-  /// The start of a text that may be very long.
-  public static String cut(String text, int most) {
-    return text.length() <= most ? text : text.substring(0, most) + "…";
+  /// Truncates text to `maxLength` characters, and appends an ellipsis if anything was removed.
+  public static String truncate(String text, int maxLength) {
+    return text.length() <= maxLength ? text : text.substring(0, maxLength) + "…";
   }
 
-  private static boolean isInvisible(int c) {
-    return switch (Character.getType(c)) {
+  private static boolean isInvisible(int codePoint) {
+    return switch (Character.getType(codePoint)) {
       case Character.CONTROL,
           Character.FORMAT,
           Character.SURROGATE,
@@ -38,8 +36,8 @@ public final class PrintableText {
           Character.LINE_SEPARATOR,
           Character.PARAGRAPH_SEPARATOR ->
           true;
-      case Character.SPACE_SEPARATOR -> c != ' ';
-      default -> FILLERS.indexOf(c) >= 0;
+      case Character.SPACE_SEPARATOR -> codePoint != ' ';
+      default -> BLANK_GLYPHS.indexOf(codePoint) >= 0;
     };
   }
 }

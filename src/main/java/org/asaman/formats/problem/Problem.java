@@ -3,13 +3,14 @@ package org.asaman.formats.problem;
 import java.util.List;
 import java.util.Optional;
 
-/// Something that went wrong, as data: [ProblemFormatter] makes the lines of it.
+/// A structured description of an error, which [ProblemFormatter] turns into text.
 ///
-/// Every case says what, where and what to do. Texts are fragments without a full stop; `hint` may
-/// be empty.
+/// Each case says what failed, where, and how to fix it. Messages are sentence fragments without a
+/// final period. A `hint` may be empty, and a `subject` is the display name of the affected
+/// package.
 public sealed interface Problem {
 
-  /// A package that this program has not enough memory for.
+  /// Returns the problem for a package that does not fit in memory.
   static Problem tooLarge(String subject) {
     return new BuildFailed(
         subject,
@@ -19,153 +20,160 @@ public sealed interface Problem {
         "do not use it: normal packages are not");
   }
 
-  /// Whether it says nothing of a package: at another time, the same may go well.
-  default boolean mayPass() {
+  /// Returns true if the package is not at fault and a retry may succeed, as after a network error.
+  default boolean isTransient() {
     return switch (this) {
       case IndexFailed _, RemoteFailed _, BadTool _, BadFile _ -> true;
-      case Unresolved unresolved -> unresolved.unreached();
-      case ForBuild needed -> needed.problem().mayPass();
-      case Located located -> located.problem().mayPass();
+      case UnresolvedBuildRequirements failure -> failure.indexUnreachable();
+      case BuildDependencyFailed dependency -> dependency.problem().isTransient();
+      case AtLine atLine -> atLine.problem().isTransient();
       default -> false;
     };
   }
 
-  /// The problem itself, without the line or the build that led to it.
-  default Problem innermost() {
+  /// Returns the underlying problem, unwrapping [AtLine] and [BuildDependencyFailed].
+  default Problem rootCause() {
     return switch (this) {
-      case ForBuild needed -> needed.problem().innermost();
-      case Located located -> located.problem().innermost();
+      case BuildDependencyFailed dependency -> dependency.problem().rootCause();
+      case AtLine atLine -> atLine.problem().rootCause();
       default -> this;
     };
   }
 
-  /// A command line that does not fit: exit code 2.
-  record Usage(String what, String hint) implements Problem {}
+  /// An invalid command line, which results in exit code 2.
+  record Usage(String message, String hint) implements Problem {}
 
-  /// A place in a file that cannot be used. Line and column count from 1; 0 means the line or the
-  /// file as a whole.
-  record BadPlace(String file, int line, int column, String what, String hint) implements Problem {}
+  /// Invalid content at a position in a file. `line` and `column` are 1-based. Column 0 means the
+  /// whole line, and line 0 the whole file.
+  record InvalidInput(String file, int line, int column, String message, String hint) implements Problem {}
 
-  /// A file or folder that cannot be read, written or used as what it was named for.
-  record BadFile(String path, String what, String hint) implements Problem {}
+  /// A file or folder that cannot be read or written, or is unsuitable for its purpose.
+  record BadFile(String path, String message, String hint) implements Problem {}
 
-  /// An archive that is refused; `member` is the offending member's name, or empty for the archive
-  /// as a whole.
-  record BadArchive(String archive, String member, String what) implements Problem {}
+  /// A rejected archive. `member` is the offending entry, or empty if the whole archive is invalid.
+  record BadArchive(String archive, String member, String message) implements Problem {}
 
-  /// A wheel that is refused; `member` as in [BadArchive].
-  record BadWheel(String wheel, String member, String what) implements Problem {}
+  /// A rejected wheel. `member` is the offending entry, or empty if the whole wheel is invalid.
+  record BadWheel(String wheel, String member, String message) implements Problem {}
 
-  /// A file whose bytes are not those that were promised. Hashes are `algorithm:hex`.
+  /// A file that matches none of its expected hashes. Hashes have the form `algorithm:hex`.
   record HashMismatch(String file, List<String> expected, String actual) implements Problem {}
 
-  /// An index that does not answer, refuses or answers nonsense. No credentials may be part of
-  /// `url`.
-  record IndexFailed(String url, String what, String hint) implements Problem {}
+  /// An index that is unreachable, rejects a request or sends an invalid response. `url` must not
+  /// contain credentials.
+  record IndexFailed(String url, String message, String hint) implements Problem {}
 
-  /// A remote execution server that does not answer, refuses or answers nonsense.
-  record RemoteFailed(String server, String what, String hint) implements Problem {}
+  /// A remote execution server that is unreachable, rejects a request or sends an invalid response.
+  record RemoteFailed(String server, String message, String hint) implements Problem {}
 
-  /// A project, version or file that no index has, or none that fits what was asked.
+  /// No index has a project, version or file that matches the request.
   ///
-  /// @param ofSdist whether the release is there, and has no sdist that may be used
-  record NotFound(String what, String where, String hint, boolean ofSdist) implements Problem {
-    /// What is missing where a release has only wheels.
+  /// @param description the missing item
+  /// @param location a phrase that follows "not found", such as "in this file"
+  /// @param isMissingSdist true if the release exists but has no usable sdist
+  record NotFound(String description, String location, String hint, boolean isMissingSdist) implements Problem {
+    /// The start of the description when a release has only wheels.
     public static final String SDIST = "source distribution";
 
-    public NotFound(String what, String where, String hint) {
-      this(what, where, hint, /* ofSdist= */ false);
+    public NotFound(String description, String location, String hint) {
+      this(description, location, hint, /* isMissingSdist= */ false);
     }
 
-    public static NotFound sdistOf(String release, String where, String hint) {
-      return new NotFound(SDIST + " of " + release, where, hint, /* ofSdist= */ true);
+    public static NotFound missingSdist(String release, String location, String hint) {
+      return new NotFound(SDIST + " of " + release, location, hint, /* isMissingSdist= */ true);
     }
   }
 
-  /// A project that its index has locked as unsafe (PEP 792). The reason may be empty.
+  /// A project that its index has quarantined as unsafe (PEP 792). `reason` may be empty.
   record Quarantined(String project, String reason) implements Problem {}
 
-  /// An interpreter that cannot be used.
-  record BadInterpreter(String path, String what, String hint) implements Problem {}
+  /// A Python interpreter that cannot be used.
+  record BadInterpreter(String path, String message, String hint) implements Problem {}
 
-  /// A program that asaman needs and that is missing or fails.
-  record BadTool(String tool, String what, String hint) implements Problem {}
+  /// A required external program that is missing or has failed.
+  record BadTool(String tool, String message, String hint) implements Problem {}
 
-  /// Build requirements that could not be resolved or installed; `detail` holds the resolver's own
-  /// lines.
+  /// Build requirements that could not be resolved or installed.
   ///
-  /// @param unreached whether that is because no index answered
-  record Unresolved(String subject, List<String> detail, String hint, boolean unreached)
+  /// @param indexUnreachable true if the cause is that no index responded
+  record UnresolvedBuildRequirements(String subject, List<String> resolverOutput, String hint, boolean indexUnreachable)
       implements Problem {
-    public Unresolved(String subject, List<String> detail, String hint) {
-      this(subject, detail, hint, /* unreached= */ false);
+    public UnresolvedBuildRequirements(String subject, List<String> resolverOutput, String hint) {
+      this(subject, resolverOutput, hint, /* indexUnreachable= */ false);
     }
   }
 
-  /// A build lock that does not fit what is asked, or the source. `what` says what changed;
-  /// `upgrade` is the one project to lock again, or empty.
-  record StaleLock(PinFile lock, String what, String upgrade) implements Problem {}
+  /// A build lock that no longer matches the request or the source.
+  ///
+  /// @param message describes what changed
+  /// @param projectToUpgrade the project to suggest for `asaman lock --upgrade`, or empty
+  record StaleLock(PinFile lock, String message, String projectToUpgrade) implements Problem {}
 
-  /// A pin that the source, the settings or the index do not support. `remedy` helps if the file is
-  /// honest, and may be empty.
-  record BadPin(PinFile file, String what, String remedy) implements Problem {}
+  /// A pin that is inconsistent with the source, the settings or the index. `hint` assumes that the
+  /// file was not tampered with, and may be empty.
+  record InvalidPin(PinFile file, String message, String hint) implements Problem {}
 
-  /// A generated file that is not what would be generated now; `differences` are told below it.
-  record Outdated(String file, String what, List<String> differences, String hint)
+  /// A generated file that would change if it were regenerated. `differences` are printed below the
+  /// message.
+  record Outdated(String file, String message, List<String> differences, String hint)
       implements Problem {}
 
-  /// Packages that need each other, or one that needs itself, to be built; `seed` is the project
-  /// that would do to begin with.
-  record Cycle(List<String> subjects, String seed) implements Problem {}
+  /// A cycle of build dependencies, possibly of a single package. `seed` is a project whose
+  /// published wheel would break the cycle.
+  record DependencyCycle(List<String> packages, String seed) implements Problem {}
 
-  /// A build that failed; `lines` are the ones of the log that explain it. Further lines of `hint`
-  /// are settings that help.
+  /// A failed build.
+  ///
+  /// @param logExcerpt the log lines that explain the failure
+  /// @param hint one line of advice, optionally followed by lines of suggested settings
   record BuildFailed(
       String subject,
-      String what,
-      List<String> lines,
-      String log,
+      String message,
+      List<String> logExcerpt,
+      String logPath,
       String hint,
-      Optional<SuggestedBuildSettings> advice)
+      Optional<SuggestedBuildSettings> suggestedSettings)
       implements Problem {
     public BuildFailed {
-      lines = List.copyOf(lines); // and not the end of a long log with all of it
+      // Copy the excerpt, because a sublist would keep the whole log in memory.
+      logExcerpt = List.copyOf(logExcerpt);
     }
 
-    public BuildFailed(String subject, String what, List<String> lines, String log, String hint) {
-      this(subject, what, lines, log, hint, Optional.empty());
+    public BuildFailed(String subject, String message, List<String> logExcerpt, String logPath, String hint) {
+      this(subject, message, logExcerpt, logPath, hint, Optional.empty());
     }
   }
 
-  /// A sandbox that cannot be had on this machine.
+  /// A sandbox that is unavailable on this machine.
   ///
-  /// @param optional whether the build could also run without one
-  record NoSandbox(String what, String hint, boolean optional) implements Problem {
-    public NoSandbox(String what, String hint) {
-      this(what, hint, /* optional= */ false);
+  /// @param optional true if the build could also run without a sandbox
+  record SandboxUnavailable(String message, String hint, boolean optional) implements Problem {
+    public SandboxUnavailable(String message, String hint) {
+      this(message, hint, /* optional= */ false);
     }
 
-    public static NoSandbox optional(String what, String hint) {
-      return new NoSandbox(what, hint, /* optional= */ true);
+    public static SandboxUnavailable optional(String message, String hint) {
+      return new SandboxUnavailable(message, hint, /* optional= */ true);
     }
   }
 
-  /// A package met a mistake of this program; the others do not.
+  /// An internal error in asaman that fails one package without affecting the others.
   record Bug(String subject, RuntimeException cause) implements Problem {}
 
-  /// A problem that a line of a requirements file led to; the line itself is well-formed.
-  record Located(String file, int line, Problem problem) implements Problem {}
+  /// Wraps a problem with the location of the requirement that led to it. The requirement itself is
+  /// well-formed.
+  record AtLine(String file, int line, Problem problem) implements Problem {}
 
-  /// A problem with a package that is only needed to build others; `subject` is that package.
-  record ForBuild(String subject, Problem problem) implements Problem {}
+  /// Wraps a problem with the package `subject`, which is only needed to build other packages.
+  record BuildDependencyFailed(String subject, Problem problem) implements Problem {}
 
-  /// Packages that failed while the others went on.
+  /// The failures of a run that continued after some packages failed.
   ///
-  /// @param brief a line for each
-  /// @param command the way on; empty if no command helps
-  record Unfinished(List<Problem> problems, List<String> brief, List<String> command)
+  /// @param summaryLines one line for each failed package
+  /// @param command the command to suggest running next; empty if none helps
+  record PackagesFailed(List<Problem> problems, List<String> summaryLines, List<String> command)
       implements Problem {}
 
   /// Several problems, reported together.
-  record Several(List<Problem> problems) implements Problem {}
+  record Multiple(List<Problem> problems) implements Problem {}
 }

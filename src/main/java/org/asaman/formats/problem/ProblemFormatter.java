@@ -10,50 +10,51 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Words every [Problem]: one line that names the file, line or member and what to do, then detail
-/// lines.
+/// Formats a [Problem] for display: one line with the location, message and hint, followed by any
+/// detail lines.
 public final class ProblemFormatter {
-  /// The longest line; names and versions come from others.
-  private static final int MOST_CHARACTERS = 10_000;
+  /// Longer lines are truncated, because the names and versions in them come from untrusted input.
+  private static final int MAX_LINE_LENGTH = 10_000;
 
   private ProblemFormatter() {}
 
-  /// The problem in one line, without its detail lines.
+  /// Returns the first line of the formatted problem, without its details.
   public static String oneLine(Problem problem) {
     return lines(problem).getFirst();
   }
 
-  /// The problem as lines: the first one complete in itself; control characters are made visible.
+  /// Formats the problem as a self-contained first line followed by details, with control
+  /// characters escaped.
   public static List<String> lines(Problem problem) {
-    return raw(problem).map(line -> PrintableText.of(PrintableText.cut(line, MOST_CHARACTERS))).toList();
+    return formatUnescaped(problem).map(line -> PrintableText.escape(PrintableText.truncate(line, MAX_LINE_LENGTH))).toList();
   }
 
-  /// Why something could not be read or written, in a few words.
-  public static String why(IOException e) {
+  /// Returns a short reason for an I/O failure, such as "permission denied".
+  public static String describe(IOException e) {
     return switch (e) {
       case FileAlreadyExistsException _ -> "a file or folder of that name is in the way";
       case AccessDeniedException _ -> "permission denied";
       case NoSuchFileException _ -> "not found";
       case NotDirectoryException _ -> "not a folder";
-      case FileSystemException f when f.getReason() != null -> f.getReason();
+      case FileSystemException fileError when fileError.getReason() != null -> fileError.getReason();
       default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     };
   }
 
-  private static Stream<String> raw(Problem problem) {
+  private static Stream<String> formatUnescaped(Problem problem) {
     return switch (problem) {
-      case Problem.Usage p -> Stream.of(SecretRedactor.hide(p.what() + hint(p.hint())));
-      case Problem.BadPlace p ->
+      case Problem.Usage p -> Stream.of(SecretRedactor.redact(p.message() + hintSuffix(p.hint())));
+      case Problem.InvalidInput p ->
           Stream.of(
               p.file()
                   + (p.line() > 0 ? ":" + p.line() : "")
                   + (p.column() > 0 ? ":" + p.column() : "")
                   + ": "
-                  + p.what()
-                  + hint(p.hint()));
-      case Problem.BadFile p -> Stream.of(p.path() + ": " + p.what() + hint(p.hint()));
-      case Problem.BadArchive p -> Stream.of(member(p.archive(), p.member()) + p.what());
-      case Problem.BadWheel p -> Stream.of(member(p.wheel(), p.member()) + p.what());
+                  + p.message()
+                  + hintSuffix(p.hint()));
+      case Problem.BadFile p -> Stream.of(p.path() + ": " + p.message() + hintSuffix(p.hint()));
+      case Problem.BadArchive p -> Stream.of(memberPrefix(p.archive(), p.member()) + p.message());
+      case Problem.BadWheel p -> Stream.of(memberPrefix(p.wheel(), p.member()) + p.message());
       case Problem.HashMismatch p ->
           Stream.of(
               p.file()
@@ -62,133 +63,133 @@ public final class ProblemFormatter {
                   + ", got "
                   + p.actual()
                   + "; do not use this file: it is not the one that is listed");
-      case Problem.IndexFailed p -> Stream.of(p.url() + ": " + p.what() + hint(p.hint()));
-      case Problem.RemoteFailed p -> Stream.of(p.server() + ": " + p.what() + hint(p.hint()));
-      case Problem.NotFound p -> Stream.of(p.what() + ": not found " + p.where() + hint(p.hint()));
+      case Problem.IndexFailed p -> Stream.of(p.url() + ": " + p.message() + hintSuffix(p.hint()));
+      case Problem.RemoteFailed p -> Stream.of(p.server() + ": " + p.message() + hintSuffix(p.hint()));
+      case Problem.NotFound p -> Stream.of(p.description() + ": not found " + p.location() + hintSuffix(p.hint()));
       case Problem.Quarantined p ->
           Stream.of(
               p.project()
                   + ": is quarantined by the index"
-                  + (p.reason().isEmpty() ? "" : " (" + PrintableText.cut(p.reason(), 500) + ")")
-                  + hint("do not install it"));
-      case Problem.BadInterpreter p -> Stream.of(p.path() + ": " + p.what() + hint(p.hint()));
-      case Problem.BadTool p -> Stream.of(p.tool() + ": " + p.what() + hint(p.hint()));
-      case Problem.Unresolved p ->
-          told(p.subject() + ": cannot install its build tools" + hint(p.hint()), p.detail());
+                  + (p.reason().isEmpty() ? "" : " (" + PrintableText.truncate(p.reason(), 500) + ")")
+                  + hintSuffix("do not install it"));
+      case Problem.BadInterpreter p -> Stream.of(p.path() + ": " + p.message() + hintSuffix(p.hint()));
+      case Problem.BadTool p -> Stream.of(p.tool() + ": " + p.message() + hintSuffix(p.hint()));
+      case Problem.UnresolvedBuildRequirements p ->
+          withDetails(p.subject() + ": cannot install its build tools" + hintSuffix(p.hint()), p.resolverOutput());
       case Problem.StaleLock p ->
           Stream.of(
               p.lock().path()
                   + ": is out of date: "
-                  + p.what()
+                  + p.message()
                   + "; check what changed, then "
-                  + renewal(p));
-      case Problem.BadPin p ->
+                  + staleLockHint(p));
+      case Problem.InvalidPin p ->
           Stream.of(
               p.file().path()
                   + ": "
-                  + p.what()
-                  + hint((p.remedy().isEmpty() ? "" : p.remedy() + ", or ") + renewal(p.file())));
-      case Problem.Outdated p -> told(p.file() + ": " + p.what() + hint(p.hint()), p.differences());
-      case Problem.Cycle p -> {
-        boolean one = p.subjects().size() == 1;
+                  + p.message()
+                  + hintSuffix((p.hint().isEmpty() ? "" : p.hint() + ", or ") + invalidPinHint(p.file())));
+      case Problem.Outdated p -> withDetails(p.file() + ": " + p.message() + hintSuffix(p.hint()), p.differences());
+      case Problem.DependencyCycle p -> {
+        boolean isSelfCycle = p.packages().size() == 1;
         yield Stream.of(
-            String.join(" and ", p.subjects())
-                + (one ? " needs itself" : " need each other")
+            String.join(" and ", p.packages())
+                + (isSelfCycle ? " needs itself" : " need each other")
                 + " to be built; take "
-                + (one ? "it" : "one of them")
+                + (isSelfCycle ? "it" : "one of them")
                 + " as a wheel first, such as with --seed "
                 + p.seed());
       }
       case Problem.BuildFailed p -> {
-        List<String> hint = p.hint().lines().toList();
+        List<String> hintLines = p.hint().lines().toList();
         yield Stream.of(
-                Stream.of(p.subject() + ": " + p.what() + hint(hint.isEmpty() ? "" : hint.get(0))),
-                hint.stream().skip(1).map(line -> "  " + line),
-                p.lines().stream().map(line -> "  | " + line),
-                Stream.of("  log: " + p.log()).filter(_ -> !p.log().isEmpty()))
+                Stream.of(p.subject() + ": " + p.message() + hintSuffix(hintLines.isEmpty() ? "" : hintLines.get(0))),
+                hintLines.stream().skip(1).map(line -> "  " + line),
+                p.logExcerpt().stream().map(line -> "  | " + line),
+                Stream.of("  log: " + p.logPath()).filter(_ -> !p.logPath().isEmpty()))
             .flatMap(lines -> lines);
       }
       case Problem.Bug p ->
           Stream.of(
               p.subject() + ": a bug in asaman (" + p.cause().getClass().getSimpleName() + ")");
-      case Problem.NoSandbox p ->
+      case Problem.SandboxUnavailable p ->
           Stream.of(
-              p.what()
-                  + hint(p.hint())
+              p.message()
+                  + hintSuffix(p.hint())
                   + (p.optional()
                       ? (p.hint().isEmpty() ? "; " : ", or ")
                           + "pass --sandbox none to build without protection"
                       : ""));
-      case Problem.Located p ->
-          withFirst(p.problem(), first -> p.file() + ":" + p.line() + ": " + first);
-      case Problem.ForBuild p ->
-          withFirst(
+      case Problem.AtLine p ->
+          mapFirstLine(p.problem(), firstLine -> p.file() + ":" + p.line() + ": " + firstLine);
+      case Problem.BuildDependencyFailed p ->
+          mapFirstLine(
               p.problem(),
-              first ->
-                  (first.startsWith(p.subject()) ? "" : p.subject() + ": ")
-                      + first
+              firstLine ->
+                  (firstLine.startsWith(p.subject()) ? "" : p.subject() + ": ")
+                      + firstLine
                       + " (other packages need it to build)");
-      case Problem.Unfinished p ->
+      case Problem.PackagesFailed p ->
           Stream.concat(
-              Stream.of(count(p.brief().size(), "package") + " failed"),
-              p.brief().stream().map("  "::concat));
-      case Problem.Several p -> p.problems().stream().flatMap(ProblemFormatter::raw);
+              Stream.of(pluralize(p.summaryLines().size(), "package") + " failed"),
+              p.summaryLines().stream().map("  "::concat));
+      case Problem.Multiple p -> p.problems().stream().flatMap(ProblemFormatter::formatUnescaped);
     };
   }
 
-  /// A line with others told below it.
-  private static Stream<String> told(String first, List<String> below) {
-    return Stream.concat(Stream.of(first), below.stream().map(line -> "  | " + line));
+  /// Returns `firstLine` followed by the indented details.
+  private static Stream<String> withDetails(String firstLine, List<String> details) {
+    return Stream.concat(Stream.of(firstLine), details.stream().map(line -> "  | " + line));
   }
 
-  /// The lines of a problem, the first of them changed.
-  private static Stream<String> withFirst(Problem problem, UnaryOperator<String> change) {
-    List<String> lines = raw(problem).toList();
-    return Stream.concat(Stream.of(change.apply(lines.getFirst())), lines.stream().skip(1));
+  /// Formats a problem and applies `mapper` to its first line.
+  private static Stream<String> mapFirstLine(Problem problem, UnaryOperator<String> mapper) {
+    List<String> lines = formatUnescaped(problem).toList();
+    return Stream.concat(Stream.of(mapper.apply(lines.getFirst())), lines.stream().skip(1));
   }
 
-  private static String member(String archive, String member) {
+  private static String memberPrefix(String archive, String member) {
     return archive + (member.isEmpty() ? ": " : ": member '" + member + "': ");
   }
 
-  private static String hint(String hint) {
+  private static String hintSuffix(String hint) {
     return hint.isEmpty() ? "" : "; " + hint;
   }
 
-  private static String renewal(Problem.StaleLock p) {
-    String lock =
-        "run asaman lock " + (p.upgrade().isEmpty() ? "" : "--upgrade " + p.upgrade() + " ");
-    return switch (p.lock().kind()) {
-      case PROJECT_LOCK -> "run asaman lock " + p.lock().input();
-      case REQUIREMENTS_LOCK -> lock + p.lock().input();
-      case BUNDLE -> lock + "and asaman bundle";
+  private static String staleLockHint(Problem.StaleLock problem) {
+    String advice =
+        "run asaman lock " + (problem.projectToUpgrade().isEmpty() ? "" : "--upgrade " + problem.projectToUpgrade() + " ");
+    return switch (problem.lock().kind()) {
+      case PROJECT_LOCK -> "run asaman lock " + problem.lock().inputPath();
+      case REQUIREMENTS_LOCK -> advice + problem.lock().inputPath();
+      case BUNDLE -> advice + "and asaman bundle";
       case RECORD_OR_RECIPE -> "make this file again";
     };
   }
 
-  private static String renewal(PinFile file) {
-    String lock = "see who changed it, then run asaman lock --upgrade";
+  private static String invalidPinHint(PinFile file) {
+    String advice = "see who changed it, then run asaman lock --upgrade";
     return switch (file.kind()) {
-      case PROJECT_LOCK -> lock + " " + file.path().resolveSibling(".");
-      case REQUIREMENTS_LOCK -> lock;
-      case BUNDLE -> lock + " and asaman bundle";
+      case PROJECT_LOCK -> advice + " " + file.path().resolveSibling(".");
+      case REQUIREMENTS_LOCK -> advice;
+      case BUNDLE -> advice + " and asaman bundle";
       case RECORD_OR_RECIPE -> "do not use its wheel";
     };
   }
 
-  /// A number with its noun, such as `1 wheel` or `2 wheels`.
-  public static String count(long number, String noun) {
+  /// Formats a count with its noun, such as `1 wheel` or `2 wheels`.
+  public static String pluralize(long number, String noun) {
     return number + " " + noun + (number == 1 ? "" : "s");
   }
 
-  public static String megabytes(long bytes) {
+  public static String formatMegabytes(long bytes) {
     return Math.ceilDiv(bytes, 1_000_000) + " MB";
   }
 
-  /// The first few of a list, and how many more there are.
-  public static String some(List<String> all, int most) {
-    return all.size() > most
-        ? String.join(", ", all.subList(0, most)) + " and " + (all.size() - most) + " more"
-        : String.join(", ", all);
+  /// Joins up to `maxItems` items and counts the rest, as in `a, b and 3 more`.
+  public static String abbreviateList(List<String> items, int maxItems) {
+    return items.size() > maxItems
+        ? String.join(", ", items.subList(0, maxItems)) + " and " + (items.size() - maxItems) + " more"
+        : String.join(", ", items);
   }
 }

@@ -2,24 +2,28 @@ package org.asaman.formats.problem;
 
 import java.util.regex.Pattern;
 
-/// Hides the secrets of addresses in text that asaman only repeats, such as a mistyped argument.
+/// Redacts URL credentials and query strings in text that asaman echoes, such as a mistyped
+/// argument.
 public final class SecretRedactor {
-  /// If a `?` comes before the `@` and the path, either side of it may be the secret.
-  private static final Pattern AMBIGUOUS =
+  /// Matches a URL with `?` and then `@` before its path. The secret may be a password or a query
+  /// string, so everything after the scheme is redacted.
+  private static final Pattern AMBIGUOUS_URL_PATTERN =
       Pattern.compile("(://?)[^/\\s?]*+\\?[^/\\s]*@\\S*[^\\s']");
 
-  /// Without a scheme, only `NAME=` tells a query from a question mark in a file name.
-  private static final Pattern QUERY =
+  /// Matches a query string. Without a URL scheme, `?NAME=` is required, so that a question mark in
+  /// a file name does not match.
+  private static final Pattern QUERY_PATTERN =
       Pattern.compile("(:/[^\\s?]*+\\?|\\?(?=[\\w-]++=))\\S*[^\\s']");
 
-  /// An address that was read as a path has lost one slash.
-  private static final Pattern LOGIN = Pattern.compile("(://?)(?!git@)[^/\\s]+@");
+  /// Matches `user:password@`. Also accepts `:/`, because a URL that was parsed as a path has lost
+  /// one slash.
+  private static final Pattern CREDENTIALS_PATTERN = Pattern.compile("(://?)(?!git@)[^/\\s]+@");
 
   private SecretRedactor() {}
 
-  /// Returns the text with `LOGIN` for each user and password, and `TOKEN` for each query.
-  public static String hide(String text) {
-    String clear = AMBIGUOUS.matcher(text).replaceAll("$1LOGIN");
-    return QUERY.matcher(LOGIN.matcher(clear).replaceAll("$1LOGIN@")).replaceAll("$1TOKEN");
+  /// Replaces the credentials in each URL with `LOGIN`, and each query string with `TOKEN`.
+  public static String redact(String text) {
+    String unambiguousText = AMBIGUOUS_URL_PATTERN.matcher(text).replaceAll("$1LOGIN");
+    return QUERY_PATTERN.matcher(CREDENTIALS_PATTERN.matcher(unambiguousText).replaceAll("$1LOGIN@")).replaceAll("$1TOKEN");
   }
 }

@@ -1,19 +1,20 @@
 package org.asaman.formats.problem;
 
-/// A fault of this machine that ends the whole run.
+/// An error in this machine's setup that aborts the whole run.
 ///
-/// It is no [AsamanException], so that it never becomes the result of the package that met it.
+/// This is deliberately not an [AsamanException], so that it is never recorded as the failure of
+/// the package being processed.
 public final class SetupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final AsamanException fault;
+  private final AsamanException error;
 
-  public SetupException(AsamanException fault) {
-    super(fault.getMessage(), fault);
-    this.fault = fault;
+  public SetupException(AsamanException error) {
+    super(error.getMessage(), error);
+    this.error = error;
   }
 
-  public AsamanException fault() {
-    return fault;
+  public AsamanException error() {
+    return error;
   }
 }

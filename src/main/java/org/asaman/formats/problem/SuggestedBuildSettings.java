@@ -4,25 +4,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Settings of one package that may mend its build. `asaman sync --fix` writes them, so nothing in
-/// here comes from a log: each name is one of asaman's own tables, or of the application's lock.
+/// Settings that may fix a package's failed build. `asaman sync --fix` writes them to the user's
+/// settings, so no value may be copied from a build log: every name comes from asaman's built-in
+/// tables or from the application's lock.
 ///
-/// @param packages a project, with its version if the advice holds only for that
-/// @param reason why the build needs this, without a full stop
-/// @param lists what each of these settings gets in addition
-/// @param environment the whole new value of each variable
+/// The component names appear in stored data, so do not rename them.
+///
+/// @param packages the project name, with a version if the suggestion applies only to that version
+/// @param reason why the build needs these settings, without a final period
+/// @param lists the values to append to each list setting
+/// @param environment the complete new value of each environment variable
 public record SuggestedBuildSettings(
     String packages,
     String reason,
     Map<Setting, List<String>> lists,
     Map<String, String> environment) {
-  /// The lists that advice may extend. None opens the network, or turns off a check.
+  /// The list settings that a suggestion may extend. None of them enables network access or
+  /// disables a check.
   public enum Setting {
     LIBRARIES,
     BUILD_REQUIRES,
     EXTRA_BUILD_REQUIRES;
 
-    /// As the settings spell it.
+    /// Returns the key in the settings file, such as `build-requires`.
     public String key() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -41,12 +41,12 @@ public final class DirectUrlJson {
     ObjectNode json = JsonMapper.shared().createObjectNode();
     switch (requirement.target()) {
       case RequirementTarget.Git(_, _, _, GitSource source) -> {
-        json.put("url", stripCredentials(source.address()));
+        json.put("url", stripCredentials(source.repositoryUrl()));
         ObjectNode vcsInfo =
             json.putObject("vcs_info").put("vcs", "git").put("commit_id", source.commit());
         source.revision().ifPresent(revision -> vcsInfo.put("requested_revision", revision));
-        if (!source.directory().isEmpty()) {
-          json.put("subdirectory", source.directory());
+        if (!source.subdirectory().isEmpty()) {
+          json.put("subdirectory", source.subdirectory());
         }
       }
       case RequirementTarget.Url url ->

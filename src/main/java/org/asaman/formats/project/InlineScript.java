@@ -89,7 +89,7 @@ public record InlineScript(Path file, TomlTableReader metadata) {
   }
 
   private static AsamanException errorAt(Path file, int line, String message, String hint) {
-    return new AsamanException(new Problem.BadPlace(file.toString(), line, 0, message, hint));
+    return new AsamanException(new Problem.InvalidInput(file.toString(), line, 0, message, hint));
   }
 
   /// Reads the script that a lock belongs to, such as `tool.py` for `tool.py.lock`.

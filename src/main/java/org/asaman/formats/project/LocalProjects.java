@@ -38,11 +38,11 @@ public final class LocalProjects {
   /// Classifies a reference as one of the user's own projects, or as another local folder with a
   /// known project name. Returns empty for anything else.
   public Optional<RequirementTarget> identify(DirectReference reference) {
-    Optional<Path> folder = reference.folder(workingFolder).map(RealPath::of);
+    Optional<Path> folder = reference.resolveFolder(workingFolder).map(RealPath::of);
     if (folder.isEmpty()) {
       return isCurrentCheckout(reference)
           ? Optional.of(
-              new RequirementTarget.OwnProject(
+              new RequirementTarget.WorkspaceProject(
                   reference.name(),
                   reference.marker(),
                   Optional.of(LocalFolder.editableAt(projectRoots.getFirst()))))
@@ -53,14 +53,14 @@ public final class LocalProjects {
     if ((declaredName.isEmpty() || declaredName.equals(name))
         && (isInWorkspace(folder.get()) || (reference.editable() && isInsideProject(folder.get())))) {
       return Optional.of(
-          new RequirementTarget.OwnProject(
+          new RequirementTarget.WorkspaceProject(
               name,
               reference.marker(),
               Optional.of(new LocalFolder(folder.get(), reference.editable()))));
     }
     return name.map(projectName ->
-        new RequirementTarget.Elsewhere(
-            projectName, readVersion(folder.get()), reference.marker(), new DirectSource(reference.place())));
+        new RequirementTarget.NonIndexDependency(
+            projectName, readVersion(folder.get()), reference.marker(), new DirectSource(reference.location())));
   }
 
   /// Returns true for an editable git reference to the commit that the user has checked out, which
@@ -68,10 +68,10 @@ public final class LocalProjects {
   /// project is the user's.
   private boolean isCurrentCheckout(DirectReference reference) {
     return reference.editable()
-        && reference.place().matches("git\\+[^?]*")
+        && reference.location().matches("git\\+[^?]*")
         && projectRoots.stream()
             .flatMap(root -> GitHead.findCommit(root).stream())
-            .anyMatch(commit -> reference.place().endsWith("@" + commit));
+            .anyMatch(commit -> reference.location().endsWith("@" + commit));
   }
 
   /// Returns true if the folder is the user's project or a member of its workspace. The path must
@@ -94,10 +94,10 @@ public final class LocalProjects {
             readPyproject(
                     root,
                     pyproject -> {
-                      TomlTableReader sources = pyproject.at("tool.uv.sources");
+                      TomlTableReader sources = pyproject.tableAt("tool.uv.sources");
                       return sources.keys().stream()
                           .filter(sources::isTable)
-                          .flatMap(name -> sources.table(name).textIfAny("path").stream())
+                          .flatMap(name -> sources.table(name).optionalString("path").stream())
                           .filter(path -> RealPath.of(root.resolve(path)).equals(folder))
                           .findFirst();
                     })
@@ -122,11 +122,11 @@ public final class LocalProjects {
     return readPyproject(
             root,
             pyproject ->
-                pyproject.at("tool.uv")
-                    .tableIfAny("workspace")
+                pyproject.tableAt("tool.uv")
+                    .optionalTable("workspace")
                     .filter(workspace ->
-                        matchesAnyGlob(workspace.texts("members"), root.relativize(folder))
-                            && !matchesAnyGlob(workspace.texts("exclude"), root.relativize(folder))))
+                        matchesAnyGlob(workspace.strings("members"), root.relativize(folder))
+                            && !matchesAnyGlob(workspace.strings("exclude"), root.relativize(folder))))
         .isPresent();
   }
 
@@ -155,7 +155,7 @@ public final class LocalProjects {
             folder,
             pyproject ->
                 Optional.of(
-                    pyproject.tableOrEmpty("project").parsedAll("dependencies", Requirement::parse)))
+                    pyproject.tableOrEmpty("project").parseEach("dependencies", Requirement::parse)))
         .orElse(List.of());
   }
 
@@ -164,8 +164,8 @@ public final class LocalProjects {
         folder,
         pyproject ->
             pyproject.tableOrEmpty("project")
-                .parsedIfAny(key, parser)
-                .or(() -> pyproject.at("tool.poetry").parsedIfAny(key, parser)));
+                .parseOptional(key, parser)
+                .or(() -> pyproject.tableAt("tool.poetry").parseOptional(key, parser)));
   }
 
   /// Applies `reader` to the folder's `pyproject.toml`. Returns empty if the file is missing or

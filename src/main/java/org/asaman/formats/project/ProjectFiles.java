@@ -91,7 +91,7 @@ public final class ProjectFiles {
 
   /// Like [#readPrefix], with the maximum size of a lock file as the limit.
   public static String readText(Path file) {
-    return readPrefix(file, (int) TomlTableReader.LOCK_LIMIT);
+    return readPrefix(file, (int) TomlTableReader.MAX_LOCK_BYTES);
   }
 
   private static Optional<Path> findFirstFile(Path folder, String... names) {

@@ -5,73 +5,80 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// A statement or an expression of Python.
-public record PythonAstNode(Kind kind, String text, List<PythonAstNode> parts) {
-  /// What a node is, and what its text and parts are.
+/// A statement or expression in a simplified Python syntax tree.
+public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children) {
+  /// The node type, which determines the meaning of `text` and `children`.
   public enum Kind {
     NAME,
     NUMBER,
     STRING,
-    FORMAT,
-    /// A list, tuple or set.
+    F_STRING,
+    /// A list, tuple or set literal. The children are its elements.
     LIST,
-    /// Of pairs and unpacked dictionaries.
+    /// A dict literal. The children are [#PAIR] and [#UNPACK] nodes.
     DICT,
-    /// A key and its value.
+    /// A `key: value` entry. The children are the key and the value.
     PAIR,
-    /// `*` or `**`, and its operand.
+    /// `*x` or `**x`. The text is the operator, and the child is the operand.
     UNPACK,
-    /// A name, and the value of that argument or parameter.
+    /// A keyword argument or parameter default, `name=value`. The text is the name, and the child
+    /// is the value.
     KEYWORD,
-    /// A name, and its object.
+    /// An attribute access, `object.name`. The text is the name, and the child is the object.
     ATTRIBUTE,
-    /// The function, then the arguments.
+    /// A call. The children are the function followed by its arguments.
     CALL,
-    /// The object and the index.
-    INDEX,
-    /// A sign or word, and one or two operands.
+    /// A subscript, `object[index]`. The children are the object and the index.
+    SUBSCRIPT,
+    /// A unary or binary operation. The text is the operator, and the children are the operands.
     OPERATOR,
-    /// The value if true, the condition, and the value if false.
-    CHOICE,
-    /// The element or pair, then each [#FOR] and condition.
+    /// `a if condition else b`. The children are `a`, the condition and `b`.
+    CONDITIONAL,
+    /// A comprehension. The children are the element or pair, followed by the [#FOR] clauses and
+    /// conditions.
     COMPREHENSION,
-    /// What nothing here looks into, such as a lambda, a slice or `raise`.
+    /// Syntax that asaman does not analyze, such as a lambda, a slice or `raise`.
     OTHER,
     BLOCK,
-    /// The targets, then the value. The text is the operator of `+=` and its like.
+    /// An assignment. The children are the targets followed by the value. In an augmented
+    /// assignment the text is the operator, such as `+` for `+=`.
     ASSIGN,
-    /// The name that it binds, and the full name of what that is.
+    /// One imported name. The text is the local name, and the child is the fully qualified name.
     IMPORT,
-    /// The condition and two blocks.
+    /// An `if` statement. The children are the condition, the body and the `else` block.
     IF,
-    /// The target, the items and, in a statement, the block.
+    /// A loop or a comprehension clause. The children are the target, the iterable and, for a loop,
+    /// the body.
     FOR,
-    /// The block that is tried, `finally`, then each handler.
+    /// A `try` statement. The children are the body including `else`, the `finally` block, and each
+    /// `except` block.
     TRY,
-    /// A name, the parameters and the block.
+    /// A function definition. The text is the name, and the children are the parameter list and the
+    /// body.
     FUNCTION,
-    /// A name and the block.
+    /// A class definition. The text is the name, and the child is the body.
     CLASS,
-    /// `return`, `break` or `continue`, and any value.
+    /// `return`, `break` or `continue`. The text is the keyword, and the child is the return value
+    /// or `None`.
     JUMP
   }
 
-  static PythonAstNode of(Kind kind, String text, PythonAstNode... parts) {
-    return new PythonAstNode(kind, text, List.of(parts));
+  static PythonAstNode of(Kind kind, String text, PythonAstNode... children) {
+    return new PythonAstNode(kind, text, List.of(children));
   }
 
-  public PythonAstNode part(int index) {
-    return parts.get(index);
+  public PythonAstNode child(int index) {
+    return children.get(index);
   }
 
-  /// This node and all below it, in the order of the source.
-  public List<PythonAstNode> all() {
-    List<PythonAstNode> all = new ArrayList<>();
-    Deque<PythonAstNode> rest = new ArrayDeque<>(List.of(this));
-    while (!rest.isEmpty()) {
-      all.add(rest.pop());
-      all.getLast().parts.reversed().forEach(rest::push);
+  /// Returns this node and all its descendants in pre-order.
+  public List<PythonAstNode> walk() {
+    List<PythonAstNode> nodes = new ArrayList<>();
+    Deque<PythonAstNode> stack = new ArrayDeque<>(List.of(this));
+    while (!stack.isEmpty()) {
+      nodes.add(stack.pop());
+      nodes.getLast().children.reversed().forEach(stack::push);
     }
-    return all;
+    return nodes;
   }
 }

@@ -7,12 +7,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.python.PythonAstNode.Kind;
 
-/// Parses the expressions of Python.
+/// A recursive-descent parser for Python expressions. [PythonParser] also uses it as its token
+/// cursor.
 final class PythonExpressionParser {
-  private static final int MOST_DEPTH = 100;
+  private static final int MAX_DEPTH = 100;
 
-  /// The loosest first. Operators whose order no reader here depends on share a level.
-  private static final List<Set<String>> LEVELS =
+  /// The binary operators, from lowest to highest precedence. Operators share a level where no
+  /// caller depends on their relative precedence.
+  private static final List<Set<String>> PRECEDENCE_LEVELS =
       List.of(
           Set.of("or"),
           Set.of("and"),
@@ -21,11 +23,11 @@ final class PythonExpressionParser {
           Set.of("+", "-"),
           Set.of("*", "/", "//", "%", "@", "**"));
 
-  private static final int COMPARISON = 2;
-  private static final PythonAstNode NOTHING = PythonAstNode.of(Kind.OTHER, "");
+  private static final int COMPARISON_LEVEL = 2;
+  private static final PythonAstNode PLACEHOLDER = PythonAstNode.of(Kind.OTHER, "");
 
   private final List<PythonToken> tokens;
-  private int at;
+  private int position;
   private int depth;
 
   PythonExpressionParser(List<PythonToken> tokens) {
@@ -33,144 +35,144 @@ final class PythonExpressionParser {
   }
 
   PythonToken peek() {
-    return tokens.get(at);
+    return tokens.get(position);
   }
 
   PythonToken next() {
     require(peek().kind() != PythonToken.Kind.END);
-    return tokens.get(at++);
+    return tokens.get(position++);
   }
 
-  boolean skip(String word) {
-    boolean found = peek().is(word);
-    at += found ? 1 : 0;
-    return found;
+  boolean skip(String text) {
+    boolean matches = peek().is(text);
+    position += matches ? 1 : 0;
+    return matches;
   }
 
-  void expect(String word) {
-    require(skip(word));
+  void expect(String text) {
+    require(skip(text));
   }
 
-  void require(boolean valid) {
-    if (!valid) {
+  void require(boolean condition) {
+    if (!condition) {
       throw new IllegalArgumentException("unexpected '" + peek().text() + "'");
     }
   }
 
-  PythonAstNode nested(Supplier<PythonAstNode> parser) {
-    require(++depth < MOST_DEPTH);
+  PythonAstNode withDepthLimit(Supplier<PythonAstNode> parser) {
+    require(++depth < MAX_DEPTH);
     PythonAstNode node = parser.get();
     depth--;
     return node;
   }
 
-  /// One expression, or a tuple without brackets.
-  PythonAstNode expressions() {
-    return tuple(this::expression);
+  /// Parses a single expression or an unparenthesized tuple.
+  PythonAstNode parseExpressionList() {
+    return parseTuple(this::parseExpression);
   }
 
-  /// What `for` assigns to.
-  PythonAstNode targets() {
-    return tuple(() -> binary(COMPARISON + 1));
+  /// Parses the targets between `for` and `in`.
+  PythonAstNode parseLoopTargets() {
+    return parseTuple(() -> parseBinary(COMPARISON_LEVEL + 1));
   }
 
-  private PythonAstNode tuple(Supplier<PythonAstNode> element) {
-    List<PythonAstNode> parts = new ArrayList<>(List.of(element.get()));
+  private PythonAstNode parseTuple(Supplier<PythonAstNode> elementParser) {
+    List<PythonAstNode> children = new ArrayList<>(List.of(elementParser.get()));
     if (!peek().is(",")) {
-      return parts.getFirst();
+      return children.getFirst();
     }
-    while (skip(",") && !atEnd() && !peek().is("=") && !peek().is("in")) {
-      parts.add(element.get());
+    while (skip(",") && !isAtExpressionEnd() && !peek().is("=") && !peek().is("in")) {
+      children.add(elementParser.get());
     }
-    return new PythonAstNode(Kind.LIST, "", parts);
+    return new PythonAstNode(Kind.LIST, "", children);
   }
 
-  boolean atEnd() {
+  boolean isAtExpressionEnd() {
     return peek().kind() == PythonToken.Kind.NEWLINE
         || Stream.of(";", ":", ")", "]").anyMatch(peek()::is);
   }
 
-  PythonAstNode expression() {
-    return nested(() -> {
+  PythonAstNode parseExpression() {
+    return withDepthLimit(() -> {
       if (skip("lambda")) {
         while (!skip(":")) {
           next();
         }
-        return PythonAstNode.of(Kind.OTHER, "lambda", expression());
+        return PythonAstNode.of(Kind.OTHER, "lambda", parseExpression());
       }
       if (skip("yield")) {
         skip("from");
-        return PythonAstNode.of(Kind.OTHER, "yield", atEnd() ? NOTHING : expressions());
+        return PythonAstNode.of(Kind.OTHER, "yield", isAtExpressionEnd() ? PLACEHOLDER : parseExpressionList());
       }
-      PythonAstNode value = binary(0);
+      PythonAstNode value = parseBinary(0);
       if (skip(":=")) {
-        return PythonAstNode.of(Kind.ASSIGN, "", value, expression());
+        return PythonAstNode.of(Kind.ASSIGN, "", value, parseExpression());
       }
       if (!skip("if")) {
         return value;
       }
-      PythonAstNode condition = binary(0);
+      PythonAstNode condition = parseBinary(0);
       expect("else");
-      return PythonAstNode.of(Kind.CHOICE, "", value, condition, expression());
+      return PythonAstNode.of(Kind.CONDITIONAL, "", value, condition, parseExpression());
     });
   }
 
-  private PythonAstNode binary(int level) {
-    if (level == LEVELS.size()) {
-      return unary();
+  private PythonAstNode parseBinary(int level) {
+    if (level == PRECEDENCE_LEVELS.size()) {
+      return parseUnary();
     }
-    if (level == COMPARISON && skip("not")) {
-      return PythonAstNode.of(Kind.OPERATOR, "not", nested(() -> binary(level)));
+    if (level == COMPARISON_LEVEL && skip("not")) {
+      return PythonAstNode.of(Kind.OPERATOR, "not", withDepthLimit(() -> parseBinary(level)));
     }
-    PythonAstNode left = binary(level + 1);
-    while (LEVELS.get(level).stream().anyMatch(peek()::is)) {
+    PythonAstNode left = parseBinary(level + 1);
+    while (PRECEDENCE_LEVELS.get(level).stream().anyMatch(peek()::is)) {
       String operator = next().text();
       if (operator.equals("not") || (operator.equals("is") && peek().is("not"))) {
         operator += " " + next().text();
       }
-      left = PythonAstNode.of(Kind.OPERATOR, operator, left, binary(level + 1));
+      left = PythonAstNode.of(Kind.OPERATOR, operator, left, parseBinary(level + 1));
     }
     return left;
   }
 
-  private PythonAstNode unary() {
+  private PythonAstNode parseUnary() {
     if (Stream.of("-", "+", "~", "await", "*", "**").anyMatch(peek()::is)) {
-      String sign = next().text();
+      String operator = next().text();
       return PythonAstNode.of(
-          sign.startsWith("*") ? Kind.UNPACK : Kind.OPERATOR,
-          sign,
-          nested(() -> sign.startsWith("*") ? expression() : unary()));
+          operator.startsWith("*") ? Kind.UNPACK : Kind.OPERATOR,
+          operator,
+          withDepthLimit(() -> operator.startsWith("*") ? parseExpression() : parseUnary()));
     }
-    PythonAstNode value = atom();
+    PythonAstNode value = parseAtom();
     while (true) {
       if (skip(".")) {
         value = PythonAstNode.of(Kind.ATTRIBUTE, next().text(), value);
       } else if (skip("(")) {
-        List<PythonAstNode> parts = new ArrayList<>(List.of(value));
-        parts.addAll(elements(")"));
-        value = new PythonAstNode(Kind.CALL, "", parts);
+        List<PythonAstNode> children = new ArrayList<>(List.of(value));
+        children.addAll(parseElements(")"));
+        value = new PythonAstNode(Kind.CALL, "", children);
       } else if (skip("[")) {
-        value = PythonAstNode.of(Kind.INDEX, "", value, index());
+        value = PythonAstNode.of(Kind.SUBSCRIPT, "", value, parseSubscript());
       } else {
         return value;
       }
     }
   }
 
-  private PythonAstNode index() {
-    List<PythonAstNode> parts = new ArrayList<>();
+  private PythonAstNode parseSubscript() {
+    List<PythonAstNode> children = new ArrayList<>();
     while (!skip("]")) {
-      parts.add(skip(":") || skip(",") ? NOTHING : expression());
+      children.add(skip(":") || skip(",") ? PLACEHOLDER : parseExpression());
     }
-    return parts.size() == 1 ? parts.getFirst() : new PythonAstNode(Kind.OTHER, "", parts);
+    return children.size() == 1 ? children.getFirst() : new PythonAstNode(Kind.OTHER, "", children);
   }
 
-  private PythonAstNode atom() {
-    if (isString()) {
+  private PythonAstNode parseAtom() {
+    if (isAtString()) {
       StringBuilder text = new StringBuilder();
       Kind kind = Kind.STRING;
-      while (isString()) {
-        kind = peek().kind() == PythonToken.Kind.FORMAT ? Kind.FORMAT : kind;
+      while (isAtString()) {
+        kind = peek().kind() == PythonToken.Kind.F_STRING ? Kind.F_STRING : kind;
         text.append(next().text());
       }
       return PythonAstNode.of(kind, text.toString());
@@ -180,61 +182,62 @@ final class PythonExpressionParser {
       return PythonAstNode.of(token.kind() == PythonToken.Kind.NAME ? Kind.NAME : Kind.NUMBER, token.text());
     }
     if (token.is(".")) {
-      while (skip(".")) {} // `...`
+      while (skip(".")) {} // Skip the rest of an ellipsis (`...`).
       return peek().kind() == PythonToken.Kind.NUMBER
           ? PythonAstNode.of(Kind.NUMBER, "." + next().text())
-          : NOTHING;
+          : PLACEHOLDER;
     }
     require(token.is("(") || token.is("[") || token.is("{"));
-    List<PythonAstNode> parts = elements(token.is("(") ? ")" : token.is("[") ? "]" : "}");
-    if (parts.size() == 1
-        && (parts.getFirst().kind() == Kind.COMPREHENSION && !parts.getFirst().text().isEmpty())) {
-      return new PythonAstNode(Kind.COMPREHENSION, "", parts.getFirst().parts());
+    List<PythonAstNode> children = parseElements(token.is("(") ? ")" : token.is("[") ? "]" : "}");
+    if (children.size() == 1
+        && (children.getFirst().kind() == Kind.COMPREHENSION && !children.getFirst().text().isEmpty())) {
+      return new PythonAstNode(Kind.COMPREHENSION, "", children.getFirst().children());
     }
-    if (parts.size() == 1 && token.is("(") && !tokens.get(at - 2).is(",")) {
-      return parts.getFirst();
+    if (children.size() == 1 && token.is("(") && !tokens.get(position - 2).is(",")) {
+      return children.getFirst();
     }
-    boolean dictionary =
+    boolean isDict =
         token.is("{")
-            && parts.stream()
+            && children.stream()
                 .allMatch(part -> part.kind() == Kind.PAIR || part.text().equals("**"));
-    return new PythonAstNode(dictionary ? Kind.DICT : Kind.LIST, "", parts);
+    return new PythonAstNode(isDict ? Kind.DICT : Kind.LIST, "", children);
   }
 
-  private boolean isString() {
-    return peek().kind() == PythonToken.Kind.STRING || peek().kind() == PythonToken.Kind.FORMAT;
+  private boolean isAtString() {
+    return peek().kind() == PythonToken.Kind.STRING || peek().kind() == PythonToken.Kind.F_STRING;
   }
 
-  /// Arguments, parameters or items, up to the closing bracket.
-  List<PythonAstNode> elements(String closing) {
-    List<PythonAstNode> parts = new ArrayList<>();
-    while (!skip(closing)) {
-      parts.add(element());
-      require(skip(",") || peek().is(closing));
+  /// Parses comma-separated arguments, parameters or collection items, and consumes the closing
+  /// bracket.
+  List<PythonAstNode> parseElements(String closingBracket) {
+    List<PythonAstNode> children = new ArrayList<>();
+    while (!skip(closingBracket)) {
+      children.add(parseElement());
+      require(skip(",") || peek().is(closingBracket));
     }
-    return parts;
+    return children;
   }
 
-  private PythonAstNode element() {
+  private PythonAstNode parseElement() {
     if ((peek().is("*") || peek().is("/"))
-        && (tokens.get(at + 1).is(",") || tokens.get(at + 1).is(")"))) {
+        && (tokens.get(position + 1).is(",") || tokens.get(position + 1).is(")"))) {
       return PythonAstNode.of(Kind.OTHER, next().text());
     }
-    PythonAstNode first = expression();
-    PythonAstNode value = skip(":") ? PythonAstNode.of(Kind.PAIR, "", first, expression()) : first;
+    PythonAstNode first = parseExpression();
+    PythonAstNode value = skip(":") ? PythonAstNode.of(Kind.PAIR, "", first, parseExpression()) : first;
     if (skip("=")) {
-      return PythonAstNode.of(Kind.KEYWORD, first.text(), expression());
+      return PythonAstNode.of(Kind.KEYWORD, first.text(), parseExpression());
     }
-    List<PythonAstNode> parts = new ArrayList<>(List.of(value));
+    List<PythonAstNode> children = new ArrayList<>(List.of(value));
     while (peek().is("for") || peek().is("if")) {
       if (next().is("for")) {
-        PythonAstNode target = targets();
+        PythonAstNode target = parseLoopTargets();
         expect("in");
-        parts.add(PythonAstNode.of(Kind.FOR, "", target, binary(0)));
+        children.add(PythonAstNode.of(Kind.FOR, "", target, parseBinary(0)));
       } else {
-        parts.add(binary(0));
+        children.add(parseBinary(0));
       }
     }
-    return parts.size() == 1 ? value : new PythonAstNode(Kind.COMPREHENSION, "without brackets", parts);
+    return children.size() == 1 ? value : new PythonAstNode(Kind.COMPREHENSION, "without brackets", children);
   }
 }

@@ -7,189 +7,191 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.python.PythonAstNode.Kind;
 
-/// Parses Python source, as far as a reader of `setup.py` needs it. Runs nothing.
+/// Parses the subset of Python that is needed to analyze `setup.py`, without executing any code.
 public final class PythonParser {
-  private static final PythonAstNode EMPTY = PythonAstNode.of(Kind.BLOCK, "");
+  private static final PythonAstNode EMPTY_BLOCK = PythonAstNode.of(Kind.BLOCK, "");
   private static final PythonAstNode UNKNOWN = PythonAstNode.of(Kind.OTHER, "");
 
-  private final PythonExpressionParser in;
+  private final PythonExpressionParser parser;
 
   private PythonParser(List<PythonToken> tokens) {
-    in = new PythonExpressionParser(tokens);
+    parser = new PythonExpressionParser(tokens);
   }
 
-  /// The block of all statements; empty if the source has a form that this does not know.
+  /// Parses a module into a block of statements. Returns empty if the syntax is invalid or
+  /// unsupported.
   public static Optional<PythonAstNode> parse(String source) {
-    return ExceptionTranslator.parse(
-        () -> new PythonParser(PythonTokenizer.of(source)).statements(PythonToken.Kind.END));
+    return ExceptionTranslator.tryParse(
+        () -> new PythonParser(PythonTokenizer.tokenize(source)).parseStatements(PythonToken.Kind.END));
   }
 
-  private PythonAstNode statements(PythonToken.Kind end) {
-    List<PythonAstNode> parts = new ArrayList<>();
-    while (in.peek().kind() != end) {
-      parts.addAll(compound().map(List::of).orElseGet(this::line));
+  private PythonAstNode parseStatements(PythonToken.Kind terminator) {
+    List<PythonAstNode> statements = new ArrayList<>();
+    while (parser.peek().kind() != terminator) {
+      statements.addAll(parseCompoundStatement().map(List::of).orElseGet(this::parseLine));
     }
-    return new PythonAstNode(Kind.BLOCK, "", parts);
+    return new PythonAstNode(Kind.BLOCK, "", statements);
   }
 
-  private PythonAstNode block() {
-    in.expect(":");
-    if (in.peek().kind() != PythonToken.Kind.NEWLINE) {
-      return new PythonAstNode(Kind.BLOCK, "", line());
+  private PythonAstNode parseBlock() {
+    parser.expect(":");
+    if (parser.peek().kind() != PythonToken.Kind.NEWLINE) {
+      return new PythonAstNode(Kind.BLOCK, "", parseLine());
     }
-    in.next();
-    in.require(in.next().kind() == PythonToken.Kind.INDENT);
-    PythonAstNode block = in.nested(() -> statements(PythonToken.Kind.DEDENT));
-    in.next();
+    parser.next();
+    parser.require(parser.next().kind() == PythonToken.Kind.INDENT);
+    PythonAstNode block = parser.withDepthLimit(() -> parseStatements(PythonToken.Kind.DEDENT));
+    parser.next();
     return block;
   }
 
-  private Optional<PythonAstNode> compound() {
-    in.skip("async");
-    if (Stream.of("if", "for", "while", "try", "with", "def", "class").noneMatch(in.peek()::is)) {
+  private Optional<PythonAstNode> parseCompoundStatement() {
+    parser.skip("async");
+    if (Stream.of("if", "for", "while", "try", "with", "def", "class").noneMatch(parser.peek()::is)) {
       return Optional.empty();
     }
     return Optional.of(
-        switch (in.next().text()) {
-          case "if" -> conditional();
+        switch (parser.next().text()) {
+          case "if" -> parseIf();
           case "for" -> {
-            PythonAstNode target = in.targets();
-            in.expect("in");
-            yield loop(target, in.expressions());
+            PythonAstNode target = parser.parseLoopTargets();
+            parser.expect("in");
+            yield parseLoopBody(target, parser.parseExpressionList());
           }
-          case "while" -> loop(UNKNOWN, PythonAstNode.of(Kind.OTHER, "", in.expression()));
-          case "try" -> attempt();
-          case "with" -> with();
+          case "while" -> parseLoopBody(UNKNOWN, PythonAstNode.of(Kind.OTHER, "", parser.parseExpression()));
+          case "try" -> parseTry();
+          case "with" -> parseWith();
           case "def" -> {
-            String name = in.next().text();
-            in.expect("(");
-            PythonAstNode parameters = new PythonAstNode(Kind.LIST, "", in.elements(")"));
-            if (in.skip("->")) {
-              in.expression();
+            String name = parser.next().text();
+            parser.expect("(");
+            PythonAstNode parameters = new PythonAstNode(Kind.LIST, "", parser.parseElements(")"));
+            if (parser.skip("->")) {
+              parser.parseExpression();
             }
-            yield PythonAstNode.of(Kind.FUNCTION, name, parameters, block());
+            yield PythonAstNode.of(Kind.FUNCTION, name, parameters, parseBlock());
           }
           default -> {
-            String name = in.next().text();
-            if (in.skip("(")) {
-              in.elements(")");
+            String name = parser.next().text();
+            if (parser.skip("(")) {
+              parser.parseElements(")");
             }
-            yield PythonAstNode.of(Kind.CLASS, name, block());
+            yield PythonAstNode.of(Kind.CLASS, name, parseBlock());
           }
         });
   }
 
-  private PythonAstNode conditional() {
-    PythonAstNode condition = in.expression();
-    PythonAstNode then = block();
+  private PythonAstNode parseIf() {
+    PythonAstNode condition = parser.parseExpression();
+    PythonAstNode thenBlock = parseBlock();
     return PythonAstNode.of(
-        Kind.IF, "", condition, then, in.skip("elif") ? in.nested(this::conditional) : otherwise());
+        Kind.IF, "", condition, thenBlock, parser.skip("elif") ? parser.withDepthLimit(this::parseIf) : parseElse());
   }
 
-  private PythonAstNode otherwise() {
-    return in.skip("else") ? block() : EMPTY;
+  private PythonAstNode parseElse() {
+    return parser.skip("else") ? parseBlock() : EMPTY_BLOCK;
   }
 
-  private PythonAstNode loop(PythonAstNode target, PythonAstNode items) {
+  private PythonAstNode parseLoopBody(PythonAstNode target, PythonAstNode iterable) {
     return PythonAstNode.of(
         Kind.BLOCK,
         "",
-        PythonAstNode.of(Kind.FOR, "", target, items, block()),
-        PythonAstNode.of(Kind.IF, "", UNKNOWN, otherwise(), EMPTY));
+        PythonAstNode.of(Kind.FOR, "", target, iterable, parseBlock()),
+        PythonAstNode.of(Kind.IF, "", UNKNOWN, parseElse(), EMPTY_BLOCK));
   }
 
-  private PythonAstNode attempt() {
-    PythonAstNode tried = block();
-    List<PythonAstNode> handlers = new ArrayList<>();
-    while (in.skip("except")) {
-      while (!in.peek().is(":")) {
-        in.next();
+  private PythonAstNode parseTry() {
+    PythonAstNode body = parseBlock();
+    List<PythonAstNode> blocks = new ArrayList<>();
+    while (parser.skip("except")) {
+      while (!parser.peek().is(":")) {
+        parser.next();
       }
-      handlers.add(block());
+      blocks.add(parseBlock());
     }
-    handlers.addFirst(PythonAstNode.of(Kind.BLOCK, "", tried, otherwise()));
-    handlers.add(1, in.skip("finally") ? block() : EMPTY);
-    return new PythonAstNode(Kind.TRY, "", handlers);
+    blocks.addFirst(PythonAstNode.of(Kind.BLOCK, "", body, parseElse()));
+    blocks.add(1, parser.skip("finally") ? parseBlock() : EMPTY_BLOCK);
+    return new PythonAstNode(Kind.TRY, "", blocks);
   }
 
-  private PythonAstNode with() {
-    List<PythonAstNode> parts = new ArrayList<>();
+  private PythonAstNode parseWith() {
+    List<PythonAstNode> children = new ArrayList<>();
     do {
-      PythonAstNode value = in.expression();
-      parts.add(in.skip("as") ? PythonAstNode.of(Kind.ASSIGN, "", in.expression(), value) : value);
-    } while (in.skip(","));
-    parts.add(block());
-    return new PythonAstNode(Kind.BLOCK, "", parts);
+      PythonAstNode value = parser.parseExpression();
+      children.add(parser.skip("as") ? PythonAstNode.of(Kind.ASSIGN, "", parser.parseExpression(), value) : value);
+    } while (parser.skip(","));
+    children.add(parseBlock());
+    return new PythonAstNode(Kind.BLOCK, "", children);
   }
 
-  private List<PythonAstNode> line() {
-    List<PythonAstNode> parts = new ArrayList<>();
+  private List<PythonAstNode> parseLine() {
+    List<PythonAstNode> statements = new ArrayList<>();
     do {
-      if (in.peek().is("import") || in.peek().is("from")) {
-        parts.addAll(imports());
+      if (parser.peek().is("import") || parser.peek().is("from")) {
+        statements.addAll(parseImport());
       } else {
-        parts.add(simple());
+        statements.add(parseSimpleStatement());
       }
-    } while (in.skip(";") && !in.atEnd());
-    in.require(in.next().kind() == PythonToken.Kind.NEWLINE);
-    return parts;
+    } while (parser.skip(";") && !parser.isAtExpressionEnd());
+    parser.require(parser.next().kind() == PythonToken.Kind.NEWLINE);
+    return statements;
   }
 
-  private PythonAstNode simple() {
-    if (Stream.of("return", "break", "continue").anyMatch(in.peek()::is)) {
+  private PythonAstNode parseSimpleStatement() {
+    if (Stream.of("return", "break", "continue").anyMatch(parser.peek()::is)) {
       return PythonAstNode.of(
-          Kind.JUMP, in.next().text(), in.atEnd() ? PythonAstNode.of(Kind.NAME, "None") : in.expressions());
+          Kind.JUMP, parser.next().text(), parser.isAtExpressionEnd() ? PythonAstNode.of(Kind.NAME, "None") : parser.parseExpressionList());
     }
-    if (in.skip("del")) {
-      return PythonAstNode.of(Kind.ASSIGN, "", in.expressions(), UNKNOWN);
+    if (parser.skip("del")) {
+      return PythonAstNode.of(Kind.ASSIGN, "", parser.parseExpressionList(), UNKNOWN);
     }
-    if (Stream.of("pass", "raise", "assert", "global", "nonlocal", "@").anyMatch(in.peek()::is)) {
-      String word = in.next().text();
-      List<PythonAstNode> parts = new ArrayList<>();
-      while (!in.atEnd()) {
-        in.skip("from");
-        parts.add(in.expressions());
+    if (Stream.of("pass", "raise", "assert", "global", "nonlocal", "@").anyMatch(parser.peek()::is)) {
+      String keyword = parser.next().text();
+      List<PythonAstNode> children = new ArrayList<>();
+      while (!parser.isAtExpressionEnd()) {
+        parser.skip("from");
+        children.add(parser.parseExpressionList());
       }
-      return new PythonAstNode(Kind.OTHER, word, parts);
+      return new PythonAstNode(Kind.OTHER, keyword, children);
     }
-    List<PythonAstNode> parts = new ArrayList<>(List.of(in.expressions()));
-    if (in.skip(":")) {
-      parts.set(0, PythonAstNode.of(Kind.BLOCK, "annotated", parts.getFirst(), in.expression()));
+    List<PythonAstNode> children = new ArrayList<>(List.of(parser.parseExpressionList()));
+    if (parser.skip(":")) {
+      children.set(0, PythonAstNode.of(Kind.BLOCK, "annotated", children.getFirst(), parser.parseExpression()));
     }
-    String sign = in.peek().text();
-    if (in.peek().kind() == PythonToken.Kind.SIGN && sign.length() > 1 && sign.endsWith("=")) {
-      in.next();
+    String operator = parser.peek().text();
+    if (parser.peek().kind() == PythonToken.Kind.OPERATOR && operator.length() > 1 && operator.endsWith("=")) {
+      parser.next();
       return PythonAstNode.of(
-          Kind.ASSIGN, sign.substring(0, sign.length() - 1), parts.getFirst(), in.expressions());
+          Kind.ASSIGN, operator.substring(0, operator.length() - 1), children.getFirst(), parser.parseExpressionList());
     }
-    while (in.skip("=")) {
-      parts.add(in.expressions());
+    while (parser.skip("=")) {
+      children.add(parser.parseExpressionList());
     }
-    return parts.size() == 1 ? parts.getFirst() : new PythonAstNode(Kind.ASSIGN, "", parts);
+    return children.size() == 1 ? children.getFirst() : new PythonAstNode(Kind.ASSIGN, "", children);
   }
 
-  private List<PythonAstNode> imports() {
-    String module = in.skip("from") ? dotted() + "." : "";
-    in.expect("import");
-    in.skip("(");
-    List<PythonAstNode> names = new ArrayList<>();
+  private List<PythonAstNode> parseImport() {
+    String modulePrefix = parser.skip("from") ? parseDottedName() + "." : "";
+    parser.expect("import");
+    parser.skip("(");
+    List<PythonAstNode> imports = new ArrayList<>();
     do {
-      String name = in.skip("*") ? "*" : dotted();
-      PythonAstNode full = PythonAstNode.of(Kind.NAME, module + name);
-      // `import a.b` binds `a`, which stands for itself like every name that is not set.
-      names.add(PythonAstNode.of(Kind.IMPORT, in.skip("as") ? in.next().text() : name, full));
-    } while (in.skip(",") && !in.atEnd());
-    in.skip(")");
-    return names;
+      String name = parser.skip("*") ? "*" : parseDottedName();
+      PythonAstNode qualifiedName = PythonAstNode.of(Kind.NAME, modulePrefix + name);
+      // `import a.b` really binds `a`. That needs no node, because an unbound name resolves to
+      // itself.
+      imports.add(PythonAstNode.of(Kind.IMPORT, parser.skip("as") ? parser.next().text() : name, qualifiedName));
+    } while (parser.skip(",") && !parser.isAtExpressionEnd());
+    parser.skip(")");
+    return imports;
   }
 
-  private String dotted() {
+  private String parseDottedName() {
     StringBuilder name = new StringBuilder();
-    while (in.peek().is(".")
-        || (in.peek().kind() == PythonToken.Kind.NAME
-            && !in.peek().is("import")
-            && !in.peek().is("as"))) {
-      name.append(in.next().text());
+    while (parser.peek().is(".")
+        || (parser.peek().kind() == PythonToken.Kind.NAME
+            && !parser.peek().is("import")
+            && !parser.peek().is("as"))) {
+      name.append(parser.next().text());
     }
     return name.toString();
   }

@@ -1,25 +1,26 @@
 package org.asaman.formats.python;
 
-/// One word of Python source.
+/// A token of Python source code.
 ///
-/// @param text of a string: its value
+/// @param text the source text or, for a string literal, its decoded value
 public record PythonToken(Kind kind, String text) {
-  /// What a word is.
   public enum Kind {
     NAME,
     NUMBER,
     STRING,
     /// An f-string or t-string, which can run code.
-    FORMAT,
-    SIGN,
+    F_STRING,
+    /// An operator or a delimiter, such as `+` or `(`.
+    OPERATOR,
     NEWLINE,
     INDENT,
     DEDENT,
     END
   }
 
-  /// Whether it is this name or sign.
-  public boolean is(String word) {
-    return (kind == Kind.NAME || kind == Kind.SIGN) && text.equals(word);
+  /// Returns true if this token is the given name, keyword or operator. A string literal never
+  /// matches.
+  public boolean is(String expectedText) {
+    return (kind == Kind.NAME || kind == Kind.OPERATOR) && text.equals(expectedText);
   }
 }

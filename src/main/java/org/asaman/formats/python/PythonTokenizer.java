@@ -10,76 +10,79 @@ import java.util.regex.Pattern;
 import org.asaman.formats.python.PythonToken.Kind;
 import org.asaman.formats.requirements.PythonStringLiteral;
 
-/// Splits Python source into tokens, and drops its comments. Meson's files split in the same way.
+/// Splits Python source into tokens, dropping comments. Also used for Meson build files, which
+/// tokenize the same way.
 public final class PythonTokenizer {
-  private static final int MOST_TOKENS = 500_000;
-  private static final Pattern WORD = Pattern.compile("(?U)\\d[\\w.]*+|\\w++");
-  private static final Pattern QUOTE = Pattern.compile("(?i)([rbuft]{0,2})('''|\"\"\"|'|\")");
-  private static final Pattern SIGN =
+  private static final int MAX_TOKENS = 500_000;
+  private static final Pattern NAME_OR_NUMBER_PATTERN = Pattern.compile("(?U)\\d[\\w.]*+|\\w++");
+  private static final Pattern STRING_START_PATTERN = Pattern.compile("(?i)([rbuft]{0,2})('''|\"\"\"|'|\")");
+  private static final Pattern OPERATOR_PATTERN =
       Pattern.compile("(?s)(\\*\\*|//|<<|>>|[-+*/%&|^@<>=!:])=?|->|.");
 
-  /// Another encoding, such as UTF-7, can turn a comment into code.
-  private static final Pattern ENCODING =
+  /// Matches a `coding:` declaration other than UTF-8, ASCII, Latin-1 or Latin-9. An encoding such
+  /// as UTF-7 can turn an apparent comment into code.
+  private static final Pattern UNSAFE_ENCODING_PATTERN =
       Pattern.compile(
           "(?di)\\A(?:.*\n)?[ \t\f]*#.*?coding[:=][ \t]*+(?!(?:utf.?8|ascii|us-ascii|latin.?1|iso.8859.15?)(?![\\w.-]))[\\w.-]");
 
   private final String source;
   private final List<PythonToken> tokens = new ArrayList<>();
   private final Deque<Integer> indents = new ArrayDeque<>(List.of(0));
-  private int at;
-  private int brackets;
+  private int position;
+  private int bracketDepth;
 
   private PythonTokenizer(String source) {
     this.source = source;
   }
 
-  /// The tokens of a whole file.
+  /// Tokenizes a whole source file.
   ///
-  /// @throws IllegalArgumentException if Python would not read it, or would read it differently
-  public static List<PythonToken> of(String text) {
+  /// @throws IllegalArgumentException if Python would reject the source or could read it
+  ///   differently
+  public static List<PythonToken> tokenize(String text) {
     String source =
         text.replaceFirst("^\uFEFF", "").replace("\r\n", "\n").replace('\r', '\n') + "\n";
-    if (ENCODING.matcher(source).lookingAt() || source.indexOf(0) >= 0) {
+    if (UNSAFE_ENCODING_PATTERN.matcher(source).lookingAt() || source.indexOf(0) >= 0) {
       throw new IllegalArgumentException("not in a usual encoding");
     }
-    return new PythonTokenizer(source).read();
+    return new PythonTokenizer(source).readTokens();
   }
 
-  private List<PythonToken> read() {
+  private List<PythonToken> readTokens() {
     int lineStart = 0;
-    while (at < source.length()) {
-      char next = source.charAt(at);
+    while (position < source.length()) {
+      char next = source.charAt(position);
       if (next == '#') {
-        at = source.indexOf('\n', at);
-      } else if (source.startsWith("\\\n", at)) {
-        at += 2;
+        position = source.indexOf('\n', position);
+      } else if (source.startsWith("\\\n", position)) {
+        position += 2;
       } else if (next == '\n') {
-        at++;
-        if (brackets == 0 && lineStart < 0) {
+        position++;
+        if (bracketDepth == 0 && lineStart < 0) {
           add(Kind.NEWLINE, "");
         }
-        lineStart = brackets == 0 ? at : -1;
+        lineStart = bracketDepth == 0 ? position : -1;
       } else if (next == ' ' || next == '\t' || next == '\f') {
-        at++;
+        position++;
       } else {
         if (lineStart >= 0) {
-          indent(
+          updateIndentation(
               source
-                  .substring(lineStart, at)
+                  .substring(lineStart, position)
                   .replace("\f", "")
                   .replace("\t", " ".repeat(8))
                   .length());
           lineStart = -1;
         }
-        word();
+        readToken();
       }
     }
-    indent(0);
+    updateIndentation(0);
     add(Kind.END, "");
     return tokens;
   }
 
-  private void indent(int width) {
+  private void updateIndentation(int width) {
     if (width > indents.element()) {
       indents.push(width);
       add(Kind.INDENT, "");
@@ -90,47 +93,47 @@ public final class PythonTokenizer {
     }
   }
 
-  private void word() {
-    Matcher quote = QUOTE.matcher(source).region(at, source.length());
-    if (quote.lookingAt()) {
-      at = quote.end();
-      string(quote.group(1).toLowerCase(Locale.ROOT), quote.group(2));
+  private void readToken() {
+    Matcher stringStart = STRING_START_PATTERN.matcher(source).region(position, source.length());
+    if (stringStart.lookingAt()) {
+      position = stringStart.end();
+      readString(stringStart.group(1).toLowerCase(Locale.ROOT), stringStart.group(2));
       return;
     }
-    Matcher word = quote.usePattern(WORD);
-    if (word.lookingAt()) {
-      add(Character.isDigit(source.charAt(at)) ? Kind.NUMBER : Kind.NAME, word.group());
-    } else if (source.startsWith("->", at)) {
-      add(Kind.SIGN, "->");
-    } else if (word.usePattern(SIGN).lookingAt()) {
-      add(Kind.SIGN, word.group());
-      brackets += "([{".contains(word.group()) ? 1 : ")]}".contains(word.group()) ? -1 : 0;
+    Matcher matcher = stringStart.usePattern(NAME_OR_NUMBER_PATTERN);
+    if (matcher.lookingAt()) {
+      add(Character.isDigit(source.charAt(position)) ? Kind.NUMBER : Kind.NAME, matcher.group());
+    } else if (source.startsWith("->", position)) {
+      add(Kind.OPERATOR, "->");
+    } else if (matcher.usePattern(OPERATOR_PATTERN).lookingAt()) {
+      add(Kind.OPERATOR, matcher.group());
+      bracketDepth += "([{".contains(matcher.group()) ? 1 : ")]}".contains(matcher.group()) ? -1 : 0;
     }
-    at += tokens.getLast().text().length();
+    position += tokens.getLast().text().length();
   }
 
-  private void string(String prefix, String quote) {
+  private void readString(String prefix, String quote) {
     StringBuilder text = new StringBuilder();
-    while (!source.startsWith(quote, at)) {
-      if (at + 1 >= source.length() || (quote.length() == 1 && source.charAt(at) == '\n')) {
+    while (!source.startsWith(quote, position)) {
+      if (position + 1 >= source.length() || (quote.length() == 1 && source.charAt(position) == '\n')) {
         throw new IllegalArgumentException("a string is not closed");
       }
-      char next = source.charAt(at++);
+      char next = source.charAt(position++);
       if (next == '\\') {
-        text.append(next).append(source.charAt(at++));
+        text.append(next).append(source.charAt(position++));
       } else {
         text.append(next == '\n' && !prefix.contains("r") ? "\\n" : String.valueOf(next));
       }
     }
-    at += quote.length();
+    position += quote.length();
     add(
-        prefix.contains("f") || prefix.contains("t") ? Kind.FORMAT : Kind.STRING,
+        prefix.contains("f") || prefix.contains("t") ? Kind.F_STRING : Kind.STRING,
         prefix.contains("r") ? text.toString() : PythonStringLiteral.unescape(text.toString()));
   }
 
   private void add(Kind kind, String text) {
-    if (tokens.size() >= MOST_TOKENS) {
-      throw new IllegalArgumentException("more than " + MOST_TOKENS + " tokens");
+    if (tokens.size() >= MAX_TOKENS) {
+      throw new IllegalArgumentException("more than " + MAX_TOKENS + " tokens");
     }
     tokens.add(new PythonToken(kind, text));
   }

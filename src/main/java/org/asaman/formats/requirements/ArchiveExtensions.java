@@ -4,29 +4,30 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What the end of a file's name says about it, as pip takes it.
+/// Classifies files as sdists, wheels or other archives by their extension, as pip does.
 public final class ArchiveExtensions {
-  private static final Pattern SDIST =
+  private static final Pattern SDIST_PATTERN =
       Pattern.compile("(?is).+\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)");
-  private static final Pattern OTHER =
+  private static final Pattern OTHER_ARCHIVE_PATTERN =
       Pattern.compile("(?is).+\\.(whl|tbz|txz|tlz|tar\\.lz|tar\\.lzma|tar)");
 
   private ArchiveExtensions() {}
 
-  /// Whether pip would take the file for an archive.
+  /// Returns true if pip would treat a file with this name as an archive.
   static boolean isArchive(String fileName) {
-    return isSdist(fileName) || OTHER.matcher(fileName).matches();
+    return isSdist(fileName) || OTHER_ARCHIVE_PATTERN.matcher(fileName).matches();
   }
 
-  /// Whether it is one of the archives that sdists come in.
+  /// Returns true if the name has a supported sdist extension, such as `.tar.gz` or `.zip`.
   public static boolean isSdist(String fileName) {
-    return SDIST.matcher(fileName).matches();
+    return SDIST_PATTERN.matcher(fileName).matches();
   }
 
-  /// A name for an archive on disk that tells how it is packed, as this one does, and nothing else.
-  public static String plain(String fileName) {
-    Matcher sdist = SDIST.matcher(fileName);
-    return sdist.matches() ? "sdist." + sdist.group(1).toLowerCase(Locale.ROOT) : "sdist";
+  /// Returns a name for storing the archive on disk that keeps only its extension: `Foo-1.0.tar.gz`
+  /// becomes `sdist.tar.gz`.
+  public static String genericSdistName(String fileName) {
+    Matcher matcher = SDIST_PATTERN.matcher(fileName);
+    return matcher.matches() ? "sdist." + matcher.group(1).toLowerCase(Locale.ROOT) : "sdist";
   }
 
   public static boolean isWheel(String fileName) {

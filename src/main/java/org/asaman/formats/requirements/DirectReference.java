@@ -10,61 +10,62 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// A requirement that names a repository, a URL or a path.
+/// A requirement that points to a repository, a URL or a local path instead of an index.
 ///
-/// @param name the name before `@` or after `#egg=`
-/// @param place without fragment and extras; it may hold a password
+/// @param name the project name before `@` or after `#egg=`
+/// @param location the URL or path, without fragment and extras; may contain credentials
 public record DirectReference(
-    Optional<ProjectName> name, String place, boolean editable, Optional<Marker> marker) {
-  private static final Pattern NAMED =
+    Optional<ProjectName> name, String location, boolean editable, Optional<Marker> marker) {
+  private static final Pattern NAME_AT_LOCATION_PATTERN =
       Pattern.compile("([A-Za-z0-9][\\w.-]*+)\\s*+(?:\\[[^\\]]*+])?\\s*+@\\s*+(.+)");
-  private static final Pattern EGG = Pattern.compile("[#&]egg=([\\w.-]+)");
-  private static final Pattern URL = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]++:\\S.*");
-  private static final Pattern PATH = Pattern.compile("[./].*|[\\w.${}-]++/\\S*");
-  private static final Pattern ARCHIVE =
+  private static final Pattern EGG_PATTERN = Pattern.compile("[#&]egg=([\\w.-]+)");
+  private static final Pattern URL_PATTERN = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]++:\\S.*");
+  private static final Pattern PATH_PATTERN = Pattern.compile("[./].*|[\\w.${}-]++/\\S*");
+  private static final Pattern ARCHIVE_NAME_PATTERN =
       Pattern.compile("(.+?)-(\\d[^-]*?)(?:-.*\\.whl|\\.tar\\.\\w+|\\.tgz|\\.zip)");
 
-  /// Empty if the text is something else, such as `NAME==VERSION`.
+  /// Parses a direct reference. Returns empty for any other requirement, such as `NAME==VERSION`.
   static Optional<DirectReference> parse(String text, boolean editable) {
     String[] parts = text.split(text.contains("://") ? "; | ;" : ";", 2);
-    Matcher named = NAMED.matcher(parts[0].strip());
-    boolean hasName = named.matches();
-    String place = hasName ? named.group(2) : parts[0].strip();
+    Matcher nameMatcher = NAME_AT_LOCATION_PATTERN.matcher(parts[0].strip());
+    boolean hasName = nameMatcher.matches();
+    String location = hasName ? nameMatcher.group(2) : parts[0].strip();
     if (!editable
-        && !URL.matcher(place).matches()
-        && !PATH.matcher(place).matches()
-        && (place.contains(" ") || !ArchiveExtensions.isArchive(place))) {
+        && !URL_PATTERN.matcher(location).matches()
+        && !PATH_PATTERN.matcher(location).matches()
+        && (location.contains(" ") || !ArchiveExtensions.isArchive(location))) {
       return Optional.empty();
     }
-    Matcher egg = EGG.matcher(place);
+    Matcher eggMatcher = EGG_PATTERN.matcher(location);
     return Optional.of(
         new DirectReference(
             hasName
-                ? ProjectName.tryParse(named.group(1))
-                : egg.find() ? ProjectName.tryParse(egg.group(1)) : Optional.empty(),
-            place.replaceFirst("#.*", "").replaceFirst("\\[[^\\[\\]]*+]$", ""),
+                ? ProjectName.tryParse(nameMatcher.group(1))
+                : eggMatcher.find() ? ProjectName.tryParse(eggMatcher.group(1)) : Optional.empty(),
+            location.replaceFirst("#.*", "").replaceFirst("\\[[^\\[\\]]*+]$", ""),
             editable,
             parts.length < 2 || parts[1].isBlank()
                 ? Optional.empty()
                 : Optional.of(Marker.parse(parts[1].strip()))));
   }
 
-  /// The folder on this machine that it names, if any.
-  public Optional<Path> folder(Path workingFolder) {
-    return path(workingFolder).filter(FileSnapshot::isDirectory);
+  /// Returns the local folder that this reference points to, or empty if the location is not an
+  /// existing folder.
+  public Optional<Path> resolveFolder(Path workingFolder) {
+    return resolvePath(workingFolder).filter(FileSnapshot::isDirectory);
   }
 
-  Optional<Path> path(Path workingFolder) {
-    String path = place;
+  Optional<Path> resolvePath(Path workingFolder) {
+    String path = location;
     try {
-      if (place.startsWith("file:")) {
-        // PDM writes the variable for the project's folder.
+      if (location.startsWith("file:")) {
+        // PDM writes `${PROJECT_ROOT}` for the project's folder.
         path =
-            decoded(place.replaceFirst("^file:(//(localhost)?)?", ""))
+            percentDecode(location.replaceFirst("^file:(//(localhost)?)?", ""))
                 .replaceFirst("^/?\\$\\{PROJECT_ROOT}", ".");
         path =
-            path.startsWith("/") ? PortablePath.ofUrl(path, workingFolder.getFileSystem()) : path;
-      } else if (URL.matcher(place).matches()) {
+            path.startsWith("/") ? PortablePath.fromUrlPath(path, workingFolder.getFileSystem()) : path;
+      } else if (URL_PATTERN.matcher(location).matches()) {
         return Optional.empty();
       }
       return Optional.of(workingFolder.resolve(path).toAbsolutePath());
@@ -73,25 +74,27 @@ public record DirectReference(
     }
   }
 
-  /// The dependency by its stated name, or else by that of its archive, repository or folder.
-  public RequirementTarget.Elsewhere dependency() {
-    String path = place.replaceFirst("^[^/]*//[^/]*", "").replaceFirst("\\?.*", "");
-    if (place.matches("(git|hg|svn|bzr)[+:].*")) {
+  /// Converts this reference to a dependency. Without an explicit project name, infers one from the
+  /// name of the archive, repository or folder.
+  public RequirementTarget.NonIndexDependency toDependency() {
+    String path = location.replaceFirst("^[^/]*//[^/]*", "").replaceFirst("\\?.*", "");
+    if (location.matches("(git|hg|svn|bzr)[+:].*")) {
       path = path.replaceFirst("@[^@]*+$", "");
     }
     path = path.replaceFirst("(\\.git)?/?$", "");
-    String last = decoded(path.substring(path.lastIndexOf('/') + 1));
-    Matcher archive = ARCHIVE.matcher(last);
-    boolean versioned = last.length() <= 255 && archive.matches();
-    return new RequirementTarget.Elsewhere(
-        name.or(() -> ProjectName.tryParse(versioned ? archive.group(1) : last))
+    String lastSegment = percentDecode(path.substring(path.lastIndexOf('/') + 1));
+    Matcher archiveMatcher = ARCHIVE_NAME_PATTERN.matcher(lastSegment);
+    boolean hasVersion = lastSegment.length() <= 255 && archiveMatcher.matches();
+    return new RequirementTarget.NonIndexDependency(
+        name.or(() -> ProjectName.tryParse(hasVersion ? archiveMatcher.group(1) : lastSegment))
             .orElseThrow(() -> new IllegalArgumentException("names no project; write NAME @ URL")),
-        versioned ? Version.tryParse(archive.group(2)) : Optional.empty(),
+        hasVersion ? Version.tryParse(archiveMatcher.group(2)) : Optional.empty(),
         marker,
-        new DirectSource(place));
+        new DirectSource(location));
   }
 
-  public static String decoded(String text) {
+  /// Decodes `%XX` escapes, leaving `+` and malformed escapes unchanged.
+  public static String percentDecode(String text) {
     return URLDecoder.decode(
         text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
   }

@@ -1,8 +1,9 @@
 package org.asaman.formats.requirements;
 
-/// Where a dependency comes from that no index has.
+/// The repository, URL or path of a dependency that does not come from an index.
 ///
-/// @param text the address with its revision and folder, as the input gives them; without a login
+/// @param text the location as the input file gives it, including any revision and subdirectory.
+///   Credentials and other query parameters are removed.
 public record DirectSource(String text) {
   public static final DirectSource UNKNOWN = new DirectSource("");
 
@@ -13,13 +14,15 @@ public record DirectSource(String text) {
             .strip();
   }
 
-  /// Whether it names a commit, so that the same text means the same files.
+  /// Returns true if the source includes a full commit hash, so that equal sources have equal
+  /// files.
   public boolean isPinned() {
     return text.matches("(?s).*[@# ]\\p{XDigit}{40}(\\p{XDigit}{24})?([#& ].*)?");
   }
 
-  /// The repository or folder, which stays the same in an update.
-  public String address() {
+  /// Returns the URL or path without revision, query and fragment. This part stays the same when
+  /// the dependency is updated.
+  public String baseUrl() {
     return text.replaceFirst("(?s)[?# ].*", "")
         .replaceFirst("(://[^@]*)@.*", "$1")
         .replaceFirst("^git\\+", "")

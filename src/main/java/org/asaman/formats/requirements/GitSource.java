@@ -5,75 +5,77 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A commit of a git repository that holds a project.
+/// A project in a Git repository, pinned to a commit.
 ///
-/// @param address it may hold a login
-/// @param directory of the project; empty for the top
-/// @param revision the branch, tag or commit that the user asked for
+/// @param repositoryUrl may contain credentials
+/// @param subdirectory the project's path in the repository; empty for the root
+/// @param revision the branch, tag or commit that the user requested
 public record GitSource(
-    String address, String commit, String directory, Optional<String> revision) {
-  private static final String COMMIT = "[0-9a-f]{40}(?:[0-9a-f]{24})?";
+    String repositoryUrl, String commit, String subdirectory, Optional<String> revision) {
+  private static final String COMMIT_REGEX = "[0-9a-f]{40}(?:[0-9a-f]{24})?";
 
-  /// No address may look like an option, or name a helper of git.
-  private static final String ADDRESS =
+  /// Excludes URLs that Git could interpret as a command-line option or as a remote helper such as
+  /// `ext::`.
+  private static final String SAFE_URL_REGEX =
       "(?:(?:https?|ssh|git|file)://(?!-)|\\w[\\w.-]*@\\w[\\w.-]*:(?!:))[^\\s\\p{Cntrl}]+";
 
-  private static final Pattern SUBDIRECTORY = Pattern.compile("[?#&]subdirectory=([^&#]*)");
-  private static final Pattern REVISION =
+  private static final Pattern SUBDIRECTORY_PATTERN = Pattern.compile("[?#&]subdirectory=([^&#]*)");
+  private static final Pattern REVISION_PATTERN =
       Pattern.compile("(?:[?&](?:rev|tag|branch)=|://[^/]*/[^@?#]*@)([^?&#]+)");
-  private static final Pattern IN_URL = Pattern.compile("[@#](" + COMMIT + ")(?:[#?&]|$)");
+  private static final Pattern COMMIT_IN_URL_PATTERN = Pattern.compile("[@#](" + COMMIT_REGEX + ")(?:[#?&]|$)");
 
-  /// Reads a URL as pip or a lock writes it. Empty unless it pins a whole commit that needs no Git
-  /// LFS.
+  /// Parses a Git URL from a requirements file or a lock. Returns empty if no full commit hash is
+  /// given, the URL or subdirectory is unsafe, or Git LFS is required.
   ///
-  /// @param commit the one that a lock names beside the URL
-  public static Optional<GitSource> of(
-      String url, Optional<String> commit, Optional<String> directory) {
-    String address =
+  /// @param commit the commit, if the lock stores it separately from the URL
+  public static Optional<GitSource> parse(
+      String url, Optional<String> commit, Optional<String> subdirectory) {
+    String repositoryUrl =
         url.replaceFirst("^git\\+", "")
             .replaceFirst("[?#].*", "")
             .replaceFirst("(://[^/]*/[^@]*)@.*", "$1");
-    List<String> folders =
-        directory.or(() -> last(SUBDIRECTORY, url).map(DirectReference::decoded)).stream()
+    List<String> segments =
+        subdirectory.or(() -> lastMatch(SUBDIRECTORY_PATTERN, url).map(DirectReference::percentDecode)).stream()
             .flatMap(path -> Stream.of(path.split("/")))
-            .filter(name -> !name.matches("\\.?"))
+            .filter(segment -> !segment.matches("\\.?"))
             .toList();
     return commit
-        .or(() -> last(IN_URL, url))
-        .filter(id ->
-            id.matches(COMMIT)
-                && address.matches(ADDRESS)
-                && !folders.contains("..")
+        .or(() -> lastMatch(COMMIT_IN_URL_PATTERN, url))
+        .filter(commitId ->
+            commitId.matches(COMMIT_REGEX)
+                && repositoryUrl.matches(SAFE_URL_REGEX)
+                && !segments.contains("..")
                 && !url.contains("lfs=true"))
-        .map(id ->
+        .map(commitId ->
             new GitSource(
-                address,
-                id,
-                String.join("/", folders),
-                last(REVISION, url).map(DirectReference::decoded)));
+                repositoryUrl,
+                commitId,
+                String.join("/", segments),
+                lastMatch(REVISION_PATTERN, url).map(DirectReference::percentDecode)));
   }
 
-  /// The same with the revision that a lock names beside the URL.
-  public GitSource asked(Optional<String> named) {
-    return new GitSource(address, commit, directory, named.or(() -> revision));
+  /// Returns a copy with `lockedRevision`, if present. Some locks store the requested revision
+  /// separately from the URL.
+  public GitSource withRevision(Optional<String> lockedRevision) {
+    return new GitSource(repositoryUrl, commit, subdirectory, lockedRevision.or(() -> revision));
   }
 
-  private static Optional<String> last(Pattern pattern, String text) {
-    return pattern.matcher(text).results().map(found -> found.group(1)).reduce((_, later) -> later);
+  private static Optional<String> lastMatch(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(match -> match.group(1)).reduce((_, last) -> last);
   }
 
-  /// How the name of the archive ends that asaman makes of the commit.
+  /// Returns the file name suffix of the archive that asaman creates from this commit.
   public String archiveSuffix() {
     return "-" + commit + ".tar.gz";
   }
 
-  public static boolean isArchive(String fileName) {
-    return fileName.matches(".*-" + COMMIT + "\\.tar\\.gz");
+  public static boolean isCommitArchive(String fileName) {
+    return fileName.matches(".*-" + COMMIT_REGEX + "\\.tar\\.gz");
   }
 
-  /// Without a login.
+  /// Returns `git+URL@COMMIT`, without credentials.
   @Override
   public String toString() {
-    return "git+" + new DirectSource(address).text() + "@" + commit;
+    return "git+" + new DirectSource(repositoryUrl).text() + "@" + commit;
   }
 }

@@ -4,32 +4,34 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// What a file's bytes must add up to: `sha256`, `sha384` or `sha512`, and the digest in lower-case
-/// hex.
+/// The expected hash of a file.
 ///
-/// Weaker algorithms are refused, as pip does; so is a digest of another length, which pip would
-/// take and never meet.
+/// Weak algorithms are rejected, as in pip. A digest of the wrong length is rejected too; pip
+/// accepts one, although it can never match.
+///
+/// @param algorithm `sha256`, `sha384` or `sha512`
+/// @param hex the digest in lower-case hexadecimal
 public record Hash(String algorithm, String hex) implements Comparable<Hash> {
-  private static final Map<String, Integer> BYTES =
+  private static final Map<String, Integer> DIGEST_BYTES_BY_ALGORITHM =
       Map.of("sha256", 32, "sha384", 48, "sha512", 64);
-  private static final Pattern HEX = Pattern.compile("[0-9a-f]+");
+  private static final Pattern HEX_PATTERN = Pattern.compile("[0-9a-f]+");
 
   public Hash {
     hex = hex.toLowerCase(Locale.ROOT);
-    Integer bytes = BYTES.get(algorithm);
-    if (bytes == null) {
+    Integer digestBytes = DIGEST_BYTES_BY_ALGORITHM.get(algorithm);
+    if (digestBytes == null) {
       throw new IllegalArgumentException(
           "'" + algorithm + "' is not taken as a hash: use sha256, sha384 or sha512");
     }
-    if (!HEX.matcher(hex).matches() || hex.length() != 2 * bytes) {
+    if (!HEX_PATTERN.matcher(hex).matches() || hex.length() != 2 * digestBytes) {
       throw new IllegalArgumentException(
-          "'" + hex + "' is not a " + algorithm + " digest (" + 2 * bytes + " hex digits)");
+          "'" + hex + "' is not a " + algorithm + " digest (" + 2 * digestBytes + " hex digits)");
     }
   }
 
-  /// Reads `sha256:0123…`.
+  /// Parses a hash of the form `sha256:0123…`.
   ///
-  /// @throws IllegalArgumentException if it is no hash, or a weak one
+  /// @throws IllegalArgumentException if the hash is malformed or uses a weak algorithm
   public static Hash parse(String text) {
     int colon = text.indexOf(':');
     if (colon < 0) {

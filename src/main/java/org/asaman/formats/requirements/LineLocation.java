@@ -3,15 +3,15 @@ package org.asaman.formats.requirements;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Where a line of a requirements file stands; lines count from 1.
+/// A file name and 1-based line number, used to report errors in a requirements or lock file.
 public record LineLocation(String file, int line) {
 
-  public Problem problem(String what, String hint) {
-    return new Problem.BadPlace(file, line, 0, what, hint);
+  public Problem problem(String message, String hint) {
+    return new Problem.InvalidInput(file, line, 0, message, hint);
   }
 
-  public AsamanException refuse(String what, String hint) {
-    return new AsamanException(problem(what, hint));
+  public AsamanException error(String message, String hint) {
+    return new AsamanException(problem(message, hint));
   }
 
   @Override

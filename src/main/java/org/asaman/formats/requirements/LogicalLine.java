@@ -7,55 +7,57 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A line of a requirements file when continuations are joined and comments are gone.
+/// A line of a requirements file, with continuation lines joined and comments removed.
 ///
-/// @param written without the values of environment variables, which may be secret
-/// @param text with them
-record LogicalLine(int number, String written, String text) {
-  private static final Pattern COMMENT =
+/// @param number the 1-based number of the first physical line
+/// @param rawText the line with `${VARIABLE}` references unexpanded
+/// @param expandedText the line with environment variables expanded; may contain secrets
+record LogicalLine(int number, String rawText, String expandedText) {
+  private static final Pattern COMMENT_PATTERN =
       Pattern.compile(
-          "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonWhitespace.SPACE + "]"), Pattern.DOTALL);
-  private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Z0-9_]+)}");
+          "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonWhitespace.WHITESPACE_CHARS + "]"), Pattern.DOTALL);
+  private static final Pattern VARIABLE_PATTERN = Pattern.compile("\\$\\{([A-Z0-9_]+)}");
 
-  /// The lines that say something.
-  static List<LogicalLine> of(String content, Map<String, String> environment) {
+  /// Splits a file into logical lines, skipping blank lines and comments.
+  static List<LogicalLine> parseAll(String content, Map<String, String> environment) {
     List<LogicalLine> lines = new ArrayList<>();
-    StringBuilder joined = new StringBuilder();
+    StringBuilder joinedLine = new StringBuilder();
     int number = 0;
-    int start = 1;
-    for (String line : PythonWhitespace.lines(content)) {
+    int startLine = 1;
+    for (String line : PythonWhitespace.splitLines(content)) {
       number++;
-      boolean comment = PythonWhitespace.strip(line).startsWith("#");
-      if (line.endsWith("\\") && !comment) {
-        joined.append(PythonWhitespace.strip(line, c -> c == '\\'));
+      boolean isComment = PythonWhitespace.strip(line).startsWith("#");
+      if (line.endsWith("\\") && !isComment) {
+        joinedLine.append(PythonWhitespace.strip(line, c -> c == '\\'));
         continue;
       }
-      // The space lets the comment be seen after what it is joined to.
-      joined.append(comment ? " " : "").append(line);
-      add(lines, start, joined.toString(), environment);
-      joined.setLength(0);
-      start = number + 1;
+      // Insert a space, so that a comment after a continuation is still recognized.
+      joinedLine.append(isComment ? " " : "").append(line);
+      addUnlessEmpty(lines, startLine, joinedLine.toString(), environment);
+      joinedLine.setLength(0);
+      startLine = number + 1;
     }
-    add(lines, start, joined.toString(), environment);
+    addUnlessEmpty(lines, startLine, joinedLine.toString(), environment);
     return lines;
   }
 
-  private static void add(
-      List<LogicalLine> lines, int number, String joined, Map<String, String> environment) {
-    String written =
-        PythonWhitespace.strip(joined.contains("#") ? COMMENT.matcher(joined).replaceFirst("") : joined);
-    if (!written.isEmpty()) {
-      String text =
-          written.contains("${")
-              ? VARIABLE.matcher(written).replaceAll(v -> value(v, environment))
-              : written;
-      lines.add(new LogicalLine(number, written, text));
+  private static void addUnlessEmpty(
+      List<LogicalLine> lines, int number, String joinedLine, Map<String, String> environment) {
+    String rawText =
+        PythonWhitespace.strip(joinedLine.contains("#") ? COMMENT_PATTERN.matcher(joinedLine).replaceFirst("") : joinedLine);
+    if (!rawText.isEmpty()) {
+      String expandedText =
+          rawText.contains("${")
+              ? VARIABLE_PATTERN.matcher(rawText).replaceAll(variable -> expandVariable(variable, environment))
+              : rawText;
+      lines.add(new LogicalLine(number, rawText, expandedText));
     }
   }
 
-  /// The variable's value; one that is not set, or empty, stays as written.
-  private static String value(MatchResult variable, Map<String, String> environment) {
-    String value = SecretEnvironmentVariables.other(environment, variable.group(1)).orElse("");
+  /// Returns the replacement for a `${VARIABLE}` reference. An unset or empty variable stays
+  /// unexpanded.
+  private static String expandVariable(MatchResult variable, Map<String, String> environment) {
+    String value = SecretEnvironmentVariables.getUnlessSecret(environment, variable.group(1)).orElse("");
     return Matcher.quoteReplacement(value.isEmpty() ? variable.group() : value);
   }
 }

@@ -4,34 +4,37 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// An environment marker as PEP 508 says: the condition under which a requirement counts.
+/// A PEP 508 environment marker: the condition under which a requirement applies.
 ///
-/// As text it has `packaging`'s spelling: double quotes, single spaces, only needed parentheses.
+/// `toString()` matches Python's `packaging` library: double quotes, single spaces and no redundant
+/// parentheses.
 public sealed interface Marker {
-  /// Stands for every system and Python at once: only comparisons of extras and groups can fail in
-  /// it.
+  /// A wildcard environment that matches every platform and Python version. Only comparisons of
+  /// extras and dependency groups can evaluate to false in it.
   Map<String, String> ANY_PLATFORM = Map.of("*", "*");
 
   static Marker parse(String text) {
     return new MarkerParser(new Pep508Scanner(text)).parse();
   }
 
-  /// Whether the condition holds; `environment` has PEP 508's eleven variables and perhaps `extra`.
+  /// Evaluates the marker in `environment`, which has PEP 508's eleven variables and optionally
+  /// `extra`.
   ///
-  /// @throws IllegalArgumentException if it compares what cannot be compared
+  /// @throws IllegalArgumentException if a variable is undefined or a comparison is invalid
   default boolean evaluate(Map<String, String> environment) {
     return evaluate(environment, Map.of());
   }
 
-  /// As [#evaluate(Map)], with the variables that hold several names: `extras` and
-  /// `dependency_groups`, and in a `uv.lock` also `extra`.
-  boolean evaluate(Map<String, String> environment, Map<String, Set<String>> sets);
+  /// Like [#evaluate(Map)], but also takes the set-valued variables: `extras`, `dependency_groups`
+  /// and, for `uv.lock`, `extra`.
+  boolean evaluate(Map<String, String> environment, Map<String, Set<String>> setVariables);
 
-  /// Whether it orders a version and a text that is none, as in `python_version < "<3.10"`.
-  /// Installers disagree on such a marker.
-  boolean ordersText();
+  /// Returns true if the marker applies `<`, `<=`, `>` or `>=` to a version variable and an invalid
+  /// version, as in `python_version < "<3.10"`. Installers evaluate such markers differently.
+  boolean hasInvalidVersionOrdering();
 
-  /// What stands beside an operator: a variable such as `os_name`, or a string without its quotes.
+  /// One side of a comparison: a variable such as `os_name`, or a string literal without its
+  /// quotes.
   record Operand(boolean isVariable, String text) {
     public static Operand variable(String name) {
       return new Operand(/* isVariable= */ true, name);
@@ -41,12 +44,12 @@ public sealed interface Marker {
       return new Operand(/* isVariable= */ false, text);
     }
 
-    private boolean isNames() {
+    private boolean isExtraOrGroupVariable() {
       return isVariable && Set.of("extra", "extras", "dependency_groups").contains(text);
     }
 
-    private Operand normalised() {
-      return isVariable ? this : literal(ProjectName.normalise(text));
+    private Operand normalize() {
+      return isVariable ? this : literal(ProjectName.normalize(text));
     }
 
     @Override
@@ -56,33 +59,34 @@ public sealed interface Marker {
     }
   }
 
-  /// One comparison. Names of extras are compared in their normal form (PEP 685), and kept in it.
+  /// A single comparison, such as `os_name == "nt"`. Names of extras are normalized on construction
+  /// (PEP 685).
   record Comparison(Operand left, String operator, Operand right) implements Marker {
-    private static final Set<String> VERSIONS =
+    private static final Set<String> VERSION_VARIABLES =
         Set.of(
             "implementation_version", "platform_release", "python_full_version", "python_version");
 
     public Comparison {
-      if (right.isNames()) {
-        left = left.normalised();
+      if (right.isExtraOrGroupVariable()) {
+        left = left.normalize();
       } else if (left.isVariable() && left.text().equals("extra")) {
-        right = right.normalised();
+        right = right.normalize();
       }
     }
 
     @Override
-    public boolean evaluate(Map<String, String> environment, Map<String, Set<String>> sets) {
+    public boolean evaluate(Map<String, String> environment, Map<String, Set<String>> setVariables) {
       String variable = left.isVariable() ? left.text() : right.text();
-      Set<String> members = sets.get(variable);
+      Set<String> members = setVariables.get(variable);
       if (members != null) {
-        return variable.equals("extra") ? isChosen(members) : isAmong(members);
+        return variable.equals("extra") ? evaluateExtra(members) : evaluateMembership(members);
       }
       if (environment.keySet().containsAll(ANY_PLATFORM.keySet())
-          && !left.isNames()
-          && !right.isNames()) {
+          && !left.isExtraOrGroupVariable()
+          && !right.isExtraOrGroupVariable()) {
         return true;
       }
-      String value = value(variable, environment);
+      String value = lookUp(variable, environment);
       return compare(
           variable,
           left.isVariable() ? value : left.text(),
@@ -90,17 +94,17 @@ public sealed interface Marker {
     }
 
     @Override
-    public boolean ordersText() {
+    public boolean hasInvalidVersionOrdering() {
       return left.isVariable()
-          && VERSIONS.contains(left.text())
+          && VERSION_VARIABLES.contains(left.text())
           && Set.of("<", "<=", ">", ">=").contains(operator)
           && Version.tryParse(right.text()).isEmpty();
     }
 
-    private static String value(String variable, Map<String, String> environment) {
+    private static String lookUp(String variable, Map<String, String> environment) {
       String value = environment.getOrDefault(variable, "");
       if (variable.equals("extra")) {
-        return ProjectName.normalise(value);
+        return ProjectName.normalize(value);
       }
       if (!environment.containsKey(variable)) {
         throw new IllegalArgumentException(
@@ -111,35 +115,37 @@ public sealed interface Marker {
           : value;
     }
 
-    private boolean isChosen(Set<String> extras) {
-      boolean chosen = extras.contains((left.isVariable() ? right : left).text());
-      return holds(chosen, chosen);
+    private boolean evaluateExtra(Set<String> extras) {
+      boolean isSelected = extras.contains((left.isVariable() ? right : left).text());
+      return applyOperator(isSelected, isSelected);
     }
 
-    private boolean isAmong(Set<String> members) {
+    private boolean evaluateMembership(Set<String> members) {
       if (left.isVariable()) {
         throw new IllegalArgumentException(
             "'" + left + "' holds several names: write '\"NAME\" in " + left + "'");
       }
-      return holds(
-          members.stream().map(ProjectName::normalise).anyMatch(left.text()::equals),
+      return applyOperator(
+          members.stream().map(ProjectName::normalize).anyMatch(left.text()::equals),
           /* equal= */ false);
     }
 
-    /// Compares as versions where the variable is one and the other side can be; else as text.
-    private boolean compare(String variable, String one, String other) {
-      if (VERSIONS.contains(variable)) {
+    /// Compares the values as versions if `variable` is a version variable and the right side forms
+    /// a valid specifier. Otherwise compares them as strings.
+    private boolean compare(String variable, String leftValue, String rightValue) {
+      if (VERSION_VARIABLES.contains(variable)) {
         try {
-          return Specifier.parse(operator + other).contains(one, Version.tryParse(one));
+          return Specifier.parse(operator + rightValue).contains(leftValue, Version.tryParse(leftValue));
         } catch (IllegalArgumentException _) {
-          // The other side is no version.
+          // Not a version specifier, so fall back to comparing strings.
         }
       }
-      return holds(other.contains(one), one.equals(other));
+      return applyOperator(rightValue.contains(leftValue), leftValue.equals(rightValue));
     }
 
-    /// What the operator says of two sides that have no order.
-    private boolean holds(boolean contained, boolean equal) {
+    /// Applies the operator to unordered values: `<=` and `>=` mean equality, and `<` and `>` are
+    /// always false.
+    private boolean applyOperator(boolean contained, boolean equal) {
       return switch (operator) {
         case "in" -> contained;
         case "not in" -> !contained;
@@ -157,42 +163,43 @@ public sealed interface Marker {
     }
   }
 
-  /// Several markers and the words between them; `and` binds more than `or`.
-  record Sequence(List<Marker> parts, List<String> words) implements Marker {
-    /// Everything is evaluated: a mistake shows on every machine.
+  /// Markers joined by `and` and `or`, where `and` has the higher precedence.
+  record Compound(List<Marker> operands, List<String> operators) implements Marker {
+    /// Evaluates all operands without short-circuiting, so that an invalid comparison fails on
+    /// every platform.
     @Override
-    public boolean evaluate(Map<String, String> environment, Map<String, Set<String>> sets) {
-      List<Boolean> values = parts.stream().map(part -> part.evaluate(environment, sets)).toList();
-      boolean any = false;
-      boolean all = values.getFirst();
-      for (int i = 0; i < words.size(); i++) {
+    public boolean evaluate(Map<String, String> environment, Map<String, Set<String>> setVariables) {
+      List<Boolean> values = operands.stream().map(operand -> operand.evaluate(environment, setVariables)).toList();
+      boolean disjunction = false;
+      boolean conjunction = values.getFirst();
+      for (int i = 0; i < operators.size(); i++) {
         boolean next = values.get(i + 1);
-        if (words.get(i).equals("or")) {
-          any |= all;
-          all = next;
+        if (operators.get(i).equals("or")) {
+          disjunction |= conjunction;
+          conjunction = next;
         } else {
-          all &= next;
+          conjunction &= next;
         }
       }
-      return any || all;
+      return disjunction || conjunction;
     }
 
     @Override
-    public boolean ordersText() {
-      return parts.stream().anyMatch(Marker::ordersText);
+    public boolean hasInvalidVersionOrdering() {
+      return operands.stream().anyMatch(Marker::hasInvalidVersionOrdering);
     }
 
     @Override
     public String toString() {
-      StringBuilder out = new StringBuilder(nested(parts.getFirst()));
-      for (int i = 0; i < words.size(); i++) {
-        out.append(' ').append(words.get(i)).append(' ').append(nested(parts.get(i + 1)));
+      StringBuilder out = new StringBuilder(formatOperand(operands.getFirst()));
+      for (int i = 0; i < operators.size(); i++) {
+        out.append(' ').append(operators.get(i)).append(' ').append(formatOperand(operands.get(i + 1)));
       }
       return out.toString();
     }
 
-    private static String nested(Marker part) {
-      return part instanceof Sequence ? "(" + part + ")" : part.toString();
+    private static String formatOperand(Marker operand) {
+      return operand instanceof Compound ? "(" + operand + ")" : operand.toString();
     }
   }
 }

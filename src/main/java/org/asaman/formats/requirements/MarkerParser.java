@@ -6,89 +6,89 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.Marker.Comparison;
 import org.asaman.formats.requirements.Marker.Operand;
-import org.asaman.formats.requirements.Marker.Sequence;
+import org.asaman.formats.requirements.Marker.Compound;
 
-/// Reads PEP 508's marker grammar by recursive descent.
+/// A recursive-descent parser for PEP 508 environment markers.
 record MarkerParser(Pep508Scanner scanner) {
-  private static final int DEEPEST = 200;
-  private static final String BEFORE = "(?<![\\p{L}\\p{N}_])";
-  private static final String AFTER = "(?![\\p{L}\\p{N}_])";
+  private static final int MAX_DEPTH = 200;
+  private static final String WORD_START = "(?<![\\p{L}\\p{N}_])";
+  private static final String WORD_END = "(?![\\p{L}\\p{N}_])";
 
-  private static final Pattern WORD = Pattern.compile(BEFORE + "(?:or|and)" + AFTER);
-  private static final Pattern IN = Pattern.compile(BEFORE + "in" + AFTER);
-  private static final Pattern NOT = Pattern.compile(BEFORE + "not" + AFTER);
-  private static final Pattern OPERATOR = Pattern.compile("===|==|~=|!=|<=|>=|<|>");
+  private static final Pattern BOOLEAN_OPERATOR = Pattern.compile(WORD_START + "(?:or|and)" + WORD_END);
+  private static final Pattern IN = Pattern.compile(WORD_START + "in" + WORD_END);
+  private static final Pattern NOT = Pattern.compile(WORD_START + "not" + WORD_END);
+  private static final Pattern COMPARISON_OPERATOR = Pattern.compile("===|==|~=|!=|<=|>=|<|>");
   private static final Pattern VARIABLE =
       Pattern.compile(
-          BEFORE
+          WORD_START
               + "(?:python_version|python_full_version|os[._]name|sys[._]platform"
               + "|platform_release|platform_system|platform[._](?:version|machine|python_implementation)"
               + "|python_implementation|implementation_(?:name|version)|extras?|dependency_groups)"
-              + AFTER);
+              + WORD_END);
 
-  private static final Pattern STRING = Pattern.compile("'[^']*'|\"[^\"]*\"");
+  private static final Pattern QUOTED_STRING = Pattern.compile("'[^']*'|\"[^\"]*\"");
 
-  /// Reads all that is left.
+  /// Parses all of the scanner's remaining input as one marker.
   Marker parse() {
-    Marker marker = sequence(0);
+    Marker marker = parseExpression(0);
     if (!scanner.atEnd()) {
       throw scanner.expected("'and', 'or' or the end");
     }
     return marker;
   }
 
-  private Marker sequence(int depth) {
-    if (depth > DEEPEST) {
+  private Marker parseExpression(int depth) {
+    if (depth > MAX_DEPTH) {
       throw new IllegalArgumentException(
-          "a marker with more than " + DEEPEST + " nested parentheses");
+          "a marker with more than " + MAX_DEPTH + " nested parentheses");
     }
-    List<Marker> parts = new ArrayList<>(List.of(atom(depth)));
-    List<String> words = new ArrayList<>();
-    for (Optional<String> word = scanner.take(WORD); word.isPresent(); word = scanner.take(WORD)) {
-      words.add(word.get());
-      parts.add(atom(depth));
+    List<Marker> operands = new ArrayList<>(List.of(parseAtom(depth)));
+    List<String> operators = new ArrayList<>();
+    for (Optional<String> operator = scanner.consume(BOOLEAN_OPERATOR); operator.isPresent(); operator = scanner.consume(BOOLEAN_OPERATOR)) {
+      operators.add(operator.get());
+      operands.add(parseAtom(depth));
     }
-    return words.isEmpty() ? parts.getFirst() : new Sequence(parts, words);
+    return operators.isEmpty() ? operands.getFirst() : new Compound(operands, operators);
   }
 
-  private Marker atom(int depth) {
+  private Marker parseAtom(int depth) {
     scanner.skipSpaces();
     Marker atom;
     if (scanner.skip('(')) {
       scanner.skipSpaces();
-      atom = sequence(depth + 1);
+      atom = parseExpression(depth + 1);
       scanner.skipSpaces();
       if (!scanner.skip(')')) {
         throw scanner.expected("')'");
       }
     } else {
-      atom = comparison();
+      atom = parseComparison();
     }
     scanner.skipSpaces();
     return atom;
   }
 
-  private Comparison comparison() {
-    Operand left = operand();
+  private Comparison parseComparison() {
+    Operand left = parseOperand();
     scanner.skipSpaces();
-    String operator = operator();
+    String operator = parseOperator();
     scanner.skipSpaces();
-    return new Comparison(left, operator, operand());
+    return new Comparison(left, operator, parseOperand());
   }
 
-  private Operand operand() {
-    Optional<String> variable = scanner.take(VARIABLE);
+  private Operand parseOperand() {
+    Optional<String> variable = scanner.consume(VARIABLE);
     if (variable.isPresent()) {
       String name = variable.get().replace('.', '_');
       return Operand.variable(
           name.equals("python_implementation") ? "platform_python_implementation" : name);
     }
-    String string =
-        scanner.take(STRING).orElseThrow(() -> scanner.expected("a variable or a quoted string"));
-    return Operand.literal(PythonStringLiteral.unescape(string.substring(1, string.length() - 1)));
+    String literal =
+        scanner.consume(QUOTED_STRING).orElseThrow(() -> scanner.expected("a variable or a quoted string"));
+    return Operand.literal(PythonStringLiteral.unescape(literal.substring(1, literal.length() - 1)));
   }
 
-  private String operator() {
+  private String parseOperator() {
     if (scanner.skip(IN)) {
       return "in";
     }
@@ -98,6 +98,6 @@ record MarkerParser(Pep508Scanner scanner) {
       }
       return "not in";
     }
-    return scanner.take(OPERATOR).orElseThrow(() -> scanner.expected("an operator"));
+    return scanner.consume(COMPARISON_OPERATOR).orElseThrow(() -> scanner.expected("an operator"));
   }
 }

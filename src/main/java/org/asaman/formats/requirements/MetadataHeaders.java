@@ -7,43 +7,44 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The header fields of core metadata (METADATA, PKG-INFO) and WHEEL, as Python's email parser
-/// splits them.
+/// The header fields of a `METADATA`, `PKG-INFO` or `WHEEL` file, split as Python's email parser
+/// does.
 ///
-/// The block ends at the first line that is neither `Name: value` nor the indented continuation of
-/// one; what follows is the body and of no interest here.
+/// The headers end at the first line that is neither `Name: value` nor an indented continuation
+/// line. The body after them is ignored.
 public record MetadataHeaders(List<Field> fields) {
 
-  /// One field; the value keeps the line ends of its continuation lines.
+  /// A header field. A multi-line value keeps its line breaks.
   public record Field(String name, String value) {}
 
-  private static final Pattern FIELD =
+  private static final Pattern FIELD_PATTERN =
       Pattern.compile("([!-9;-~]+):([^\n]*+(?:\n[ \t][^\n]*+)*+)(?:\n|\\z)");
 
-  /// Reads UTF-8; bytes that are none become replacement characters, which no name or version
-  /// holds.
+  /// Parses the headers as UTF-8. Invalid bytes become U+FFFD, which no valid project name or
+  /// version contains.
   public static MetadataHeaders parse(byte[] content) {
     String text =
         new String(content, StandardCharsets.UTF_8).replace("\r\n", "\n").replace('\r', '\n');
     List<Field> fields = new ArrayList<>();
-    Matcher field = FIELD.matcher(text);
-    for (int at = 0; field.region(at, text.length()).lookingAt(); at = field.end()) {
-      fields.add(new Field(field.group(1), field.group(2)));
+    Matcher matcher = FIELD_PATTERN.matcher(text);
+    for (int position = 0; matcher.region(position, text.length()).lookingAt(); position = matcher.end()) {
+      fields.add(new Field(matcher.group(1), matcher.group(2)));
     }
     return new MetadataHeaders(List.copyOf(fields));
   }
 
-  /// The values of every field of that name, in order, without the white space around them.
-  public List<String> all(String name) {
+  /// Returns the trimmed values of all fields with this case-insensitive name, in file order.
+  public List<String> values(String name) {
     return fields.stream()
         .filter(field -> field.name().equalsIgnoreCase(name))
         .map(field -> field.value().strip())
         .toList();
   }
 
-  /// The value of a field that may stand there once at most.
-  public Optional<String> single(String name) {
-    List<String> values = all(name);
+  /// Returns the value of a single-use field, or empty if it is absent. Throws if the field is
+  /// repeated.
+  public Optional<String> optionalValue(String name) {
+    List<String> values = values(name);
     if (values.size() > 1) {
       throw new IllegalArgumentException(
           "the field " + name + " stands there " + values.size() + " times");
@@ -51,8 +52,8 @@ public record MetadataHeaders(List<Field> fields) {
     return values.stream().findFirst();
   }
 
-  public String required(String name) {
-    return single(name)
+  public String requiredValue(String name) {
+    return optionalValue(name)
         .orElseThrow(() -> new IllegalArgumentException("the field " + name + " is missing"));
   }
 }

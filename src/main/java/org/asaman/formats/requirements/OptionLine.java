@@ -2,9 +2,10 @@ package org.asaman.formats.requirements;
 
 import java.util.List;
 
-/// A line of a requirements file that holds options for all requirements.
+/// A line of global options in a requirements file, such as `--index-url URL`.
 ///
-/// @param text the line as written: the values of environment variables, which may be secret, are
-///   not in it
-/// @param options with them; a `--find-links` folder beside the file is an absolute path
-public record OptionLine(LineLocation origin, String text, List<RequirementsOption.Use> options) {}
+/// @param rawText the line with environment variables unexpanded, because their values may be
+///   secret
+/// @param options the parsed options, with variables expanded. A `--find-links` path that exists
+///   relative to the file is made absolute.
+public record OptionLine(LineLocation origin, String rawText, List<RequirementsOption.Occurrence> options) {}

@@ -4,7 +4,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Takes tokens from the front of a PEP 508 text; a token is asked for by its pattern.
+/// A cursor over a PEP 508 string. The caller consumes each token by passing the pattern that it
+/// expects.
 final class Pep508Scanner {
   private static final Pattern SPACES = Pattern.compile("[ \\t]+");
 
@@ -15,35 +16,36 @@ final class Pep508Scanner {
     this.text = text;
   }
 
-  /// The token if it comes next, which is then behind us.
-  Optional<String> take(Pattern token) {
-    Matcher m = token.matcher(text).region(position, text.length());
-    // Word boundaries look at the text before the position too.
-    if (!m.useTransparentBounds(true).useAnchoringBounds(false).lookingAt()) {
+  /// Consumes and returns the next token if it matches the pattern. Otherwise returns empty without
+  /// advancing.
+  Optional<String> consume(Pattern token) {
+    Matcher matcher = token.matcher(text).region(position, text.length());
+    // Transparent bounds let word-boundary checks see the text before the current position.
+    if (!matcher.useTransparentBounds(true).useAnchoringBounds(false).lookingAt()) {
       return Optional.empty();
     }
-    position = m.end();
-    return Optional.of(m.group());
+    position = matcher.end();
+    return Optional.of(matcher.group());
   }
 
-  /// Whether the token comes next; takes it if so.
+  /// Consumes the next token if it matches the pattern, and returns true if it did.
   boolean skip(Pattern token) {
-    return take(token).isPresent();
+    return consume(token).isPresent();
   }
 
   boolean skip(char token) {
-    boolean next = comes(token);
-    if (next) {
+    boolean matches = isNext(token);
+    if (matches) {
       position++;
     }
-    return next;
+    return matches;
   }
 
-  boolean comes(char token) {
+  boolean isNext(char token) {
     return position < text.length() && text.charAt(position) == token;
   }
 
-  /// Whether nothing but spaces stands between here and such a character before.
+  /// Returns true if the last non-space character consumed was `token`.
   boolean isAfter(char token) {
     return text.substring(0, position).stripTrailing().endsWith(String.valueOf(token));
   }
@@ -56,13 +58,13 @@ final class Pep508Scanner {
     return position == text.length();
   }
 
-  IllegalArgumentException expected(String what) {
+  IllegalArgumentException expected(String description) {
     String rest = text.substring(position);
     return new IllegalArgumentException(
         "'"
             + text
             + "': expected "
-            + what
+            + description
             + (rest.isEmpty() ? " at the end" : " at '" + rest + "'"));
   }
 }

@@ -12,13 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Lets standard input and pipes stand in for requirements and lock files.
+/// Supports reading requirements and lock files from standard input and pipes.
 ///
-/// A process can read each of them only once, but a run reads its input for each interpreter, and a
-/// server for each wheel. So their content is kept until the process ends.
+/// A pipe can be read only once, but a run rereads its input for each interpreter, and the server
+/// for each wheel. The content is therefore buffered until the process exits.
 public final class PipedInput {
-  static final int LARGEST = 16 << 20;
-  private static final Map<Path, byte[]> CONTENT = new ConcurrentHashMap<>();
+  static final int MAX_BYTES = 16 << 20;
+  private static final Map<Path, byte[]> CAPTURED_CONTENT = new ConcurrentHashMap<>();
 
   private PipedInput() {}
 
@@ -32,19 +32,20 @@ public final class PipedInput {
         || (path.isAbsolute() && path.getNameCount() == 2 && path.endsWith("dev/stdin"));
   }
 
-  /// Drains a pipe, and returns the path to read it by. Other paths are returned as they are.
+  /// Buffers a pipe's content and returns the path under which it can be read again. Any other path
+  /// is returned unchanged.
   ///
-  /// A pipe without a name counts as a file in the current folder, so the settings there apply.
+  /// An anonymous pipe is treated as a file in the current folder, so that folder's settings apply.
   public static Path capture(Path path, InputStream standardInput) {
     if (!isPipe(path)) {
       return path;
     }
     try {
       if (isStandardInput(path)) {
-        return keep(Path.of("standard input"), standardInput);
+        return buffer(Path.of("standard input"), standardInput);
       }
       try (InputStream in = Files.newInputStream(path)) {
-        return keep(
+        return buffer(
             path.resolveSibling("").endsWith("fd") ? Path.of("pipe " + path.getFileName()) : path,
             in);
       }
@@ -57,24 +58,25 @@ public final class PipedInput {
     return paths.stream().distinct().map(path -> capture(path, standardInput)).toList();
   }
 
-  private static Path keep(Path name, InputStream in) throws IOException {
-    CONTENT.put(name, in.readNBytes(LARGEST + 1));
+  private static Path buffer(Path name, InputStream in) throws IOException {
+    CAPTURED_CONTENT.put(name, in.readNBytes(MAX_BYTES + 1));
     return name;
   }
 
-  /// The text of a captured pipe; empty for any other path.
-  public static Optional<String> text(Path path) {
-    byte[] kept = CONTENT.get(path);
-    if (kept != null && kept.length > LARGEST) {
+  /// Returns the text of a pipe buffered by [#capture], or empty for any other path.
+  public static Optional<String> capturedText(Path path) {
+    byte[] content = CAPTURED_CONTENT.get(path);
+    if (content != null && content.length > MAX_BYTES) {
       throw AsamanException.badFile(
-          path, "is larger than " + (LARGEST >> 20) + " MiB", "save it, and name the file");
+          path, "is larger than " + (MAX_BYTES >> 20) + " MiB", "save it, and name the file");
     }
-    return Optional.ofNullable(kept).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+    return Optional.ofNullable(content).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }
 
-  /// The content of a captured pipe or a file, up to one byte over the limit.
+  /// Reads a captured pipe or a file. Returns at most `MAX_BYTES + 1` bytes, so that callers can
+  /// detect oversized input.
   static byte[] read(Path path) throws IOException {
-    byte[] kept = CONTENT.get(path);
-    return kept != null ? kept : FileSnapshot.read(path, LARGEST + 1);
+    byte[] content = CAPTURED_CONTENT.get(path);
+    return content != null ? content : FileSnapshot.read(path, MAX_BYTES + 1);
   }
 }

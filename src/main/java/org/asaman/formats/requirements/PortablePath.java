@@ -6,26 +6,28 @@ import java.util.Objects;
 import java.util.Optional;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Paths as files and addresses write them: the same on every system.
+/// Converts between native paths and the platform-independent form used in files and URLs.
 public final class PortablePath {
   private PortablePath() {}
 
-  /// How a file is called from a folder; by its whole path where it lies on another drive.
-  public static String between(Path folder, Path file) {
+  /// Returns the path of `file` relative to `folder`, with forward slashes. Returns the full path
+  /// if the file is on another drive.
+  public static String relativize(Path folder, Path file) {
     boolean sameDrive = Objects.equals(folder.getRoot(), file.getRoot());
-    Path shown = sameDrive ? folder.relativize(file) : file;
-    return shown.toString().replace(file.getFileSystem().getSeparator(), "/");
+    Path path = sameDrive ? folder.relativize(file) : file;
+    return path.toString().replace(file.getFileSystem().getSeparator(), "/");
   }
 
-  /// The path of a `file:` URL as a file system takes it: Windows has `/C:/wheels` without the
-  /// first slash.
-  public static String ofUrl(String path, FileSystem files) {
-    boolean drive = files.getSeparator().equals("\\") && path.matches("/[A-Za-z]:.*");
-    return drive ? path.substring(1) : path;
+  /// Converts the path of a `file:` URL to a native path. On Windows, `/C:/wheels` becomes
+  /// `C:/wheels`.
+  public static String fromUrlPath(String path, FileSystem fileSystem) {
+    boolean hasDriveLetter = fileSystem.getSeparator().equals("\\") && path.matches("/[A-Za-z]:.*");
+    return hasDriveLetter ? path.substring(1) : path;
   }
 
-  /// A path from a file or a program. Empty for no text, or one with control characters.
+  /// Parses a path read from a file or from a program's output. Returns empty if the text is empty,
+  /// contains control characters or is not a valid path.
   public static Optional<Path> parse(String text) {
-    return text.matches("\\P{Cc}+") ? ExceptionTranslator.parse(() -> Path.of(text)) : Optional.empty();
+    return text.matches("\\P{Cc}+") ? ExceptionTranslator.tryParse(() -> Path.of(text)) : Optional.empty();
   }
 }

@@ -6,37 +6,38 @@ import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PrintableText;
 
-/// A project's name, normalised as PEP 503 says: lower case, runs of `-`, `_` and `.` are one `-`.
+/// A project name, normalized per PEP 503: lower case, with each run of `-`, `_` and `.` replaced
+/// by one `-`.
 public record ProjectName(String value) implements Comparable<ProjectName> {
-  private static final Pattern VALID =
+  private static final Pattern NAME_PATTERN =
       Pattern.compile("[a-z0-9]|[a-z0-9][a-z0-9._-]*[a-z0-9]", Pattern.CASE_INSENSITIVE);
 
-  /// More than any file's name can hold.
-  private static final int MOST_CHARACTERS = 1000;
+  /// This limit is longer than any file name, so it excludes no real project.
+  private static final int MAX_LENGTH = 1000;
 
-  private static final int MOST_SHOWN = 200;
-  private static final Pattern SEPARATORS = Pattern.compile("[-_.]+");
+  private static final int MAX_DISPLAY_LENGTH = 200;
+  private static final Pattern SEPARATOR_PATTERN = Pattern.compile("[-_.]+");
 
   public ProjectName {
-    if (value.length() > MOST_CHARACTERS || !VALID.matcher(value).matches()) {
+    if (value.length() > MAX_LENGTH || !NAME_PATTERN.matcher(value).matches()) {
       throw new IllegalArgumentException(
-          "'" + PrintableText.cut(value, MOST_SHOWN) + "' is not a project name (PEP 508)");
+          "'" + PrintableText.truncate(value, MAX_DISPLAY_LENGTH) + "' is not a project name (PEP 508)");
     }
-    value = normalise(value);
+    value = normalize(value);
   }
 
   public static ProjectName of(String name) {
     return new ProjectName(name);
   }
 
-  /// Empty if the text is no name.
+  /// Parses a project name, or returns empty if it is invalid.
   public static Optional<ProjectName> tryParse(String text) {
-    return ExceptionTranslator.parse(() -> of(text));
+    return ExceptionTranslator.tryParse(() -> of(text));
   }
 
-  /// The PEP 503 form of any text, valid name or not: also that of an extra.
-  public static String normalise(String name) {
-    return SEPARATORS.matcher(name).replaceAll("-").toLowerCase(Locale.ROOT);
+  /// Applies PEP 503 normalization without validating the name. Also used for the names of extras.
+  public static String normalize(String name) {
+    return SEPARATOR_PATTERN.matcher(name).replaceAll("-").toLowerCase(Locale.ROOT);
   }
 
   @Override

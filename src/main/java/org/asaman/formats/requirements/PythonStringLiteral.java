@@ -5,9 +5,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A Python string literal's content, between its quotes.
+/// Decodes the escape sequences in Python string literals.
 public final class PythonStringLiteral {
-  private static final Pattern ESCAPE =
+  private static final Pattern ESCAPE_PATTERN =
       Pattern.compile(
           "\\\\(?:(?<line>\r\n|\r|\n)|(?<octal>[0-7]{1,3})|x(?<x>[0-9a-fA-F]{2})|u(?<u>[0-9a-fA-F]{4})"
               + "|U(?<long>[0-9a-fA-F]{8})|N\\{(?<name>[^}]*)}|(?<one>.))",
@@ -15,22 +15,22 @@ public final class PythonStringLiteral {
 
   private PythonStringLiteral() {}
 
-  /// The characters that the content stands for.
+  /// Returns the value of a string literal, given the text between its quotes.
   ///
-  /// @throws IllegalArgumentException if Python would not read it
+  /// @throws IllegalArgumentException if Python would reject the literal
   public static String unescape(String content) {
-    Matcher m = ESCAPE.matcher(content);
-    String withoutEscapes = m.replaceAll("");
+    Matcher matcher = ESCAPE_PATTERN.matcher(content);
+    String withoutEscapes = matcher.replaceAll("");
     if (withoutEscapes.indexOf('\\') >= 0
         || withoutEscapes.indexOf('\n') >= 0
         || withoutEscapes.indexOf('\r') >= 0
         || content.indexOf('\0') >= 0) {
       throw new IllegalArgumentException("invalid quoted string '" + content + "'");
     }
-    return m.reset().replaceAll(escape -> Matcher.quoteReplacement(meaning(escape)));
+    return matcher.reset().replaceAll(escape -> Matcher.quoteReplacement(decodeEscape(escape)));
   }
 
-  private static String meaning(MatchResult escape) {
+  private static String decodeEscape(MatchResult escape) {
     if (escape.group("line") != null) {
       return "";
     }
@@ -46,9 +46,9 @@ public final class PythonStringLiteral {
       return Character.toString(
           Character.codePointOf(escape.group("name").toUpperCase(Locale.ROOT)));
     }
-    String one = escape.group("one");
-    return switch (one) {
-      case "\\", "'", "\"" -> one;
+    String escapedChar = escape.group("one");
+    return switch (escapedChar) {
+      case "\\", "'", "\"" -> escapedChar;
       case "a" -> "\u0007";
       case "b" -> "\b";
       case "f" -> "\f";
@@ -58,8 +58,8 @@ public final class PythonStringLiteral {
       case "v" -> "\u000b";
       case "x", "u", "U", "N" ->
           throw new IllegalArgumentException(
-              "'\\" + one + "' is not followed by a character's code");
-      default -> "\\" + one;
+              "'\\" + escapedChar + "' is not followed by a character's code");
+      default -> "\\" + escapedChar;
     };
   }
 }

@@ -7,7 +7,7 @@ public record Release(ProjectName name, Version version) implements Comparable<R
   private static final Comparator<Release> ORDER =
       Comparator.comparing(Release::name).thenComparing(Release::version);
 
-  /// Reads what [#toString] gives.
+  /// Parses `NAME==VERSION`.
   public static Release parse(String text) {
     String[] parts = text.split("==", 2);
     if (parts.length != 2) {
@@ -16,12 +16,13 @@ public record Release(ProjectName name, Version version) implements Comparable<R
     return new Release(ProjectName.of(parts[0]), Version.parse(parts[1]));
   }
 
-  /// Whether a name, however it is spelled, is that of this release's project.
-  public boolean hasName(String spelling) {
-    return ProjectName.normalise(spelling).equals(name.value());
+  /// Returns true if `projectName` equals this release's name after normalization.
+  public boolean hasName(String projectName) {
+    return ProjectName.normalize(projectName).equals(name.value());
   }
 
-  /// Whether a build of that source may be this release: it may add a local label, as in `1.0+cpu`.
+  /// Returns true if building `source` can produce this release. A build may add a local version
+  /// label, as in `1.0+cpu`.
   public boolean isBuildOf(Release source) {
     return equals(source) || withoutLocal().equals(source);
   }
@@ -30,8 +31,8 @@ public record Release(ProjectName name, Version version) implements Comparable<R
     return new Release(name, version.withoutLocal());
   }
 
-  /// As messages and rows name it: `NAME VERSION`.
-  public String subject() {
+  /// Returns `NAME VERSION`, the form used in messages and tables.
+  public String displayName() {
     return name + " " + version;
   }
 

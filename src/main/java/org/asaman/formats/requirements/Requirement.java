@@ -12,35 +12,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A requirement as PEP 508 writes it; `extras` are spelled as they were written.
+/// A PEP 508 requirement. The names in `extras` are not normalized.
 public record Requirement(
     ProjectName name,
     SortedSet<String> extras,
     SpecifierSet specifier,
     Optional<Marker> marker,
     Optional<String> url) {
-  private static final String WORD = "[\\p{L}\\p{N}_]";
+  private static final String WORD_CHAR = "[\\p{L}\\p{N}_]";
   private static final Pattern IDENTIFIER =
       Pattern.compile(
           "(?<!%1$s)[a-zA-Z0-9][a-zA-Z0-9._-]*(?:(?<=%1$s)(?!%1$s)|(?<!%1$s)(?=%1$s))"
-              .replace("%1$s", WORD));
+              .replace("%1$s", WORD_CHAR));
   private static final Pattern URL = Pattern.compile("[^ \\t]+");
 
   public static Requirement parse(String text) {
     Pep508Scanner scanner = new Pep508Scanner(text);
     scanner.skipSpaces();
-    String name = scanner.take(IDENTIFIER).orElseThrow(() -> scanner.expected("a project name"));
+    String name = scanner.consume(IDENTIFIER).orElseThrow(() -> scanner.expected("a project name"));
     scanner.skipSpaces();
-    SortedSet<String> extras = extras(scanner);
+    SortedSet<String> extras = parseExtras(scanner);
     scanner.skipSpaces();
-    Optional<String> url = url(scanner);
-    SpecifierSet specifier = url.isPresent() ? SpecifierSet.ANY : specifier(scanner);
+    Optional<String> url = parseUrl(scanner);
+    SpecifierSet specifier = url.isPresent() ? SpecifierSet.ANY : parseSpecifiers(scanner);
     scanner.skipSpaces();
     Optional<Marker> marker = Optional.empty();
     if (!scanner.atEnd()) {
       if (!scanner.skip(';')) {
         throw scanner.expected(
-            scanner.comes('=')
+            scanner.isNext('=')
                 ? "'==' rather than '='"
                 : url.isPresent() ? "';' or the end" : "a version specifier, ';' or the end");
       }
@@ -49,28 +49,30 @@ public record Requirement(
     return new Requirement(new ProjectName(name), extras, specifier, marker, url);
   }
 
-  /// Whether the requirement counts in this environment when these extras of the project that
-  /// states it are wanted; none wanted is `extra == ""`.
-  public boolean appliesTo(Map<String, String> markerEnvironment, Set<String> wantedExtras) {
+  /// Returns true if the marker is absent, or matches the environment with `extra` set to `""` or
+  /// to any requested extra.
+  ///
+  /// @param requestedExtras the enabled extras of the project that declares this requirement
+  public boolean appliesTo(Map<String, String> markerEnvironment, Set<String> requestedExtras) {
     return marker
-        .map(m ->
-            Stream.concat(Stream.of(""), wantedExtras.stream())
-                .anyMatch(extra -> m.evaluate(withExtra(markerEnvironment, extra))))
+        .map(condition ->
+            Stream.concat(Stream.of(""), requestedExtras.stream())
+                .anyMatch(extra -> condition.evaluate(withExtra(markerEnvironment, extra))))
         .orElse(true);
   }
 
   private static Map<String, String> withExtra(Map<String, String> environment, String extra) {
-    Map<String, String> with = new HashMap<>(environment);
-    with.put("extra", extra);
-    return with;
+    Map<String, String> copy = new HashMap<>(environment);
+    copy.put("extra", extra);
+    return copy;
   }
 
-  private static SortedSet<String> extras(Pep508Scanner scanner) {
+  private static SortedSet<String> parseExtras(Pep508Scanner scanner) {
     if (!scanner.skip('[')) {
       return new TreeSet<>();
     }
     scanner.skipSpaces();
-    SortedSet<String> extras = new TreeSet<>(list(scanner, IDENTIFIER));
+    SortedSet<String> extras = new TreeSet<>(parseCommaSeparated(scanner, IDENTIFIER));
     if (!extras.isEmpty() && scanner.isAfter(',')) {
       throw scanner.expected("an extra's name");
     }
@@ -80,44 +82,44 @@ public record Requirement(
     return extras;
   }
 
-  /// Tokens between commas; a last comma may be followed by none.
-  private static List<String> list(Pep508Scanner scanner, Pattern token) {
+  /// Parses comma-separated tokens, allowing a trailing comma.
+  private static List<String> parseCommaSeparated(Pep508Scanner scanner, Pattern token) {
     List<String> tokens = new ArrayList<>();
-    boolean more = true;
-    while (more) {
-      Optional<String> next = scanner.take(token);
+    boolean hasMore = true;
+    while (hasMore) {
+      Optional<String> next = scanner.consume(token);
       next.ifPresent(tokens::add);
       scanner.skipSpaces();
-      more = next.isPresent() && scanner.skip(',');
+      hasMore = next.isPresent() && scanner.skip(',');
       scanner.skipSpaces();
     }
     return tokens;
   }
 
-  private static Optional<String> url(Pep508Scanner scanner) {
+  private static Optional<String> parseUrl(Pep508Scanner scanner) {
     if (!scanner.skip('@')) {
       return Optional.empty();
     }
     scanner.skipSpaces();
-    return Optional.of(scanner.take(URL).orElseThrow(() -> scanner.expected("a URL")));
+    return Optional.of(scanner.consume(URL).orElseThrow(() -> scanner.expected("a URL")));
   }
 
-  private static SpecifierSet specifier(Pep508Scanner scanner) {
-    boolean parenthesis = scanner.skip('(');
+  private static SpecifierSet parseSpecifiers(Pep508Scanner scanner) {
+    boolean isParenthesized = scanner.skip('(');
     scanner.skipSpaces();
-    List<String> clauses = list(scanner, Specifier.PATTERN);
-    if (parenthesis && !scanner.skip(')')) {
+    List<String> clauses = parseCommaSeparated(scanner, Specifier.PATTERN);
+    if (isParenthesized && !scanner.skip(')')) {
       throw scanner.expected("')'");
     }
     return SpecifierSet.parse(String.join(",", clauses));
   }
 
-  /// The requirement in `packaging`'s spelling, with the normalised name.
+  /// Formats the requirement as Python's `packaging` does, but with the normalized project name.
   @Override
   public String toString() {
     String extrasText =
         extras.isEmpty() ? "" : extras.stream().collect(Collectors.joining(",", "[", "]"));
-    String urlText = url.map(u -> " @ " + u + (marker.isPresent() ? " " : "")).orElse("");
-    return name + extrasText + specifier + urlText + marker.map(m -> "; " + m).orElse("");
+    String urlText = url.map(location -> " @ " + location + (marker.isPresent() ? " " : "")).orElse("");
+    return name + extrasText + specifier + urlText + marker.map(condition -> "; " + condition).orElse("");
   }
 }

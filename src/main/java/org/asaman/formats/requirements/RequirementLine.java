@@ -6,13 +6,12 @@ import java.util.Optional;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 
-/// One requirement of a requirements file with all that its line says.
+/// A requirement from a requirements file or a lock, with its location, hashes and options.
 ///
-/// @param hashes what the archive's bytes may add up to: those of `--hash` and of the URL's
-///   fragment
-/// @param configSettings `--config-settings` by key, for the build backend
-/// @param files the names that a lock gives to the files with these hashes
-/// @param index the index that a lock names for it
+/// @param hashes the allowed file hashes, from `--hash` and from the URL fragment
+/// @param configSettings the `--config-settings` values for the build backend, by key
+/// @param files the file name for each hash, if the lock lists file names
+/// @param index the index that the lock specifies for this package
 public record RequirementLine(
     LineLocation origin,
     RequirementTarget target,
@@ -25,33 +24,35 @@ public record RequirementLine(
     this(origin, target, hashes, configSettings, List.of(), Optional.empty());
   }
 
-  /// Whether nobody but this machine can ever give another version or other bytes for it.
-  public boolean isFixed() {
+  /// Returns true if no remote change can make this requirement resolve to a different version or
+  /// content.
+  public boolean isPinnedOrLocal() {
     return switch (target) {
-      case RequirementTarget.Named(Requirement named) ->
-          !hashes.isEmpty() && named.specifier().pin().isPresent();
+      case RequirementTarget.Named(Requirement requirement) ->
+          !hashes.isEmpty() && requirement.specifier().pinnedVersion().isPresent();
       case RequirementTarget.Url _ -> !hashes.isEmpty();
       case RequirementTarget.ArchivePath _, RequirementTarget.Git _ -> true;
-      case RequirementTarget.NoArchive _ -> false;
+      case RequirementTarget.Unbuildable _ -> false;
     };
   }
 
-  /// Whether the line's marker holds in this environment.
+  /// Returns true if the requirement has no marker, or its marker matches the environment.
   ///
-  /// @throws org.asaman.formats.problem.AsamanException if it compares what cannot be compared
+  /// @throws org.asaman.formats.problem.AsamanException if the marker cannot be evaluated
   public boolean appliesTo(Map<String, String> markerEnvironment) {
     return ExceptionTranslator.parse(
-        () -> target.marker().map(m -> m.evaluate(markerEnvironment)).orElse(true),
-        reason -> origin.refuse(reason, ""));
+        () -> target.marker().map(marker -> marker.evaluate(markerEnvironment)).orElse(true),
+        reason -> origin.error(reason, ""));
   }
 
-  /// Whether nothing in it says which bytes are meant, though a hash could.
+  /// Returns true if the requirement has no hash although it could have one. Git commits and
+  /// folders, for example, cannot.
   public boolean lacksHash() {
     return hashes.isEmpty()
-        && !(target instanceof RequirementTarget.NoArchive || target instanceof RequirementTarget.Git);
+        && !(target instanceof RequirementTarget.Unbuildable || target instanceof RequirementTarget.Git);
   }
 
-  /// The project that it names, or else the one in the name of its archive.
+  /// Returns the explicit project name, or else the one inferred from the archive's file name.
   public Optional<ProjectName> project() {
     return target
         .name()
@@ -62,8 +63,8 @@ public record RequirementLine(
                 .flatMap(ProjectName::tryParse));
   }
 
-  /// Whether a line to build says which file is its sdist. Among several hashes without names, most
-  /// are those of wheels.
+  /// Returns true if the requirement identifies the exact source to build. Several hashes without
+  /// file names do not, because most of them belong to wheels.
   public boolean pinsSdist() {
     return !(target instanceof RequirementTarget.Named)
         || (files.isEmpty()
@@ -71,13 +72,14 @@ public record RequirementLine(
             : files.stream().anyMatch(file -> ArchiveExtensions.isSdist(file.name())));
   }
 
-  /// Whether it names its files, and none is an sdist.
+  /// Returns true if the requirement points directly to a wheel, or lists its files and none is an
+  /// sdist.
   public boolean listsOnlyWheels() {
     return target.fileName().filter(ArchiveExtensions::isWheel).isPresent()
         || (!files.isEmpty() && files.stream().noneMatch(file -> ArchiveExtensions.isSdist(file.name())));
   }
 
-  /// The hashes that a wheel of it may have.
+  /// Returns the hashes of the listed wheels, or all hashes if the file names are unknown.
   public List<Hash> wheelHashes() {
     return files.isEmpty()
         ? hashes
@@ -87,8 +89,8 @@ public record RequirementLine(
             .toList();
   }
 
-  /// The hashes that the file of this name may have. If the line names its files, any other has
-  /// none.
+  /// Returns the allowed hashes for a file. If the requirement lists file names, an unlisted file
+  /// has none.
   public List<Hash> hashesOf(String fileName) {
     return files.isEmpty()
         ? hashes
@@ -98,21 +100,22 @@ public record RequirementLine(
             .toList();
   }
 
-  /// What is wrong with it as a line to build: an archive must be readable, and unless hashes are
-  /// waived, it needs one version and a hash.
-  public Optional<Problem> unbuildable(boolean hashesRequired) {
-    Optional<String> archive = target.fileName();
-    if (archive.isPresent()
-        && !ArchiveExtensions.isSdist(archive.get())
-        && !ArchiveExtensions.isWheel(archive.get())) {
+  /// Returns the problem that prevents building this requirement, if any. An archive must have a
+  /// supported format. If `hashesRequired` is set, the requirement also needs a pinned version and
+  /// a hash.
+  public Optional<Problem> validateForBuild(boolean hashesRequired) {
+    Optional<String> archiveName = target.fileName();
+    if (archiveName.isPresent()
+        && !ArchiveExtensions.isSdist(archiveName.get())
+        && !ArchiveExtensions.isWheel(archiveName.get())) {
       return Optional.of(
           origin.problem(
-              "'" + archive.get() + "' is not an archive that can be read",
+              "'" + archiveName.get() + "' is not an archive that can be read",
               "its name must end in .tar.gz, .tgz, .tar.bz2, .tar.xz or .zip"));
     }
     if (hashesRequired
         && target instanceof RequirementTarget.Named(Requirement requirement)
-        && requirement.specifier().pin().isEmpty()) {
+        && requirement.specifier().pinnedVersion().isEmpty()) {
       return Optional.of(
           origin.problem(
               "'" + requirement.name() + "' has no single version",
@@ -127,28 +130,28 @@ public record RequirementLine(
     return Optional.empty();
   }
 
-  /// The line under a constraint on the same project: both specifiers must be met; where both list
-  /// hashes, only those in both count.
-  RequirementLine under(Requirement constraint, LineLocation constraintOrigin, List<Hash> allowed) {
-    RequirementTarget constrained =
-        target instanceof RequirementTarget.Named(Requirement r)
+  /// Returns this requirement narrowed by a constraint on the same project. The specifiers are
+  /// combined. If both list hashes, only the common ones remain.
+  RequirementLine withConstraint(Requirement constraint, LineLocation constraintOrigin, List<Hash> constraintHashes) {
+    RequirementTarget constrainedTarget =
+        target instanceof RequirementTarget.Named(Requirement requirement)
             ? new RequirementTarget.Named(
                 new Requirement(
-                    r.name(),
-                    r.extras(),
-                    r.specifier().and(constraint.specifier()),
-                    r.marker(),
-                    r.url()))
+                    requirement.name(),
+                    requirement.extras(),
+                    requirement.specifier().and(constraint.specifier()),
+                    requirement.marker(),
+                    requirement.url()))
             : target;
-    List<Hash> both = hashes.isEmpty() ? allowed : hashes;
-    if (!hashes.isEmpty() && !allowed.isEmpty()) {
-      both = hashes.stream().filter(allowed::contains).toList();
-      if (both.isEmpty()) {
-        throw origin.refuse(
+    List<Hash> mergedHashes = hashes.isEmpty() ? constraintHashes : hashes;
+    if (!hashes.isEmpty() && !constraintHashes.isEmpty()) {
+      mergedHashes = hashes.stream().filter(constraintHashes::contains).toList();
+      if (mergedHashes.isEmpty()) {
+        throw origin.error(
             "none of the hashes of '" + target + "' is among those of its constraint",
             "see " + constraintOrigin);
       }
     }
-    return new RequirementLine(origin, constrained, both, configSettings, files, index);
+    return new RequirementLine(origin, constrainedTarget, mergedHashes, configSettings, files, index);
   }
 }

@@ -7,9 +7,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.asaman.formats.problem.Problem;
 
-/// What a line of a requirements file asks for.
+/// The package that a requirement refers to, such as a project on an index, an archive or a Git
+/// commit.
 public sealed interface RequirementTarget {
-  /// The project, if the line states it.
+  /// Returns the project name, if the requirement states one.
   Optional<ProjectName> name();
 
   default SortedSet<String> extras() {
@@ -18,17 +19,17 @@ public sealed interface RequirementTarget {
 
   Optional<Marker> marker();
 
-  /// Whether it can be this version, as far as the line says.
+  /// Returns true unless the requirement excludes this version.
   default boolean allows(Version version) {
     return true;
   }
 
-  /// The name of the archive, if one is asked for.
+  /// Returns the file name if the requirement points directly to an archive.
   default Optional<String> fileName() {
     return Optional.empty();
   }
 
-  /// A project by its name, to be found at an index.
+  /// A project to look up by name on an index.
   record Named(Requirement requirement) implements RequirementTarget {
     @Override
     public Optional<ProjectName> name() {
@@ -56,7 +57,7 @@ public sealed interface RequirementTarget {
     }
   }
 
-  /// An archive at a URL, which is kept without its fragment.
+  /// An archive at a URL. `uri` excludes the fragment.
   record Url(Optional<ProjectName> name, SortedSet<String> extras, URI uri, Optional<Marker> marker)
       implements RequirementTarget {
 
@@ -65,14 +66,14 @@ public sealed interface RequirementTarget {
       return Optional.of(toString());
     }
 
-    /// The last element of the path only: a URL may hold a password.
+    /// Returns only the last path segment, because the full URL may contain credentials.
     @Override
     public String toString() {
       return uri.getPath().substring(uri.getPath().lastIndexOf('/') + 1);
     }
   }
 
-  /// An archive on this machine.
+  /// An archive on the local file system.
   record ArchivePath(
       Optional<ProjectName> name, SortedSet<String> extras, Path path, Optional<Marker> marker)
       implements RequirementTarget {
@@ -87,7 +88,8 @@ public sealed interface RequirementTarget {
     }
   }
 
-  /// A commit to build. In a verification it is [Elsewhere].
+  /// A Git commit to build. Verification represents Git dependencies as [NonIndexDependency]
+  /// instead.
   record Git(
       ProjectName project, Optional<Version> version, Optional<Marker> marker, GitSource source)
       implements RequirementTarget {
@@ -97,31 +99,31 @@ public sealed interface RequirementTarget {
     }
 
     @Override
-    public boolean allows(Version other) {
-      return version.map(other::equals).orElse(true);
+    public boolean allows(Version candidate) {
+      return version.map(candidate::equals).orElse(true);
     }
 
     @Override
     public String toString() {
-      return project + version.map(known -> " " + known).orElse("");
+      return project + version.map(value -> " " + value).orElse("");
     }
   }
 
-  /// An entry that leads to no archive that asaman can fetch.
-  sealed interface NoArchive extends RequirementTarget {
+  /// A requirement for which asaman cannot fetch a source archive.
+  sealed interface Unbuildable extends RequirementTarget {
 
-    /// Why it cannot be built.
-    default Problem refusal(LineLocation origin) {
+    /// Returns the error that explains why this requirement cannot be built.
+    default Problem toProblem(LineLocation origin) {
       return origin.problem(
           "'" + this + "' is not from an index, a source archive or a pinned git commit",
           "lock one of these instead, or build its folder with asaman build FOLDER");
     }
   }
 
-  /// A dependency from a repository, a URL or a path.
-  record Elsewhere(
-      ProjectName project, Optional<Version> version, Optional<Marker> marker, DirectSource whence)
-      implements NoArchive {
+  /// A dependency that comes from a repository, a URL or a path instead of an index.
+  record NonIndexDependency(
+      ProjectName project, Optional<Version> version, Optional<Marker> marker, DirectSource source)
+      implements Unbuildable {
     @Override
     public Optional<ProjectName> name() {
       return Optional.of(project);
@@ -129,39 +131,41 @@ public sealed interface RequirementTarget {
 
     @Override
     public String toString() {
-      return project + version.map(known -> " " + known).orElse("");
+      return project + version.map(value -> " " + value).orElse("");
     }
   }
 
   /// The user's own project, or a member of its workspace. Only `asaman sync` installs it.
   ///
-  /// @param folder empty if its installer takes only its dependencies
-  record OwnProject(
+  /// @param folder empty if only the project's dependencies are installed, and not the project
+  ///   itself
+  record WorkspaceProject(
       Optional<ProjectName> name, Optional<Marker> marker, Optional<LocalFolder> folder)
-      implements NoArchive {
+      implements Unbuildable {
     @Override
     public String toString() {
       return name.map(ProjectName::value).orElse(".");
     }
   }
 
-  /// An entry that cannot be read. It gets its own result, and the run goes on.
-  record Odd(Optional<ProjectName> name, Optional<Version> version, Problem problem)
-      implements NoArchive {
+  /// An entry that could not be parsed or evaluated. It is reported as a separate result, so that
+  /// the run can continue.
+  record Invalid(Optional<ProjectName> name, Optional<Version> version, Problem problem)
+      implements Unbuildable {
     @Override
     public Optional<Marker> marker() {
       return Optional.empty();
     }
 
     @Override
-    public Problem refusal(LineLocation origin) {
+    public Problem toProblem(LineLocation origin) {
       return problem;
     }
 
     @Override
     public String toString() {
       return name.map(ProjectName::value).orElse("unnamed entry")
-          + version.map(known -> " " + known).orElse("");
+          + version.map(value -> " " + value).orElse("");
     }
   }
 }

@@ -14,83 +14,86 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.snapshot.FileSnapshot;
 
-/// Decides as pip does whether a requirement line names a project, a URL or a file, and refuses
-/// what cannot be built reproducibly.
+/// Parses a requirement as a project name, a URL or a file, following pip's rules. Rejects targets
+/// that cannot be built reproducibly.
+///
+/// @param hashes a mutable list that receives the hashes from a URL fragment
 record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Hash> hashes) {
-  private static final Pattern SCHEME =
+  private static final Pattern SCHEME_PATTERN =
       Pattern.compile("([a-zA-Z][a-zA-Z0-9+.-]*):.*", Pattern.DOTALL);
-  private static final Pattern EXTRAS = Pattern.compile("(.+)(\\[[^\\[\\]]+])");
+  private static final Pattern EXTRAS_PATTERN = Pattern.compile("(.+)(\\[[^\\[\\]]+])");
   private static final Set<String> ARCHIVE_SCHEMES = Set.of("http", "https", "file", "ftp");
-  private static final Set<String> VCS = Set.of("git", "hg", "bzr", "svn", "ssh", "sftp");
-  private static final Pattern HASH = Pattern.compile("md5|sha[0-9]+");
-  private static final String NAME_A_RELEASE =
+  private static final Set<String> VCS_SCHEMES = Set.of("git", "hg", "bzr", "svn", "ssh", "sftp");
+  private static final Pattern HASH_ALGORITHM_PATTERN = Pattern.compile("md5|sha[0-9]+");
+  private static final String USE_RELEASE_HINT =
       "name a release (NAME==VERSION) or an archive with its hash";
 
   RequirementTarget parse(String text) {
     String separator = isUrl(text) ? "; " : ";";
-    int end = text.indexOf(separator);
-    String what = PythonWhitespace.strip(end < 0 ? text : text.substring(0, end));
-    String condition = end < 0 ? "" : PythonWhitespace.strip(text.substring(end + separator.length()));
+    int separatorIndex = text.indexOf(separator);
+    String targetText = PythonWhitespace.strip(separatorIndex < 0 ? text : text.substring(0, separatorIndex));
+    String markerText = separatorIndex < 0 ? "" : PythonWhitespace.strip(text.substring(separatorIndex + separator.length()));
     Optional<Marker> marker =
-        condition.isEmpty() ? Optional.empty() : Optional.of(Marker.parse(condition));
-    if (isUrl(what)) {
-      return url(Optional.empty(), new TreeSet<>(), what, marker);
+        markerText.isEmpty() ? Optional.empty() : Optional.of(Marker.parse(markerText));
+    if (isUrl(targetText)) {
+      return parseUrl(Optional.empty(), new TreeSet<>(), targetText, marker);
     }
-    Optional<RequirementTarget> file = file(what, marker);
-    if (file.isPresent()) {
-      return file.get();
+    Optional<RequirementTarget> localArchive = parseLocalArchive(targetText, marker);
+    if (localArchive.isPresent()) {
+      return localArchive.get();
     }
     Requirement requirement =
-        Requirement.parse(condition.isEmpty() ? what : what + " ; " + condition);
+        Requirement.parse(markerText.isEmpty() ? targetText : targetText + " ; " + markerText);
     return requirement.url().isPresent()
-        ? url(
+        ? parseUrl(
             Optional.of(requirement.name()), requirement.extras(), requirement.url().get(), marker)
         : new RequirementTarget.Named(requirement);
   }
 
   private static boolean isUrl(String text) {
-    String scheme = scheme(text);
+    String scheme = parseScheme(text);
     return ARCHIVE_SCHEMES.contains(scheme) || isVcs(scheme);
   }
 
-  private static String scheme(String text) {
-    Matcher m = SCHEME.matcher(text);
-    return m.matches() ? m.group(1).toLowerCase(Locale.ROOT) : "";
+  private static String parseScheme(String text) {
+    Matcher matcher = SCHEME_PATTERN.matcher(text);
+    return matcher.matches() ? matcher.group(1).toLowerCase(Locale.ROOT) : "";
   }
 
   private static boolean isVcs(String scheme) {
     int plus = scheme.indexOf('+');
-    return VCS.contains(plus < 0 ? scheme : scheme.substring(0, plus));
+    return VCS_SCHEMES.contains(plus < 0 ? scheme : scheme.substring(0, plus));
   }
 
-  /// An archive or folder named by its path; nothing if the text is rather a project's name.
-  private Optional<RequirementTarget> file(String text, Optional<Marker> marker) {
-    Matcher m = EXTRAS.matcher(text);
-    boolean withExtras = m.matches();
-    String name = withExtras ? PythonWhitespace.strip(m.group(1)) : text;
-    Path path = path(name);
+  /// Parses the path of a local archive, or returns empty if the text is a named requirement.
+  /// Throws for a folder or a missing archive.
+  private Optional<RequirementTarget> parseLocalArchive(String text, Optional<Marker> marker) {
+    Matcher matcher = EXTRAS_PATTERN.matcher(text);
+    boolean hasExtras = matcher.matches();
+    String name = hasExtras ? PythonWhitespace.strip(matcher.group(1)) : text;
+    Path path = resolvePath(name);
     if (looksLikePath(text) && FileSnapshot.isDirectory(path)) {
-      throw folder(text);
+      throw folderError(text);
     }
     if (!ArchiveExtensions.isArchive(name)) {
       return Optional.empty();
     }
     if (!FileSnapshot.isRegularFile(path)) {
-      int at = text.indexOf('@');
-      if (at >= 0 && !looksLikePath(text.substring(0, at))) {
+      int atSign = text.indexOf('@');
+      if (atSign >= 0 && !looksLikePath(text.substring(0, atSign))) {
         return Optional.empty();
       }
-      throw origin.refuse(
+      throw origin.error(
           "no such file: '" + name + "'", "paths are relative to where asaman runs");
     }
     SortedSet<String> extras =
-        withExtras
-            ? Requirement.parse("x" + m.group(2).toLowerCase(Locale.ROOT)).extras()
+        hasExtras
+            ? Requirement.parse("x" + matcher.group(2).toLowerCase(Locale.ROOT)).extras()
             : new TreeSet<>();
     return Optional.of(new RequirementTarget.ArchivePath(Optional.empty(), extras, path, marker));
   }
 
-  private Path path(String name) {
+  private Path resolvePath(String name) {
     try {
       return workingFolder.resolve(name).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
@@ -104,38 +107,38 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
         || text.startsWith(".");
   }
 
-  private RuntimeException folder(String text) {
-    return origin.refuse(
-        "'" + text + "' is a folder, which can change at any time", NAME_A_RELEASE);
+  private RuntimeException folderError(String text) {
+    return origin.error(
+        "'" + text + "' is a folder, which can change at any time", USE_RELEASE_HINT);
   }
 
-  private RequirementTarget url(
+  private RequirementTarget parseUrl(
       Optional<ProjectName> name, SortedSet<String> extras, String text, Optional<Marker> marker) {
-    String scheme = scheme(text);
+    String scheme = parseScheme(text);
     if (isVcs(scheme)) {
       GitSource source =
-          GitSource.of(text, Optional.empty(), Optional.empty())
+          GitSource.parse(text, Optional.empty(), Optional.empty())
               .filter(_ -> scheme.startsWith("git"))
               .orElseThrow(() ->
-                  origin.refuse(
+                  origin.error(
                       "a checkout from version control can change at any time",
-                      "pin a whole git commit (@HASH), or " + NAME_A_RELEASE));
+                      "pin a whole git commit (@HASH), or " + USE_RELEASE_HINT));
       return new RequirementTarget.Git(
           name.orElseGet(() ->
               DirectReference.parse(text, /* editable= */ false)
                   .flatMap(DirectReference::name)
-                  .orElseThrow(() -> origin.refuse("names no project", "write NAME @ URL"))),
+                  .orElseThrow(() -> origin.error("names no project", "write NAME @ URL"))),
           Optional.empty(),
           marker,
           source);
     }
     if (!ARCHIVE_SCHEMES.contains(scheme) || scheme.equals("ftp")) {
-      throw origin.refuse("only http, https and file URLs are taken", "");
+      throw origin.error("only http, https and file URLs are taken", "");
     }
-    int hash = text.indexOf('#');
-    Optional<ProjectName> stated = fragment(hash < 0 ? "" : text.substring(hash + 1));
-    Optional<ProjectName> project = name.isPresent() ? name : stated;
-    URI uri = uri(scheme + text.substring(scheme.length(), hash < 0 ? text.length() : hash));
+    int fragmentStart = text.indexOf('#');
+    Optional<ProjectName> eggName = parseFragment(fragmentStart < 0 ? "" : text.substring(fragmentStart + 1));
+    Optional<ProjectName> project = name.isPresent() ? name : eggName;
+    URI uri = toUri(scheme + text.substring(scheme.length(), fragmentStart < 0 ? text.length() : fragmentStart));
     if (!scheme.equals("file")) {
       if (uri.getHost() == null) {
         throw new IllegalArgumentException("the URL has no host");
@@ -145,17 +148,17 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
     if (uri.getPath() == null || (uri.getHost() != null && !uri.getHost().equals("localhost"))) {
       throw new IllegalArgumentException("a file URL that names no file of this machine");
     }
-    Path path = path(PortablePath.ofUrl(uri.getPath(), workingFolder.getFileSystem()));
+    Path path = resolvePath(PortablePath.fromUrlPath(uri.getPath(), workingFolder.getFileSystem()));
     if (FileSnapshot.isDirectory(path)) {
-      throw folder(path.toString());
+      throw folderError(path.toString());
     }
     if (!FileSnapshot.isRegularFile(path)) {
-      throw origin.refuse("no such file: '" + path + "'", "");
+      throw origin.error("no such file: '" + path + "'", "");
     }
     return new RequirementTarget.ArchivePath(project, extras, path, marker);
   }
 
-  private static URI uri(String text) {
+  private static URI toUri(String text) {
     try {
       return new URI(text.replace(" ", "%20"));
     } catch (URISyntaxException e) {
@@ -163,20 +166,20 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
     }
   }
 
-  /// Takes the hashes out of a URL's fragment; gives the name of an `egg`.
-  private Optional<ProjectName> fragment(String fragment) {
-    Optional<ProjectName> egg = Optional.empty();
+  /// Adds the hashes in a URL fragment to `hashes`, and returns the `egg=` name, if any.
+  private Optional<ProjectName> parseFragment(String fragment) {
+    Optional<ProjectName> eggName = Optional.empty();
     for (String part : fragment.split("&")) {
       String key = part.substring(0, Math.max(0, part.indexOf('=')));
       String value = part.substring(key.isEmpty() ? 0 : key.length() + 1);
-      if (HASH.matcher(key).matches()) {
+      if (HASH_ALGORITHM_PATTERN.matcher(key).matches()) {
         hashes.add(new Hash(key, value));
       } else if (key.equals("subdirectory")) {
-        throw origin.refuse("a subdirectory of an archive cannot be built", NAME_A_RELEASE);
+        throw origin.error("a subdirectory of an archive cannot be built", USE_RELEASE_HINT);
       } else if (key.equals("egg")) {
-        egg = Optional.of(ProjectName.of(value));
+        eggName = Optional.of(ProjectName.of(value));
       }
     }
-    return egg;
+    return eggName;
   }
 }

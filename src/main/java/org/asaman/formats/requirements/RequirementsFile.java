@@ -8,11 +8,13 @@ import java.util.Optional;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// A requirements file with all files that it names, in the order in which pip reads them.
+/// A parsed requirements file, merged with its `-r` and `-c` includes in the order in which pip
+/// reads them.
 ///
-/// @param files every file that was read, this one first
-/// @param lines what is required, whether or not its marker holds anywhere
-/// @param constraints what `-c` files allow; each names a project and its versions, without extras
+/// @param files every file that was read, starting with `path`
+/// @param lines all requirements, regardless of their markers
+/// @param constraints the entries of `-c` files; each has a project name and specifiers, but no
+///   extras
 public record RequirementsFile(
     Path path,
     List<Path> files,
@@ -24,59 +26,60 @@ public record RequirementsFile(
     return RequirementsFileOptions.of(optionLines);
   }
 
-  /// The lines that count in this environment, each under the constraints on its project that count
-  /// too.
+  /// Returns the requirements whose markers match the environment, with constraints applied.
   ///
-  /// @throws AsamanException with all lines that contradict their constraints
-  public List<RequirementLine> applying(Map<String, String> markerEnvironment) {
-    List<RequirementLine> applying = new ArrayList<>();
+  /// @throws AsamanException listing every requirement that has an invalid marker or conflicts with
+  ///   its constraints
+  public List<RequirementLine> applicableLines(Map<String, String> markerEnvironment) {
+    List<RequirementLine> applicableLines = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
     for (RequirementLine line : lines) {
       try {
         if (line.appliesTo(markerEnvironment)) {
-          applying.add(constrained(line, markerEnvironment));
+          applicableLines.add(applyConstraints(line, markerEnvironment));
         }
       } catch (AsamanException e) {
         problems.add(e.problem());
       }
     }
     AsamanException.throwIfAny(problems);
-    return applying;
+    return applicableLines;
   }
 
-  /// The line under every constraint on its project that counts in this environment.
-  public RequirementLine constrained(RequirementLine line, Map<String, String> markerEnvironment) {
-    RequirementLine constrained = line;
+  /// Narrows a requirement by each constraint on its project whose marker matches the environment.
+  public RequirementLine applyConstraints(RequirementLine line, Map<String, String> markerEnvironment) {
+    RequirementLine result = line;
     for (RequirementLine constraint : constraints) {
-      if (constraint.target() instanceof RequirementTarget.Named(Requirement allowed)
-          && line.target().name().filter(allowed.name()::equals).isPresent()
+      if (constraint.target() instanceof RequirementTarget.Named(Requirement requirement)
+          && line.target().name().filter(requirement.name()::equals).isPresent()
           && constraint.appliesTo(markerEnvironment)) {
-        constrained = constrained.under(allowed, constraint.origin(), constraint.hashes());
+        result = result.withConstraint(requirement, constraint.origin(), constraint.hashes());
       }
     }
-    return constrained;
+    return result;
   }
 
-  /// The same file, with an odd entry for each line whose marker or constraints cannot be applied.
-  public RequirementsFile withOddEntries(Map<String, String> markerEnvironment) {
+  /// Returns a copy in which each requirement with an invalid marker or conflicting constraints is
+  /// replaced by an `Invalid` entry.
+  public RequirementsFile markInvalidLines(Map<String, String> markerEnvironment) {
     return new RequirementsFile(
         path,
         files,
-        lines.stream().map(line -> orOdd(line, markerEnvironment)).toList(),
+        lines.stream().map(line -> markIfInvalid(line, markerEnvironment)).toList(),
         constraints,
         optionLines);
   }
 
-  private RequirementLine orOdd(RequirementLine line, Map<String, String> markerEnvironment) {
+  private RequirementLine markIfInvalid(RequirementLine line, Map<String, String> markerEnvironment) {
     try {
       if (line.appliesTo(markerEnvironment)) {
-        RequirementLine _ = constrained(line, markerEnvironment);
+        RequirementLine _ = applyConstraints(line, markerEnvironment);
       }
       return line;
     } catch (AsamanException e) {
       return new RequirementLine(
           line.origin(),
-          new RequirementTarget.Odd(line.target().name(), Optional.empty(), e.problem()),
+          new RequirementTarget.Invalid(line.target().name(), Optional.empty(), e.problem()),
           List.of(),
           Map.of());
     }

@@ -13,16 +13,17 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The text of a requirements file: as its byte order mark says, or a PEP 263 comment in its first
-/// two lines, or UTF-8.
+/// Decodes a requirements file using its byte order mark, a PEP 263 `coding:` comment in its first
+/// two lines, or else UTF-8.
 ///
-/// Stricter than pip, which takes the locale's encoding where UTF-8 fails: the file would mean
-/// something else on another machine.
+/// Unlike pip, this never falls back to the locale's encoding, because the file could then mean
+/// something different on another machine.
 final class RequirementsFileDecoder {
-  private static final Pattern CODING = Pattern.compile("coding[:=]\\s*([-\\w.]+)");
+  private static final Pattern CODING_PATTERN = Pattern.compile("coding[:=]\\s*([-\\w.]+)");
 
-  /// UTF-32 comes first, because its mark begins with that of UTF-16.
-  private static final List<Map.Entry<String, Charset>> MARKS =
+  /// UTF-32 is checked before UTF-16, because the UTF-32LE byte order mark starts with the UTF-16LE
+  /// one.
+  private static final List<Map.Entry<String, Charset>> BYTE_ORDER_MARKS =
       List.of(
           Map.entry("\u00ef\u00bb\u00bf", StandardCharsets.UTF_8),
           Map.entry("\u00ff\u00fe\0\0", StandardCharsets.UTF_32LE),
@@ -32,59 +33,62 @@ final class RequirementsFileDecoder {
 
   private RequirementsFileDecoder() {}
 
-  /// Decodes a whole file.
+  /// Decodes the content of a requirements file.
   ///
-  /// @throws IllegalArgumentException if the encoding is unknown or the bytes are not in it
+  /// @throws IllegalArgumentException if the encoding is unknown or the bytes are invalid in it
   static String decode(byte[] content) {
-    return decode(content, RequirementsFileDecoder::declared);
+    return decode(content, RequirementsFileDecoder::declaredCharset);
   }
 
-  /// The same, where `unmarked` chooses the encoding of a file without a byte order mark.
-  static String decode(byte[] content, Function<String, Charset> unmarked) {
-    String bytes = new String(content, StandardCharsets.ISO_8859_1);
-    for (Map.Entry<String, Charset> mark : MARKS) {
-      int length = mark.getKey().length();
-      if (bytes.startsWith(mark.getKey())) {
-        return decode(ByteBuffer.wrap(content, length, content.length - length), mark.getValue());
+  /// Decodes a file, calling `fallbackCharset` to choose the encoding if there is no byte order
+  /// mark. The function receives the content as Latin-1 text.
+  static String decode(byte[] content, Function<String, Charset> fallbackCharset) {
+    String latin1Text = new String(content, StandardCharsets.ISO_8859_1);
+    for (Map.Entry<String, Charset> bom : BYTE_ORDER_MARKS) {
+      int length = bom.getKey().length();
+      if (latin1Text.startsWith(bom.getKey())) {
+        return decodeStrictly(ByteBuffer.wrap(content, length, content.length - length), bom.getValue());
       }
     }
-    Charset charset = unmarked.apply(bytes);
-    String lenient = new String(content, charset);
-    // Windows saves accents in its own code page. In a comment they change nothing.
-    boolean onlyInComments =
-        lenient.contains("\ufffd")
-            && LogicalLine.of(lenient, Map.of()).stream()
-                .noneMatch(line -> line.text().contains("\ufffd"));
-    return onlyInComments ? lenient : decode(ByteBuffer.wrap(content), charset);
+    Charset charset = fallbackCharset.apply(latin1Text);
+    String lenientText = new String(content, charset);
+    // Windows may save accented letters in a legacy code page. They are harmless in comments, so
+    // tolerate them there.
+    boolean invalidOnlyInComments =
+        lenientText.contains("\ufffd")
+            && LogicalLine.parseAll(lenientText, Map.of()).stream()
+                .noneMatch(line -> line.expandedText().contains("\ufffd"));
+    return invalidOnlyInComments ? lenientText : decodeStrictly(ByteBuffer.wrap(content), charset);
   }
 
-  private static Charset declared(String bytes) {
-    String[] lines = bytes.split("\n", 3);
+  private static Charset declaredCharset(String latin1Text) {
+    String[] lines = latin1Text.split("\n", 3);
     for (int i = 0; i < Math.min(2, lines.length); i++) {
-      Matcher coding = CODING.matcher(lines[i]);
-      if (lines[i].startsWith("#") && coding.find()) {
-        return charset(coding.group(1));
+      Matcher matcher = CODING_PATTERN.matcher(lines[i]);
+      if (lines[i].startsWith("#") && matcher.find()) {
+        return lookUpCharset(matcher.group(1));
       }
     }
     return StandardCharsets.UTF_8;
   }
 
-  /// Python also writes `latin-1` and `utf_8`, which Java does not know.
-  private static Charset charset(String name) {
-    String plain = name.toLowerCase(Locale.ROOT).replace('_', '-');
+  /// Looks up a charset by its Python name, including aliases that Java lacks, such as `latin-1`
+  /// and `utf_8`.
+  private static Charset lookUpCharset(String name) {
+    String normalizedName = name.toLowerCase(Locale.ROOT).replace('_', '-');
     try {
       return Charset.forName(
-          switch (plain) {
+          switch (normalizedName) {
             case "latin-1" -> "iso-8859-1";
             case "utf-8-sig" -> "utf-8";
-            default -> plain;
+            default -> normalizedName;
           });
     } catch (IllegalCharsetNameException | UnsupportedCharsetException _) {
       throw new IllegalArgumentException("the encoding '" + name + "' is not known");
     }
   }
 
-  private static String decode(ByteBuffer bytes, Charset charset) {
+  private static String decodeStrictly(ByteBuffer bytes, Charset charset) {
     try {
       return charset.newDecoder().decode(bytes).toString();
     } catch (CharacterCodingException _) {

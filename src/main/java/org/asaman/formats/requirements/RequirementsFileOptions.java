@@ -8,50 +8,50 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// What the option lines of a requirements file say on all of its requirements; the later line
-/// wins, as in pip.
+/// The effective global options of a requirements file. Later lines override earlier ones, as in
+/// pip.
 ///
-/// @param indexUrl replaces the configured index; absent means the configured one
-/// @param extraIndexUrls asked after it
-/// @param findLinks folders, files and URLs
-/// @param prereleases whether they may be picked though none was named, by project
+/// @param indexUrl overrides the configured index, if present
+/// @param extraIndexUrls the indexes to query after the main one
+/// @param findLinks the `--find-links` folders, files and URLs
+/// @param prereleases the pre-release mode for each normalized project name, or for `:all:`
 public record RequirementsFileOptions(
     Optional<String> indexUrl,
     List<String> extraIndexUrls,
     boolean noIndex,
     List<String> findLinks,
-    Map<String, Prereleases> prereleases,
+    Map<String, PrereleaseMode> prereleases,
     boolean requireHashes,
     List<String> trustedHosts) {
-  private static final String ALL = ":all:";
+  private static final String ALL_PROJECTS = ":all:";
 
   static RequirementsFileOptions of(List<OptionLine> lines) {
     Optional<String> indexUrl = Optional.empty();
     List<String> extraIndexUrls = new ArrayList<>();
     boolean noIndex = false;
-    Map<String, Prereleases> prereleases = new TreeMap<>();
-    for (OptionLine each : lines) {
-      List<OptionLine> line = List.of(each);
-      // As pip does, whatever the order on the line.
-      if (!values(line, RequirementsOption.NO_INDEX).isEmpty()) {
+    Map<String, PrereleaseMode> prereleases = new TreeMap<>();
+    for (OptionLine optionLine : lines) {
+      List<OptionLine> line = List.of(optionLine);
+      // Like pip, apply the index options in a fixed order, regardless of their order on the line.
+      if (!optionValues(line, RequirementsOption.NO_INDEX).isEmpty()) {
         noIndex = true;
         indexUrl = Optional.empty();
         extraIndexUrls.clear();
       }
-      for (String url : values(line, RequirementsOption.INDEX_URL)) {
+      for (String url : optionValues(line, RequirementsOption.INDEX_URL)) {
         if (!noIndex && !url.isEmpty()) {
           indexUrl = Optional.of(url);
           extraIndexUrls.clear();
         }
       }
       if (!noIndex) {
-        extraIndexUrls.addAll(values(line, RequirementsOption.EXTRA_INDEX_URL));
+        extraIndexUrls.addAll(optionValues(line, RequirementsOption.EXTRA_INDEX_URL));
       }
-      for (RequirementsOption.Use use : each.options()) {
-        switch (use.option()) {
-          case PRE -> choose(prereleases, ALL, Prereleases.ALLOW);
-          case ALL_RELEASES -> choose(prereleases, use.value(), Prereleases.ALLOW);
-          case ONLY_FINAL -> choose(prereleases, use.value(), Prereleases.IF_NEEDED);
+      for (RequirementsOption.Occurrence occurrence : optionLine.options()) {
+        switch (occurrence.option()) {
+          case PRE -> applyProjectList(prereleases, ALL_PROJECTS, PrereleaseMode.ALLOW);
+          case ALL_RELEASES -> applyProjectList(prereleases, occurrence.value(), PrereleaseMode.ALLOW);
+          case ONLY_FINAL -> applyProjectList(prereleases, occurrence.value(), PrereleaseMode.IF_NEEDED);
           default -> {}
         }
       }
@@ -60,55 +60,57 @@ public record RequirementsFileOptions(
         indexUrl,
         extraIndexUrls,
         noIndex,
-        values(lines, RequirementsOption.FIND_LINKS),
+        optionValues(lines, RequirementsOption.FIND_LINKS),
         prereleases,
-        !values(lines, RequirementsOption.REQUIRE_HASHES).isEmpty(),
-        values(lines, RequirementsOption.TRUSTED_HOST));
+        !optionValues(lines, RequirementsOption.REQUIRE_HASHES).isEmpty(),
+        optionValues(lines, RequirementsOption.TRUSTED_HOST));
   }
 
-  public static List<String> values(List<OptionLine> lines, RequirementsOption option) {
+  public static List<String> optionValues(List<OptionLine> lines, RequirementsOption option) {
     return lines.stream()
         .flatMap(line -> line.options().stream())
-        .filter(use -> use.option() == option)
-        .map(RequirementsOption.Use::value)
+        .filter(occurrence -> occurrence.option() == option)
+        .map(RequirementsOption.Occurrence::value)
         .toList();
   }
 
-  /// Puts names between commas on one of two opposite lists, from left to right.
-  private static <T> void choose(Map<String, T> projects, String names, T side) {
+  /// Sets `mode` for each project in a comma-separated list, from left to right. As in pip, `:all:`
+  /// replaces all earlier entries, and `:none:` removes those with this mode.
+  private static <T> void applyProjectList(Map<String, T> modeByProject, String names, T mode) {
     for (String name : names.split(",", -1)) {
       switch (name) {
-        case ":none:" -> projects.values().removeIf(side::equals);
-        case ALL -> {
-          projects.clear();
-          projects.put(ALL, side);
+        case ":none:" -> modeByProject.values().removeIf(mode::equals);
+        case ALL_PROJECTS -> {
+          modeByProject.clear();
+          modeByProject.put(ALL_PROJECTS, mode);
         }
-        default -> projects.put(ProjectName.normalise(name), side);
+        default -> modeByProject.put(ProjectName.normalize(name), mode);
       }
     }
   }
 
-  public Prereleases prereleases(ProjectName name) {
+  public PrereleaseMode prereleaseMode(ProjectName name) {
     return prereleases.getOrDefault(
-        name.value(), prereleases.getOrDefault(ALL, Prereleases.IF_NEEDED));
+        name.value(), prereleases.getOrDefault(ALL_PROJECTS, PrereleaseMode.IF_NEEDED));
   }
 
-  /// The normalised names of which neither pip nor uv takes a wheel. In pip the last option wins,
-  /// and in uv `--only-binary` of the same name.
+  /// Returns a predicate for the normalized project names whose wheels both pip and uv exclude.
+  /// When `--no-binary` and `--only-binary` conflict, pip follows the last option, while uv follows
+  /// `--only-binary`.
   public static Predicate<String> noBinary(List<OptionLine> lines) {
-    List<String> wheels =
-        values(lines, RequirementsOption.ONLY_BINARY).stream()
+    List<String> onlyBinaryNames =
+        optionValues(lines, RequirementsOption.ONLY_BINARY).stream()
             .flatMap(names -> Stream.of(names.split(",")))
-            .map(ProjectName::normalise)
+            .map(ProjectName::normalize)
             .toList();
-    Map<String, Boolean> chosen = new TreeMap<>();
+    Map<String, Boolean> noBinaryByProject = new TreeMap<>();
     lines.stream()
         .flatMap(line -> line.options().stream())
         .filter(
-            use -> use.option() == RequirementsOption.NO_BINARY || use.option() == RequirementsOption.ONLY_BINARY)
-        .forEach(use -> choose(chosen, use.value(), use.option() == RequirementsOption.NO_BINARY));
+            occurrence -> occurrence.option() == RequirementsOption.NO_BINARY || occurrence.option() == RequirementsOption.ONLY_BINARY)
+        .forEach(occurrence -> applyProjectList(noBinaryByProject, occurrence.value(), occurrence.option() == RequirementsOption.NO_BINARY));
     return name ->
-        !wheels.contains(name)
-            && chosen.getOrDefault(name, chosen.getOrDefault(ALL, false) && !wheels.contains(ALL));
+        !onlyBinaryNames.contains(name)
+            && noBinaryByProject.getOrDefault(name, noBinaryByProject.getOrDefault(ALL_PROJECTS, false) && !onlyBinaryNames.contains(ALL_PROJECTS));
   }
 }

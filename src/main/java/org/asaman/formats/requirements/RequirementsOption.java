@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The options that a line of a requirements file may have, and their spellings.
+/// The pip options that a requirements file may contain, with their aliases.
 public enum RequirementsOption {
   INDEX_URL(Kind.VALUE, "-i --index-url --pypi-url"),
   EXTRA_INDEX_URL(Kind.VALUE, "--extra-index-url"),
@@ -27,89 +27,90 @@ public enum RequirementsOption {
   CONFIG_SETTINGS(Kind.VALUE, "-C --config-settings"),
   GLOBAL_OPTION(Kind.VALUE, "--global-option");
 
-  /// One option of a line; `value` is empty if it takes none.
-  public record Use(RequirementsOption option, String value) {}
+  /// An option and its value, as given on a line. `value` is empty for a flag.
+  public record Occurrence(RequirementsOption option, String value) {}
 
-  /// Whether an option stands alone or takes a value.
+  /// Distinguishes flags from options that take a value.
   private enum Kind {
     FLAG,
     VALUE
   }
 
   private final boolean takesValue;
-  private final String spellings;
+  private final String aliases;
 
-  RequirementsOption(Kind kind, String spellings) {
+  RequirementsOption(Kind kind, String aliases) {
     this.takesValue = kind == Kind.VALUE;
-    this.spellings = spellings;
+    this.aliases = aliases;
   }
 
-  private List<String> spellings() {
-    return List.of(spellings.split(" ", -1));
+  private List<String> aliases() {
+    return List.of(aliases.split(" ", -1));
   }
 
-  /// Whether the option belongs to the requirement on its line, not to the whole file.
+  /// Returns true if the option applies to the requirement on its line rather than to the whole
+  /// file.
   boolean isPerRequirement() {
     return this == HASH || this == CONFIG_SETTINGS || this == GLOBAL_OPTION;
   }
 
-  /// The first long spelling.
+  /// Returns the option's primary long name, such as `--index-url`.
   @Override
   public String toString() {
-    return spellings().stream().filter(s -> s.startsWith("--")).findFirst().orElseThrow();
+    return aliases().stream().filter(alias -> alias.startsWith("--")).findFirst().orElseThrow();
   }
 
-  /// Reads words as Python's `optparse` does: values after `=`, after a space, or straight after a
-  /// short option; long options may be cut short while they stay unique.
+  /// Parses arguments as Python's `optparse` does: `--name=value`, `--name value` or `-nvalue`. A
+  /// long option may be abbreviated to a unique prefix.
   ///
-  /// Stricter than pip, which passes over words that belong to no option.
-  static List<Use> parse(List<String> words) {
-    List<Use> uses = new ArrayList<>();
-    for (int i = 0; i < words.size(); i++) {
-      String word = words.get(i);
-      if (!word.startsWith("-") || word.length() < 2 || word.equals("--")) {
+  /// Rejects positional arguments, which pip silently ignores.
+  static List<Occurrence> parse(List<String> arguments) {
+    List<Occurrence> options = new ArrayList<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      String argument = arguments.get(i);
+      if (!argument.startsWith("-") || argument.length() < 2 || argument.equals("--")) {
         throw new IllegalArgumentException(
-            "'" + word + "' after the options is not an option; remove it");
+            "'" + argument + "' after the options is not an option; remove it");
       }
-      boolean isLong = word.startsWith("--");
-      int end = isLong ? word.indexOf('=') : 2;
-      boolean joined = end >= 0 && end < word.length();
-      RequirementsOption option = of(joined ? word.substring(0, end) : word);
+      boolean isLong = argument.startsWith("--");
+      int nameEnd = isLong ? argument.indexOf('=') : 2;
+      boolean hasInlineValue = nameEnd >= 0 && nameEnd < argument.length();
+      RequirementsOption option = findByPrefix(hasInlineValue ? argument.substring(0, nameEnd) : argument);
       String value = "";
-      if (joined) {
-        value = word.substring(isLong ? end + 1 : end);
+      if (hasInlineValue) {
+        value = argument.substring(isLong ? nameEnd + 1 : nameEnd);
       } else if (option.takesValue) {
-        if (++i == words.size()) {
+        if (++i == arguments.size()) {
           throw new IllegalArgumentException("'" + option + "' needs a value");
         }
-        value = words.get(i);
+        value = arguments.get(i);
       }
-      if (joined && !option.takesValue) {
+      if (hasInlineValue && !option.takesValue) {
         throw new IllegalArgumentException("'" + option + "' takes no value");
       }
-      uses.add(new Use(option, value));
+      options.add(new Occurrence(option, value));
     }
-    return uses;
+    return options;
   }
 
-  private static RequirementsOption of(String word) {
-    if (word.equals("--hash")) {
-      return HASH; // most words of a large file
+  private static RequirementsOption findByPrefix(String argument) {
+    if (argument.equals("--hash")) {
+      return HASH; // Fast path for the most common option.
     }
-    List<String> fitting =
+    List<String> candidates =
         Arrays.stream(values())
-            .flatMap(option -> option.spellings().stream())
-            .filter(spelling -> spelling.startsWith(word))
+            .flatMap(option -> option.aliases().stream())
+            .filter(alias -> alias.startsWith(argument))
             .toList();
-    if (fitting.size() > 1 && !fitting.contains(word)) {
-      throw new IllegalArgumentException("'" + word + "' could be " + String.join(" or ", fitting));
+    if (candidates.size() > 1 && !candidates.contains(argument)) {
+      throw new IllegalArgumentException("'" + argument + "' could be " + String.join(" or ", candidates));
     }
-    String spelling = fitting.size() == 1 ? fitting.getFirst() : word;
+    String fullName = candidates.size() == 1 ? candidates.getFirst() : argument;
     return Arrays.stream(values())
-        .filter(option -> option.spellings().contains(spelling))
+        .filter(option -> option.aliases().contains(fullName))
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "'" + word + "' is not an option that a requirements file may have"));
+                "'" + argument + "' is not an option that a requirements file may have"));
   }
 }

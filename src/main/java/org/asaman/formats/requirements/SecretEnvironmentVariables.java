@@ -4,15 +4,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The variables that hold secrets for asaman itself. No input file can read them.
+/// Prevents input files from expanding the environment variables that hold asaman's own secrets.
 public final class SecretEnvironmentVariables {
-  private static final Set<String> NAMES =
+  private static final Set<String> SECRET_NAMES =
       Set.of("ASAMAN_GIT_TOKENS", "ASAMAN_KEY_PASSPHRASE", "ASAMAN_REMOTE_HEADER");
 
   private SecretEnvironmentVariables() {}
 
-  /// The value of any other variable.
-  public static Optional<String> other(Map<String, String> environment, String name) {
-    return Optional.ofNullable(NAMES.contains(name) ? null : environment.get(name));
+  /// Returns the variable's value, or empty if it is unset or is one of asaman's secrets.
+  public static Optional<String> getUnlessSecret(Map<String, String> environment, String name) {
+    return Optional.ofNullable(SECRET_NAMES.contains(name) ? null : environment.get(name));
   }
 }

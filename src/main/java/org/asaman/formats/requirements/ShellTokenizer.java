@@ -3,59 +3,60 @@ package org.asaman.formats.requirements;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Splits text into words as a POSIX shell does: quotes and backslashes, nothing else.
+/// Splits and quotes arguments as a POSIX shell does. Supports only quotes and backslash escapes,
+/// with no expansion.
 public final class ShellTokenizer {
-  private static final char NONE = 0;
+  private static final char NO_QUOTE = 0;
 
   private ShellTokenizer() {}
 
   static List<String> split(String text) {
-    List<String> words = new ArrayList<>();
-    StringBuilder word = new StringBuilder();
-    boolean inWord = false;
-    char quote = NONE;
+    List<String> tokens = new ArrayList<>();
+    StringBuilder token = new StringBuilder();
+    boolean inToken = false;
+    char quote = NO_QUOTE;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (quote == NONE && " \t\r\n".indexOf(c) >= 0) {
-        if (inWord) {
-          words.add(word.toString());
-          word.setLength(0);
+      if (quote == NO_QUOTE && " \t\r\n".indexOf(c) >= 0) {
+        if (inToken) {
+          tokens.add(token.toString());
+          token.setLength(0);
         }
-        inWord = false;
+        inToken = false;
         continue;
       }
-      inWord = true;
+      inToken = true;
       if (c == '\\' && quote != '\'') {
         if (++i == text.length()) {
           throw new IllegalArgumentException("nothing follows the last backslash");
         }
-        char escaped = text.charAt(i);
-        boolean kept = quote == '"' && escaped != '"' && escaped != '\\';
-        word.append(kept ? "\\" : "").append(escaped);
-      } else if (quote == NONE && (c == '\'' || c == '"')) {
+        char escapedChar = text.charAt(i);
+        boolean keepBackslash = quote == '"' && escapedChar != '"' && escapedChar != '\\';
+        token.append(keepBackslash ? "\\" : "").append(escapedChar);
+      } else if (quote == NO_QUOTE && (c == '\'' || c == '"')) {
         quote = c;
       } else if (c == quote) {
-        quote = NONE;
+        quote = NO_QUOTE;
       } else {
-        word.append(c);
+        token.append(c);
       }
     }
-    if (quote != NONE) {
+    if (quote != NO_QUOTE) {
       throw new IllegalArgumentException("a quotation is not closed");
     }
-    if (inWord) {
-      words.add(word.toString());
+    if (inToken) {
+      tokens.add(token.toString());
     }
-    return words;
+    return tokens;
   }
 
-  /// A word as a user would type it.
-  public static String quote(Object word) {
-    String text = word.toString();
-    return text.matches("[\\w./:=+@%-]+") ? text : inQuotes(text);
+  /// Quotes an argument for a POSIX shell if it contains special characters.
+  public static String quote(Object argument) {
+    String text = argument.toString();
+    return text.matches("[\\w./:=+@%-]+") ? text : singleQuote(text);
   }
 
-  public static String inQuotes(String text) {
+  public static String singleQuote(String text) {
     return "'" + text.replace("'", "'\\''") + "'";
   }
 }

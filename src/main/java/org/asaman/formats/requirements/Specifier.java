@@ -19,27 +19,28 @@ public record Specifier(Operator operator, String version) {
     LESS("<"),
     GREATER(">");
 
-    final String sign;
+    final String symbol;
 
-    Operator(String sign) {
-      this.sign = sign;
+    Operator(String symbol) {
+      this.symbol = symbol;
     }
 
-    /// The operator that the text begins with; longer signs are tried first.
-    static Operator startOf(String text) {
+    /// Returns the operator that `text` starts with, preferring the longest match.
+    static Operator parsePrefix(String text) {
       return Arrays.stream(values())
-          .filter(o -> text.startsWith(o.sign))
+          .filter(operator -> text.startsWith(operator.symbol))
           .findFirst()
           .orElseThrow(() -> new IllegalArgumentException("no operator: '" + text + "'"));
     }
   }
 
-  private static final String PUBLIC =
+  private static final String PRE_POST_DEV_REGEX =
       "(?:[-_.]?(?:alpha|beta|preview|pre|a|b|c|rc)[-_.]?[0-9]*)?"
           + "(?:-[0-9]+|[-_.]?(?:post|rev|r)[-_.]?[0-9]*)?"
           + "(?:[-_.]?dev[-_.]?[0-9]*)?";
 
-  /// One clause, wherever it stands: as long as the grammar lets it be.
+  /// Matches one clause greedily. The pattern is unanchored, so that the requirement parser can use
+  /// it as a token.
   static final Pattern PATTERN =
       Pattern.compile(
           ("===%S*[^;)%S]*"
@@ -47,110 +48,114 @@ public record Specifier(Operator operator, String version) {
                   + "(?:\\.\\*|%P(?:\\+[a-z0-9]+(?:[-_.][a-z0-9]+)*+)?)?"
                   + "|~=%S*%E[0-9]+(?:\\.[0-9]+)++%P"
                   + "|(?:<=|>=|<|>)%S*%E[0-9]+(?:\\.[0-9]+)*+%P")
-              .replace("[^;)%S]", "[^;)" + PythonWhitespace.SPACE + "]")
-              .replace("%S", "[" + PythonWhitespace.SPACE + "]")
+              .replace("[^;)%S]", "[^;)" + PythonWhitespace.WHITESPACE_CHARS + "]")
+              .replace("%S", "[" + PythonWhitespace.WHITESPACE_CHARS + "]")
               .replace("%E", "v?(?:[0-9]+!)?")
-              .replace("%P", PUBLIC),
+              .replace("%P", PRE_POST_DEV_REGEX),
           Pattern.CASE_INSENSITIVE);
 
   public static Specifier parse(String text) {
     String spec = PythonWhitespace.strip(text);
-    Matcher m = PATTERN.matcher(spec);
-    if (!m.matches()) {
-      boolean single = spec.startsWith("=") && !spec.startsWith("==");
-      String hint = single ? "; did you mean '=='?" : "";
+    Matcher matcher = PATTERN.matcher(spec);
+    if (!matcher.matches()) {
+      boolean hasSingleEquals = spec.startsWith("=") && !spec.startsWith("==");
+      String hint = hasSingleEquals ? "; did you mean '=='?" : "";
       throw new IllegalArgumentException(
           "'" + spec + "' is not a version specifier (PEP 440)" + hint);
     }
-    Operator operator = Operator.startOf(spec);
+    Operator operator = Operator.parsePrefix(spec);
     Specifier specifier =
-        new Specifier(operator, PythonWhitespace.strip(spec.substring(operator.sign.length())));
+        new Specifier(operator, PythonWhitespace.strip(spec.substring(operator.symbol.length())));
     if (operator != Operator.ARBITRARY) {
-      Version.parse(specifier.prefix());
+      Version.parse(specifier.versionWithoutWildcard());
     }
     return specifier;
   }
 
-  /// Whether this is `==V.*` or `!=V.*`.
+  /// Returns true for `==V.*` and `!=V.*`.
   boolean isWildcard() {
     return operator != Operator.ARBITRARY && version.endsWith(".*");
   }
 
-  /// The only version that this clause lets be, local parts aside.
-  Optional<Version> pin() {
+  /// Returns the version of an exact `==` or `===` clause. An `==` clause may still match local
+  /// versions such as `1.0+cpu`.
+  Optional<Version> pinnedVersion() {
     return switch (operator) {
       case EQUAL, ARBITRARY -> Version.tryParse(version);
       case COMPATIBLE, NOT_EQUAL, AT_MOST, AT_LEAST, LESS, GREATER -> Optional.empty();
     };
   }
 
-  private String prefix() {
+  private String versionWithoutWildcard() {
     return isWildcard() ? version.substring(0, version.length() - 2) : version;
   }
 
-  /// Whether naming this version asks for pre-releases.
-  boolean wantsPrereleases() {
+  /// Returns true if this clause opts in to pre-releases by mentioning one, as in `>=1.0rc1`.
+  boolean enablesPrereleases() {
     return operator != Operator.NOT_EQUAL
         && !isWildcard()
         && Version.tryParse(version).map(Version::isPrerelease).orElse(false);
   }
 
-  /// Whether the candidate, spelled as given, is meant; only `===` looks at the spelling.
-  boolean contains(String spelling, Optional<Version> candidate) {
+  /// Returns true if the candidate satisfies this clause. `===` compares `candidateText`; all other
+  /// operators compare the parsed version.
+  boolean contains(String candidateText, Optional<Version> candidate) {
     if (operator == Operator.ARBITRARY) {
-      return spelling.toLowerCase(Locale.ROOT).equals(version.toLowerCase(Locale.ROOT));
+      return candidateText.toLowerCase(Locale.ROOT).equals(version.toLowerCase(Locale.ROOT));
     }
     return candidate.isPresent() && contains(candidate.get());
   }
 
   private boolean contains(Version candidate) {
-    Version wanted = Version.parse(prefix());
+    Version specVersion = Version.parse(versionWithoutWildcard());
     return switch (operator) {
       case ARBITRARY -> throw new IllegalStateException("compared by spelling");
-      case EQUAL -> equal(candidate, wanted);
-      case NOT_EQUAL -> !equal(candidate, wanted);
+      case EQUAL -> matchesEquality(candidate, specVersion);
+      case NOT_EQUAL -> !matchesEquality(candidate, specVersion);
       case COMPATIBLE ->
-          candidate.compareTo(wanted) >= 0
-              && candidate.compareTo(wanted.firstAfterPrefix(wanted.release().size() - 1)) < 0;
-      case AT_LEAST -> candidate.compareTo(wanted) >= 0;
-      case AT_MOST -> candidate.withoutLocal().compareTo(wanted) <= 0;
-      case LESS -> candidate.compareTo(wanted) < 0 && !isEarlierFormOf(candidate, wanted);
+          candidate.compareTo(specVersion) >= 0
+              && candidate.compareTo(specVersion.firstAfterPrefix(specVersion.release().size() - 1)) < 0;
+      case AT_LEAST -> candidate.compareTo(specVersion) >= 0;
+      case AT_MOST -> candidate.withoutLocal().compareTo(specVersion) <= 0;
+      case LESS -> candidate.compareTo(specVersion) < 0 && !isExcludedPrerelease(candidate, specVersion);
       case GREATER ->
-          candidate.withoutLocal().compareTo(wanted) > 0 && !isLaterFormOf(candidate, wanted);
+          candidate.withoutLocal().compareTo(specVersion) > 0 && !isExcludedPostRelease(candidate, specVersion);
     };
   }
 
-  /// A specifier's local part must be met; without one, any will do.
-  private boolean equal(Version candidate, Version wanted) {
+  /// Implements `==`. The candidate's local version label is ignored unless the specifier has one.
+  private boolean matchesEquality(Version candidate, Version specVersion) {
     if (isWildcard()) {
-      return candidate.compareTo(wanted.firstOfRelease()) >= 0
-          && candidate.compareTo(wanted.firstAfterPrefix(wanted.release().size())) < 0;
+      return candidate.compareTo(specVersion.firstOfRelease()) >= 0
+          && candidate.compareTo(specVersion.firstAfterPrefix(specVersion.release().size())) < 0;
     }
-    return (wanted.local().isPresent() ? candidate : candidate.withoutLocal()).equals(wanted);
+    return (specVersion.local().isPresent() ? candidate : candidate.withoutLocal()).equals(specVersion);
   }
 
-  /// `<V` does not mean the pre-releases of V, unless V is one.
-  private static boolean isEarlierFormOf(Version candidate, Version wanted) {
-    return !wanted.isPrerelease() && candidate.compareTo(wanted.firstDevelopment()) >= 0;
+  /// Applies PEP 440's rule that `<V` excludes pre-releases of V, unless V is itself a pre-release.
+  private static boolean isExcludedPrerelease(Version candidate, Version specVersion) {
+    return !specVersion.isPrerelease() && candidate.compareTo(specVersion.firstDevRelease()) >= 0;
   }
 
-  /// `>V` does not mean the post-releases of V, unless V is one, or a development release.
-  private static boolean isLaterFormOf(Version candidate, Version wanted) {
-    return wanted.post() == null && wanted.dev() == null && candidate.sharesPrerelease(wanted);
+  /// Applies PEP 440's rule that `>V` excludes post-releases of V, unless V is itself a
+  /// post-release or a development release.
+  private static boolean isExcludedPostRelease(Version candidate, Version specVersion) {
+    return specVersion.post() == null && specVersion.dev() == null && candidate.equalsIgnoringPostDevAndLocal(specVersion);
   }
 
-  /// Equal for two clauses that mean the same: `==1.0` and `==1.0.0`.
+  /// Returns a canonical string that is equal for equivalent clauses, such as `==1.0` and
+  /// `==1.0.0`.
   public String canonical() {
     if (operator == Operator.ARBITRARY || isWildcard()) {
       return toString();
     }
-    Version parsed = Version.parse(version);
-    return operator.sign
-        + (operator == Operator.COMPATIBLE ? parsed.toString() : parsed.withoutTrailingZeros());
+    Version specVersion = Version.parse(version);
+    return operator.symbol
+        + (operator == Operator.COMPATIBLE ? specVersion.toString() : specVersion.withoutTrailingZeros());
   }
 
   @Override
   public String toString() {
-    return operator.sign + version;
+    return operator.symbol + version;
   }
 }

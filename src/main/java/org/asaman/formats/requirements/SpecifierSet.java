@@ -11,26 +11,26 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A version specifier: clauses that a version must all meet, as PEP 440 says; without any clause,
-/// every version does.
+/// A set of PEP 440 version clauses, all of which a version must satisfy. An empty set matches
+/// every version.
 ///
-/// The clauses are sorted, and each stands only once.
+/// The clauses are sorted and deduplicated.
 public record SpecifierSet(List<Specifier> clauses) {
-  /// That of characters, not of their halves as Java has it.
-  private static final Comparator<Specifier> PYTHONS_ORDER =
+  /// Sorts by code point, as Python does. Java's natural string order compares UTF-16 code units.
+  private static final Comparator<Specifier> CODE_POINT_ORDER =
       Comparator.comparing(clause -> clause.toString().codePoints().toArray(), Arrays::compare);
 
   public static final SpecifierSet ANY = new SpecifierSet(List.of());
 
   public SpecifierSet {
-    Map<String, Specifier> distinct = new LinkedHashMap<>();
+    Map<String, Specifier> uniqueClauses = new LinkedHashMap<>();
     clauses.stream()
-        .sorted(PYTHONS_ORDER)
-        .forEach(clause -> distinct.putIfAbsent(clause.canonical(), clause));
-    clauses = List.copyOf(distinct.values());
+        .sorted(CODE_POINT_ORDER)
+        .forEach(clause -> uniqueClauses.putIfAbsent(clause.canonical(), clause));
+    clauses = List.copyOf(uniqueClauses.values());
   }
 
-  /// Reads clauses between commas.
+  /// Parses comma-separated clauses, such as `>=1.4,<2`.
   public static SpecifierSet parse(String text) {
     return new SpecifierSet(
         Arrays.stream(text.split(","))
@@ -48,54 +48,54 @@ public record SpecifierSet(List<Specifier> clauses) {
     return new SpecifierSet(Stream.concat(clauses.stream(), other.clauses.stream()).toList());
   }
 
-  /// Whether the version meets every clause; pre-releases may.
+  /// Returns true if the version satisfies every clause. Pre-releases are not filtered out.
   public boolean contains(Version version) {
-    return meets(version.toString(), Optional.of(version));
+    return matchesAllClauses(version.toString(), Optional.of(version));
   }
 
-  /// The same of text, which need not be a version for `===`.
+  /// Returns true if the string satisfies every clause. An `===` clause can match a string that is
+  /// not a valid version.
   public boolean contains(String candidate) {
-    return meets(candidate, Version.tryParse(candidate));
+    return matchesAllClauses(candidate, Version.tryParse(candidate));
   }
 
-  /// The newest version that meets every clause: a pre-release only if that is allowed, a clause
-  /// names one or nothing else is there.
-  public Optional<Version> pick(Collection<Version> versions, Prereleases prereleases) {
-    List<String> spellings = versions.stream().map(Version::toString).toList();
-    return pickSpelling(spellings, prereleases).map(Version::parse);
+  /// Returns the newest matching version. Pre-releases are considered only if `prereleaseMode`
+  /// allows them, a clause mentions one, or no final release matches.
+  public Optional<Version> selectNewest(Collection<Version> versions, PrereleaseMode prereleaseMode) {
+    List<String> candidates = versions.stream().map(Version::toString).toList();
+    return selectNewestString(candidates, prereleaseMode).map(Version::parse);
   }
 
-  /// The same of texts, as it is spelled there.
+  /// Like [#selectNewest], but takes version strings and returns the selected one unnormalized.
   ///
-  /// @throws IllegalArgumentException if `===` chose a text that is no version
-  public Optional<String> pickSpelling(List<String> spellings, Prereleases prereleases) {
-    List<String> meeting = spellings.stream().filter(this::contains).toList();
-    List<Version> versions = meeting.stream().flatMap(s -> Version.tryParse(s).stream()).toList();
-    boolean all =
-        prereleases == Prereleases.ALLOW
-            || clauses.stream().anyMatch(Specifier::wantsPrereleases)
+  /// @throws IllegalArgumentException if `===` matches a string that is not a valid version
+  public Optional<String> selectNewestString(List<String> candidates, PrereleaseMode prereleaseMode) {
+    List<String> matches = candidates.stream().filter(this::contains).toList();
+    List<Version> versions = matches.stream().flatMap(candidate -> Version.tryParse(candidate).stream()).toList();
+    boolean allowPrereleases =
+        prereleaseMode == PrereleaseMode.ALLOW
+            || clauses.stream().anyMatch(Specifier::enablesPrereleases)
             || versions.stream().allMatch(Version::isPrerelease);
-    return meeting.stream()
-        .filter(s -> all || !Version.tryParse(s).map(Version::isPrerelease).orElse(false))
-        .map(s -> Map.entry(Version.parse(s), s))
+    return matches.stream()
+        .filter(candidate -> allowPrereleases || !Version.tryParse(candidate).map(Version::isPrerelease).orElse(false))
+        .map(candidate -> Map.entry(Version.parse(candidate), candidate))
         .max(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue);
   }
 
-  /// The one version that is meant: that of an `==` without wildcard, or of an `===`, if it meets
-  /// the other clauses too.
-  public Optional<Version> pin() {
+  /// Returns the version pinned by an exact `==` or `===` clause, provided that it also satisfies
+  /// the other clauses.
+  public Optional<Version> pinnedVersion() {
     return clauses.stream()
-        .filter(clause -> clause.pin().isPresent() && contains(clause.version()))
+        .filter(clause -> clause.pinnedVersion().isPresent() && contains(clause.version()))
         .findFirst()
-        .flatMap(Specifier::pin);
+        .flatMap(Specifier::pinnedVersion);
   }
 
-  private boolean meets(String spelling, Optional<Version> version) {
-    return clauses.stream().allMatch(clause -> clause.contains(spelling, version));
+  private boolean matchesAllClauses(String versionText, Optional<Version> version) {
+    return clauses.stream().allMatch(clause -> clause.contains(versionText, version));
   }
 
-  /// The clauses, sorted, between commas.
   @Override
   public String toString() {
     return clauses.stream().map(Specifier::toString).collect(Collectors.joining(","));

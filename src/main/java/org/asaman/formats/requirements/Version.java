@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
 import org.asaman.formats.problem.PrintableText;
 import org.jspecify.annotations.Nullable;
 
-/// A version as PEP 440 reads, orders and spells it.
+/// A version that is parsed, ordered and formatted according to PEP 440.
 ///
-/// Numbers are as long as anybody writes them (a date and time of day does not fit an `int`), up to
-/// the [#MOST_DIGITS] that Python itself reads.
+/// Numbers are `BigInteger`s, because timestamps in versions overflow an `int`. Each may have up to
+/// [#MAX_DIGITS] digits, which is Python's own limit.
 ///
-/// @param release its numbers as written: `1.0` has two, `1` has one
-/// @param pre `a`, `b` or `rc` of a pre-release; empty for others
-/// @param localParts what stands after `+`, between dots
+/// @param release the release numbers as written: `1.0` has two, `1` has one
+/// @param pre `a`, `b` or `rc` for a pre-release; otherwise empty
+/// @param localParts the dot-separated segments of the local version label after `+`
 public record Version(
     BigInteger epoch,
     List<BigInteger> release,
@@ -29,86 +29,86 @@ public record Version(
     @Nullable BigInteger dev,
     List<String> localParts)
     implements Comparable<Version> {
-  private static final int MOST_DIGITS = 4300;
+  private static final int MAX_DIGITS = 4300;
 
-  private static final int MOST_SHOWN = 200;
+  private static final int MAX_DISPLAY_LENGTH = 200;
 
-  private static final Pattern PATTERN =
+  private static final Pattern VERSION_PATTERN =
       Pattern.compile(
           ("S*v?(?:(?<epoch>[0-9]+)!)?(?<release>[0-9]+(?:\\.[0-9]+)*+)"
                   + "(?:[._-]?(?<pre>alpha|a|beta|b|preview|pre|c|rc)[._-]?(?<preN>[0-9]+)?)?"
                   + "(?<post>-(?<postN>[0-9]+)|[._-]?(?:post|rev|r)[._-]?(?<postM>[0-9]+)?)?"
                   + "(?<dev>[._-]?dev[._-]?(?<devN>[0-9]+)?)?"
                   + "(?:\\+(?<local>[a-z0-9]+(?:[._-][a-z0-9]+)*+))?S*")
-              .replace("S*", "[" + PythonWhitespace.SPACE + "]*"),
+              .replace("S*", "[" + PythonWhitespace.WHITESPACE_CHARS + "]*"),
           Pattern.CASE_INSENSITIVE);
-  private static final Pattern DIGITS = Pattern.compile("[0-9]+");
+  private static final Pattern DIGITS_PATTERN = Pattern.compile("[0-9]+");
 
-  /// Words come before numbers.
-  private static final Comparator<String> LOCAL_PARTS =
-      Comparator.comparing((String part) -> DIGITS.matcher(part).matches())
+  /// Orders the segments of a local version label. Alphanumeric segments sort before numeric ones.
+  private static final Comparator<String> LOCAL_PART_ORDER =
+      Comparator.comparing((String part) -> DIGITS_PATTERN.matcher(part).matches())
           .thenComparing(
-              part -> DIGITS.matcher(part).matches() ? new BigInteger(part) : BigInteger.ZERO)
+              part -> DIGITS_PATTERN.matcher(part).matches() ? new BigInteger(part) : BigInteger.ZERO)
           .thenComparing(Comparator.naturalOrder());
 
   private static final Comparator<Version> ORDER =
       Comparator.comparing(Version::epoch)
-          .thenComparing(v -> trimmed(v.release), Arrays::compare)
-          .thenComparing(Version::phase)
+          .thenComparing(version -> stripTrailingZeros(version.release), Arrays::compare)
+          .thenComparing(Version::phaseSortKey)
           .thenComparing(Version::preNumber)
-          .thenComparing(v -> v.post, Comparator.nullsFirst(Comparator.naturalOrder()))
-          .thenComparing(v -> v.dev, Comparator.nullsLast(Comparator.naturalOrder()))
+          .thenComparing(version -> version.post, Comparator.nullsFirst(Comparator.naturalOrder()))
+          .thenComparing(version -> version.dev, Comparator.nullsLast(Comparator.naturalOrder()))
           .thenComparing(
-              v -> v.localParts.toArray(String[]::new),
-              (a, b) -> Arrays.compare(a, b, LOCAL_PARTS));
+              version -> version.localParts.toArray(String[]::new),
+              (a, b) -> Arrays.compare(a, b, LOCAL_PART_ORDER));
 
-  /// Sorts pre-releases (a, b, rc) before their release, and its development releases before them.
-  private String phase() {
+  /// Returns a key that sorts the phases of a release in the order dev, `a`, `b`, `rc`, final.
+  private String phaseSortKey() {
     if (!pre.isEmpty()) {
       return pre;
     }
     return post == null && dev != null ? "" : "release";
   }
 
-  /// Reads a version in any spelling that PEP 440 allows.
+  /// Parses a version in any form that PEP 440 allows.
   public static Version parse(String text) {
     return tryParse(text)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "'" + PrintableText.cut(text, MOST_SHOWN) + "' is not a version (PEP 440)"));
+                "'" + PrintableText.truncate(text, MAX_DISPLAY_LENGTH) + "' is not a version (PEP 440)"));
   }
 
   public static Optional<Version> tryParse(String text) {
-    Matcher m = PATTERN.matcher(text);
-    if (!m.matches()
-        || (text.length() > MOST_DIGITS
-            && DIGITS.matcher(text).results().anyMatch(d -> d.group().length() > MOST_DIGITS))) {
+    Matcher matcher = VERSION_PATTERN.matcher(text);
+    if (!matcher.matches()
+        || (text.length() > MAX_DIGITS
+            && DIGITS_PATTERN.matcher(text).results().anyMatch(digits -> digits.group().length() > MAX_DIGITS))) {
       return Optional.empty();
     }
-    String postNumber = m.group("postN") == null ? m.group("postM") : m.group("postN");
-    BigInteger post = m.group("post") == null ? null : numberOrZero(postNumber);
-    BigInteger dev = m.group("dev") == null ? null : numberOrZero(m.group("devN"));
+    String postNumber = matcher.group("postN") == null ? matcher.group("postM") : matcher.group("postN");
+    BigInteger post = matcher.group("post") == null ? null : numberOrZero(postNumber);
+    BigInteger dev = matcher.group("dev") == null ? null : numberOrZero(matcher.group("devN"));
     return Optional.of(
         new Version(
-            numberOrZero(m.group("epoch")),
-            Arrays.stream(m.group("release").split("\\.")).map(BigInteger::new).toList(),
-            pre(m.group("pre")),
-            numberOrZero(m.group("preN")),
+            numberOrZero(matcher.group("epoch")),
+            Arrays.stream(matcher.group("release").split("\\.")).map(BigInteger::new).toList(),
+            normalizePreLabel(matcher.group("pre")),
+            numberOrZero(matcher.group("preN")),
             post,
             dev,
-            m.group("local") == null ? List.of() : parts(m.group("local"))));
+            matcher.group("local") == null ? List.of() : parseLocalParts(matcher.group("local"))));
   }
 
-  private static String pre(@Nullable String word) {
-    return switch (word == null ? "" : word.substring(0, 1).toLowerCase(Locale.ROOT)) {
+  private static String normalizePreLabel(@Nullable String label) {
+    return switch (label == null ? "" : label.substring(0, 1).toLowerCase(Locale.ROOT)) {
       case "" -> "";
       case "a" -> "a";
       case "b" -> "b";
-      default -> "rc"; // c, pre and preview too
+      default -> "rc"; // `c`, `pre` and `preview` are aliases of `rc`.
     };
   }
 
-  /// The parts after `+`, joined by dots.
+  /// Returns the normalized local version label, such as `cpu` for `1.0+cpu`.
   public Optional<String> local() {
     return localParts.isEmpty() ? Optional.empty() : Optional.of(String.join(".", localParts));
   }
@@ -117,30 +117,30 @@ public record Version(
     return new Version(epoch, release, pre, preNumber, post, dev, List.of());
   }
 
-  /// Whether this comes before its release: alpha, beta, candidate or development release.
+  /// Returns true for an alpha, beta, release candidate or development release.
   public boolean isPrerelease() {
     return dev != null || !pre.isEmpty();
   }
 
-  /// The smallest version of this release: `1.2rc1` gives `1.2.dev0`.
+  /// Returns the lowest version with the same release numbers: `1.2rc1` gives `1.2.dev0`.
   Version firstOfRelease() {
-    return development(release);
+    return firstDevReleaseOf(release);
   }
 
-  /// The smallest version that leads to this one: `1.0.post1` gives `1.0.post1.dev0`.
-  Version firstDevelopment() {
+  /// Returns the first development release of this version: `1.0.post1` gives `1.0.post1.dev0`.
+  Version firstDevRelease() {
     return new Version(epoch, release, pre, preNumber, post, BigInteger.ZERO, List.of());
   }
 
-  /// The smallest version after all that start with the first `length` numbers of this release:
-  /// `1.2.3` and 2 give `1.3.dev0`.
+  /// Returns the lowest version above all versions that share the first `length` release numbers.
+  /// For `1.2.3` and length 2, that is `1.3.dev0`.
   Version firstAfterPrefix(int length) {
-    List<BigInteger> next = new ArrayList<>(release.subList(0, length));
-    next.set(length - 1, next.get(length - 1).add(BigInteger.ONE));
-    return development(next);
+    List<BigInteger> nextRelease = new ArrayList<>(release.subList(0, length));
+    nextRelease.set(length - 1, nextRelease.get(length - 1).add(BigInteger.ONE));
+    return firstDevReleaseOf(nextRelease);
   }
 
-  private Version development(List<BigInteger> numbers) {
+  private Version firstDevReleaseOf(List<BigInteger> numbers) {
     return new Version(
         epoch,
         numbers,
@@ -151,17 +151,18 @@ public record Version(
         /* localParts= */ List.of());
   }
 
-  /// Whether both have the same epoch, release and pre-release, so differ at most in what follows.
-  boolean sharesPrerelease(Version other) {
+  /// Returns true if both versions have the same epoch, release and pre-release segments.
+  boolean equalsIgnoringPostDevAndLocal(Version other) {
     return epoch.equals(other.epoch)
-        && Arrays.equals(trimmed(release), trimmed(other.release))
+        && Arrays.equals(stripTrailingZeros(release), stripTrailingZeros(other.release))
         && pre.equals(other.pre)
         && preNumber.equals(other.preNumber);
   }
 
-  /// The version without trailing zeros in its release, as two equal specifiers share it.
+  /// Formats the version without trailing zeros in its release segment, so that equal versions give
+  /// equal strings.
   String withoutTrailingZeros() {
-    return new Version(epoch, List.of(trimmed(release)), pre, preNumber, post, dev, localParts)
+    return new Version(epoch, List.of(stripTrailingZeros(release)), pre, preNumber, post, dev, localParts)
         .toString();
   }
 
@@ -175,13 +176,13 @@ public record Version(
     return other instanceof Version version && compareTo(version) == 0;
   }
 
-  /// Equal versions may be spelled with more or fewer zeros.
+  /// Ignores trailing zeros, because `1.0` equals `1.0.0`.
   @Override
   public int hashCode() {
     return withoutTrailingZeros().hashCode();
   }
 
-  /// The normal form, with as many zeros as were written.
+  /// Returns the normalized PEP 440 form, keeping trailing zeros as written.
   @Override
   public String toString() {
     StringBuilder out = new StringBuilder();
@@ -203,7 +204,7 @@ public record Version(
     if (dev != null) {
       out.append(".dev").append(dev);
     }
-    local().ifPresent(l -> out.append('+').append(l));
+    local().ifPresent(label -> out.append('+').append(label));
     return out.toString();
   }
 
@@ -211,17 +212,17 @@ public record Version(
     return digits == null ? BigInteger.ZERO : new BigInteger(digits);
   }
 
-  private static List<String> parts(String text) {
+  private static List<String> parseLocalParts(String text) {
     return Arrays.stream(text.split("[._-]"))
         .map(part ->
-            DIGITS.matcher(part).matches()
+            DIGITS_PATTERN.matcher(part).matches()
                 ? new BigInteger(part).toString()
                 : part.toLowerCase(Locale.ROOT))
         .toList();
   }
 
-  /// The numbers without zeros at the end: `1.0` and `1` are one release.
-  private static BigInteger[] trimmed(List<BigInteger> release) {
+  /// Removes trailing zeros, so that `1.0` and `1` compare as equal.
+  private static BigInteger[] stripTrailingZeros(List<BigInteger> release) {
     int end = release.size();
     while (end > 1 && release.get(end - 1).signum() == 0) {
       end--;

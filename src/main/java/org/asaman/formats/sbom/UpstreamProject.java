@@ -28,8 +28,8 @@ public record UpstreamProject(
   private static Map<String, UpstreamProject> byName() {
     Map<String, UpstreamProject> byName = new HashMap<>();
     for (UpstreamProject project : ALL) {
-      project.packages.forEach(name -> byName.put(ProjectName.normalise(name), project));
-      byName.putIfAbsent(ProjectName.normalise(project.name), project);
+      project.packages.forEach(name -> byName.put(ProjectName.normalize(name), project));
+      byName.putIfAbsent(ProjectName.normalize(project.name), project);
     }
     return byName;
   }
@@ -40,7 +40,7 @@ public record UpstreamProject(
 
   /// Finds a project by its own name, or by that of one of its packages.
   public static Optional<UpstreamProject> named(String name) {
-    return Optional.ofNullable(BY_NAME.get(ProjectName.normalise(name)));
+    return Optional.ofNullable(BY_NAME.get(ProjectName.normalize(name)));
   }
 
   /// Finds the project of a library such as `libssl`.
@@ -62,7 +62,7 @@ public record UpstreamProject(
   /// `libxml2-16` too, `openssl` means `openssl-libs`, `postgresql` means `libpq`, and `libssl`
   /// means `openssl`.
   public static boolean isMeant(ProjectName wanted, String packageName) {
-    return ProjectName.normalise(packageName)
+    return ProjectName.normalize(packageName)
             .matches("(lib)?" + Pattern.quote(wanted.value()) + "\\d*(-(libs|devel|\\d+))?")
         || meantBy(wanted).filter(project -> project.packages.contains(packageName)).isPresent();
   }

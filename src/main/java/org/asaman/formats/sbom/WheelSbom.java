@@ -134,6 +134,6 @@ public record WheelSbom(List<SbomComponent> components, Map<SbomComponent, List<
 
   private static String text(JsonNode node) {
     String text = node.stringValue("");
-    return text.length() <= LONGEST_TEXT ? PrintableText.of(text) : "";
+    return text.length() <= LONGEST_TEXT ? PrintableText.escape(text) : "";
   }
 }

@@ -41,7 +41,7 @@ public sealed interface FileSystemQuery {
       }
       String type =
           Files.isDirectory(path) ? "folder " : Files.isExecutable(path) ? "program " : "file ";
-      return type + ExceptionTranslator.orEmpty(path::toRealPath).orElse(path);
+      return type + ExceptionTranslator.tryRead(path::toRealPath).orElse(path);
     }
 
     @Override

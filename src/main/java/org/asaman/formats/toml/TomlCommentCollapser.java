@@ -13,48 +13,51 @@ import org.tomlj.internal.TomlLexer;
 import org.tomlj.internal.antlr.v4.runtime.CharStreams;
 import org.tomlj.internal.antlr.v4.runtime.Token;
 
-/// A TOML text in which one short comment stands for each long run of comments and blank lines.
+/// Replaces each long run of comments and blank lines in a TOML document with a one-line
+/// placeholder comment.
 ///
-/// tomlj 2.2 needs cubic time for such a run. Its own lexer says which lines are inside a string,
-/// so no value changes. The text also loses its byte order mark, which uv accepts and tomlj
-/// rejects.
+/// tomlj 2.2 takes cubic time to parse such a run. Its own lexer identifies the lines inside
+/// multi-line strings, so no value changes. A byte order mark is removed too, because uv accepts
+/// one and tomlj does not.
 final class TomlCommentCollapser {
-  /// The line before a run and its first lines stay, this many in all. Its last line stays too.
-  private static final int KEPT = 4;
+  /// The number of lines preserved at the start of a run of comments, counting the line before the
+  /// run. The run's last line is preserved too.
+  private static final int LEADING_LINES_TO_KEEP = 4;
 
-  private static final Pattern COMMENT_OR_BLANK =
+  private static final Pattern COMMENT_OR_BLANK_PATTERN =
       Pattern.compile("[ \t]*+(#[^\\x00-\\x08\\x0a-\\x1f\\x7f\\p{Cs}]*+)?\r?");
 
-  /// The number is random, so that no file can hold a placeholder of its own.
-  private static final String PREFIX = "# " + ThreadLocalRandom.current().nextLong() + ":";
+  /// The prefix is random, so that an input file cannot forge a placeholder.
+  private static final String PLACEHOLDER_PREFIX = "# " + ThreadLocalRandom.current().nextLong() + ":";
 
-  private static final Pattern PLACEHOLDER = Pattern.compile(PREFIX + "(\\d+)");
+  private static final Pattern PLACEHOLDER_PATTERN = Pattern.compile(PLACEHOLDER_PREFIX + "(\\d+)");
 
   private final List<String> originals = new ArrayList<>();
 
-  /// How many lines are missing above each line that follows a placeholder.
-  private final NavigableMap<Integer, Integer> missing = new TreeMap<>(Map.of(0, 0));
+  /// Maps the line number after each placeholder to the total number of lines removed above it.
+  private final NavigableMap<Integer, Integer> lineOffsets = new TreeMap<>(Map.of(0, 0));
 
   private final String byteOrderMark;
   private final String text;
 
-  private TomlCommentCollapser(String content, boolean everyComment) {
+  private TomlCommentCollapser(String content, boolean replaceAllComments) {
     byteOrderMark = content.startsWith("\uFEFF") ? "\uFEFF" : "";
     String original = content.substring(byteOrderMark.length());
     List<String> lines = new ArrayList<>(List.of(original.split("\n", -1)));
-    if (everyComment) {
-      hideComments(original, lines);
+    if (replaceAllComments) {
+      replaceComments(original, lines);
     }
-    text = String.join("\n", fold(lines, lexer(original)));
+    text = String.join("\n", collapse(lines, newLexer(original)));
   }
 
   static TomlCommentCollapser forReading(String text) {
-    return new TomlCommentCollapser(text, /* everyComment= */ false);
+    return new TomlCommentCollapser(text, /* replaceAllComments= */ false);
   }
 
-  /// Also replaces every other comment, because tomlj changes the spacing of those that it moves.
+  /// Like [#forReading], but replaces every comment with a placeholder, because tomlj changes the
+  /// spacing of comments that it moves.
   static TomlCommentCollapser forEditing(String text) {
-    return new TomlCommentCollapser(text, /* everyComment= */ true);
+    return new TomlCommentCollapser(text, /* replaceAllComments= */ true);
   }
 
   String text() {
@@ -66,77 +69,78 @@ final class TomlCommentCollapser {
     return byteOrderMark;
   }
 
-  /// The number that a line of the folded text has in the original.
+  /// Converts a line number in the collapsed text to the line number in the original.
   int originalLine(int line) {
-    return line + missing.floorEntry(line).getValue();
+    return line + lineOffsets.floorEntry(line).getValue();
   }
 
-  /// The comments of a folded text, without the `# ` at their start.
-  static List<String> placeholders(String text) {
-    return PLACEHOLDER.matcher(text).results().map(found -> found.group().substring(2)).toList();
+  /// Returns the placeholder comments in `text`, without their leading `# `.
+  static List<String> findPlaceholders(String text) {
+    return PLACEHOLDER_PATTERN.matcher(text).results().map(match -> match.group().substring(2)).toList();
   }
 
-  /// Puts back what the placeholders in a text stand for.
-  String unfold(String folded) {
-    return PLACEHOLDER.matcher(folded).replaceAll(this::original);
+  /// Replaces each placeholder with its original text.
+  String expand(String collapsedText) {
+    return PLACEHOLDER_PATTERN.matcher(collapsedText).replaceAll(this::expandPlaceholder);
   }
 
-  private String original(MatchResult placeholder) {
-    return Matcher.quoteReplacement(unfold(originals.get(Integer.parseInt(placeholder.group(1)))));
+  private String expandPlaceholder(MatchResult placeholder) {
+    return Matcher.quoteReplacement(expand(originals.get(Integer.parseInt(placeholder.group(1)))));
   }
 
-  private void hideComments(String original, List<String> lines) {
-    for (Token token : lexer(original).getAllTokens()) {
+  private void replaceComments(String original, List<String> lines) {
+    for (Token token : newLexer(original).getAllTokens()) {
       if (token.getType() == TomlLexer.Comment) {
         String line = lines.get(token.getLine() - 1);
         int start = line.offsetByCodePoints(0, token.getCharPositionInLine());
-        lines.set(token.getLine() - 1, line.substring(0, start) + hide(line.substring(start)));
+        lines.set(token.getLine() - 1, line.substring(0, start) + createPlaceholder(line.substring(start)));
       }
     }
   }
 
-  private List<String> fold(List<String> lines, TomlLexer lexer) {
-    List<String> kept = new ArrayList<>();
+  private List<String> collapse(List<String> lines, TomlLexer lexer) {
+    List<String> outputLines = new ArrayList<>();
     int start = 0;
     while (start < lines.size()) {
       int end = start + 1;
       while (end < lines.size()
-          && COMMENT_OR_BLANK.matcher(lines.get(end)).matches()
-          && (end - start < KEPT || !startsInString(lexer, end + 1))) {
+          && COMMENT_OR_BLANK_PATTERN.matcher(lines.get(end)).matches()
+          && (end - start < LEADING_LINES_TO_KEEP || !startsInString(lexer, end + 1))) {
         end++;
       }
-      if (end - start > KEPT + 2) {
-        kept.addAll(lines.subList(start, start + KEPT));
-        kept.add(hide(String.join("\n", lines.subList(start + KEPT, end - 1))));
+      if (end - start > LEADING_LINES_TO_KEEP + 2) {
+        outputLines.addAll(lines.subList(start, start + LEADING_LINES_TO_KEEP));
+        outputLines.add(createPlaceholder(String.join("\n", lines.subList(start + LEADING_LINES_TO_KEEP, end - 1))));
         start = end - 1;
-        missing.put(kept.size() + 1, start - kept.size());
+        lineOffsets.put(outputLines.size() + 1, start - outputLines.size());
       }
-      kept.addAll(lines.subList(start, end));
+      outputLines.addAll(lines.subList(start, end));
       start = end;
     }
-    return kept;
+    return outputLines;
   }
 
-  private String hide(String original) {
+  private String createPlaceholder(String original) {
     String lineEnd = original.endsWith("\r") ? "\r" : "";
     originals.add(original.substring(0, original.length() - lineEnd.length()));
-    return PREFIX + (originals.size() - 1) + lineEnd;
+    return PLACEHOLDER_PREFIX + (originals.size() - 1) + lineEnd;
   }
 
   private static boolean startsInString(TomlLexer lexer, int line) {
-    int mode = modeAt(lexer, line);
+    int mode = lexerModeAt(lexer, line);
     return mode == TomlLexer.MLBasicStringMode || mode == TomlLexer.MLLiteralStringMode;
   }
 
-  /// What the start of a line is inside of. The lexer only moves forward, so ask in order.
-  static int modeAt(TomlLexer lexer, int line) {
+  /// Returns the lexer mode at the start of `line`. This advances the lexer, so call it with
+  /// increasing line numbers.
+  static int lexerModeAt(TomlLexer lexer, int line) {
     while (lexer.getLine() < line && !lexer._hitEOF) {
       lexer.nextToken();
     }
     return lexer._mode;
   }
 
-  static TomlLexer lexer(String text) {
+  static TomlLexer newLexer(String text) {
     return new TomlLexer(CharStreams.fromString(text));
   }
 }

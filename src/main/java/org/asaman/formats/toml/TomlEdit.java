@@ -24,20 +24,22 @@ import org.tomlj.TomlVersion;
 import org.tomlj.TomlWriteOptions;
 import org.tomlj.internal.TomlLexer;
 
-/// Changes the keys of one table, and keeps every comment and every other byte of its file.
+/// An edit that sets keys in one TOML table, preserving all comments and the rest of the file byte
+/// for byte.
 ///
-/// @param table the path of the table, which is made if it is missing
-/// @param values strings, numbers, booleans, lists of strings, or a [Change]
-public record TomlEdit(List<String> table, Map<String, Object> values) {
-  private static final Pattern LEADING_COMMA = Pattern.compile("\n[ \t]*,");
+/// @param tablePath the key path of the table, which is created if missing
+/// @param values the new value of each key: a string, number, boolean, list of strings or [Change]
+public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
+  private static final Pattern LEADING_COMMA_PATTERN = Pattern.compile("\n[ \t]*,");
 
-  /// Adds to what a key has, with a line of comment above it.
+  /// A change that extends an array or table instead of replacing it, and adds a comment above the
+  /// key.
   public sealed interface Change {
     String comment();
 
-    record Elements(List<String> added, String comment) implements Change {}
+    record AppendElements(List<String> elements, String comment) implements Change {}
 
-    record Keys(Map<String, String> set, String comment) implements Change {}
+    record SetKeys(Map<String, String> entries, String comment) implements Change {}
   }
 
   public boolean isEmpty() {
@@ -46,47 +48,48 @@ public record TomlEdit(List<String> table, Map<String, Object> values) {
 
   public String applyTo(Path file, String text) {
     TomlTableReader parent = TomlTableReader.parse(file.toString(), text, "correct it");
-    for (String key : table) {
-      parent = parent.tableOrEmpty(key); // refuses a key that holds something else
+    for (String key : tablePath) {
+      parent = parent.tableOrEmpty(key); // Throws if the value is not a table.
     }
-    TomlCommentCollapser source = TomlCommentCollapser.forEditing(text);
-    String changed = edited(source.text(), root -> root.getOrCreateTable(table));
+    TomlCommentCollapser collapser = TomlCommentCollapser.forEditing(text);
+    String editedText = rewrite(collapser.text(), root -> root.getOrCreateTable(tablePath));
     for (Map.Entry<String, Object> entry : values.entrySet()) {
-      changed = apply(entry.getKey(), entry.getValue(), source, changed);
+      editedText = applyValue(entry.getKey(), entry.getValue(), collapser, editedText);
     }
-    // tomlj does not see the line ends inside a value, which may be the only ones.
+    // Detect CRLF here: tomlj overlooks line endings inside a value, and the file may have no
+    // others.
     boolean isCrlf = text.contains("\n") && !text.replace("\r\n", "").contains("\n");
-    return source.byteOrderMark()
-        + source.unfold(isCrlf ? changed.replaceAll("\r?\n", "\r\n") : changed);
+    return collapser.byteOrderMark()
+        + collapser.expand(isCrlf ? editedText.replaceAll("\r?\n", "\r\n") : editedText);
   }
 
-  private static String edited(String text, Consumer<MutableTomlTable> edit) {
+  private static String rewrite(String text, Consumer<MutableTomlTable> edit) {
     TomlParseResult root = Toml.parse(text, TomlVersion.V1_1_0);
     edit.accept(root);
-    // Python's own parser reads only TOML 1.0, so a file in that version stays in it.
+    // Python's `tomllib` reads only TOML 1.0, so a valid 1.0 file must remain valid 1.0.
     TomlVersion version =
         Toml.parse(text, TomlVersion.V1_0_0).hasErrors() ? TomlVersion.V1_1_0 : TomlVersion.V1_0_0;
-    String changed;
+    String editedText;
     try {
-      changed = root.toToml(TomlWriteOptions.defaults().withVersion(version));
+      editedText = root.toToml(TomlWriteOptions.defaults().withVersion(version));
     } catch (IllegalArgumentException _) {
-      changed = joinInlineTables(root.toToml());
+      editedText = joinInlineTables(root.toToml());
     }
-    if (Toml.parse(changed, version).hasErrors()) {
+    if (Toml.parse(editedText, version).hasErrors()) {
       throw new IllegalArgumentException("the changed settings are not TOML");
     }
-    return changed;
+    return editedText;
   }
 
-  /// tomlj gives each key of an inline table a line if a list in it has a comment. TOML 1.0 forbids
-  /// those line breaks.
+  /// Removes the line breaks between the keys of inline tables, which TOML 1.0 forbids. tomlj
+  /// inserts them when an array in the table contains a comment.
   private static String joinInlineTables(String text) {
-    TomlLexer lexer = TomlCommentCollapser.lexer(text);
+    TomlLexer lexer = TomlCommentCollapser.newLexer(text);
     List<String> lines = new ArrayList<>();
-    int number = 0;
+    int lineNumber = 0;
     for (String line : text.split("\n", -1)) {
-      number++;
-      if (TomlCommentCollapser.modeAt(lexer, number) == TomlLexer.InlineTableMode
+      lineNumber++;
+      if (TomlCommentCollapser.lexerModeAt(lexer, lineNumber) == TomlLexer.InlineTableMode
           && !line.strip().startsWith("#")) {
         lines.add(lines.removeLast().stripTrailing() + " " + line.stripLeading());
       } else {
@@ -96,116 +99,118 @@ public record TomlEdit(List<String> table, Map<String, Object> values) {
     return String.join("\n", lines);
   }
 
-  private String apply(String name, Object value, TomlCommentCollapser source, String text) {
-    List<String> key = Stream.concat(table.stream(), Stream.of(name)).toList();
-    List<String> place = new ArrayList<>(key);
-    String changed =
-        edited(
+  private String applyValue(String name, Object value, TomlCommentCollapser collapser, String text) {
+    List<String> keyPath = Stream.concat(tablePath.stream(), Stream.of(name)).toList();
+    List<String> commentPath = new ArrayList<>(keyPath);
+    String editedText =
+        rewrite(
             text,
             root -> {
-              if (root.isArray(key) && LEADING_COMMA.matcher(text).find()) {
-                // tomlj can write a comma twice if it stands at the start of a line.
-                root.getOrCreateArray(key).reformat(TomlWriteOptions.Keep.NOTATION);
+              if (root.isArray(keyPath) && LEADING_COMMA_PATTERN.matcher(text).find()) {
+                // Reformat the array, because tomlj can duplicate a comma at the start of a line.
+                root.getOrCreateArray(keyPath).reformat(TomlWriteOptions.Keep.NOTATION);
               }
               switch (value) {
-                case Change.Elements(List<String> added, _) ->
-                    added.forEach(root.getOrCreateArray(key)::add);
-                case Change.Keys(Map<String, String> set, _) -> {
-                  SortedMap<String, String> sorted = new TreeMap<>(set);
-                  if (root.contains(key)) {
-                    place.add(sorted.firstKey());
+                case Change.AppendElements(List<String> elements, _) ->
+                    elements.forEach(root.getOrCreateArray(keyPath)::add);
+                case Change.SetKeys(Map<String, String> entries, _) -> {
+                  SortedMap<String, String> sortedEntries = new TreeMap<>(entries);
+                  if (root.contains(keyPath)) {
+                    commentPath.add(sortedEntries.firstKey());
                   } else {
-                    root.set(key, MutableTomlTable.createInline());
+                    root.set(keyPath, MutableTomlTable.createInline());
                   }
-                  sorted.forEach(
-                      (inner, string) -> root.getOrCreateTable(key).set(List.of(inner), string));
+                  sortedEntries.forEach(
+                      (entryKey, entryValue) -> root.getOrCreateTable(keyPath).set(List.of(entryKey), entryValue));
                 }
-                case List<?> wanted when root.isArray(key) ->
-                    replace(root.getOrCreateArray(key), wanted);
-                default -> root.set(key, value);
+                case List<?> newElements when root.isArray(keyPath) ->
+                    replaceElements(root.getOrCreateArray(keyPath), newElements);
+                default -> root.set(keyPath, value);
               }
             });
-    // The comments inside a value that is gone move above its key.
-    Set<String> lines = new LinkedHashSet<>(TomlCommentCollapser.placeholders(text));
-    TomlCommentCollapser.placeholders(changed).forEach(lines::remove);
+    // Preserve the comments from inside a replaced value by moving them above its key.
+    Set<String> commentLines = new LinkedHashSet<>(TomlCommentCollapser.findPlaceholders(text));
+    TomlCommentCollapser.findPlaceholders(editedText).forEach(commentLines::remove);
     if (value instanceof Change change) {
-      lines.add(change.comment());
+      commentLines.add(change.comment());
     }
-    if (lines.isEmpty()) {
-      return changed;
+    if (commentLines.isEmpty()) {
+      return editedText;
     }
-    for (; place.size() > 1; place.removeLast()) {
+    for (; commentPath.size() > 1; commentPath.removeLast()) {
       try {
-        return edited(changed, root -> addComment(root, place, lines, source));
+        return rewrite(editedText, root -> addComment(root, commentPath, commentLines, collapser));
       } catch (IllegalArgumentException _) {
-        // An inline table can hold no comment, so it goes above that table.
+        // An inline table cannot contain comments, so retry with the parent key.
       }
     }
-    return edited(changed, root -> addComment(root, place, lines, source));
+    return rewrite(editedText, root -> addComment(root, commentPath, commentLines, collapser));
   }
 
-  /// An element that stays keeps its comments. Those of a removed element stay in its place.
-  private static void replace(MutableTomlArray array, List<?> wanted) {
-    List<String> missing = names(wanted);
+  /// Updates `array` in place to equal `newElements`. Retained elements keep their comments, and
+  /// the comments of removed elements stay where they were.
+  private static void replaceElements(MutableTomlArray array, List<?> newElements) {
+    List<String> unmatchedNames = normalizeAll(newElements);
     for (int i = 0; i < array.size(); ) {
-      if (missing.remove(name(array.get(i)))) {
+      if (unmatchedNames.remove(normalize(array.get(i)))) {
         i++;
         continue;
       }
-      List<String> lines =
+      List<String> commentLines =
           array.entry(i).comments().stream().flatMap(comment -> comment.lines().stream()).toList();
-      if (!lines.isEmpty()) {
-        array.insertCommentBefore(i, lines);
+      if (!commentLines.isEmpty()) {
+        array.insertCommentBefore(i, commentLines);
       }
       array.remove(i);
     }
-    for (int i = 0; i < wanted.size(); i++) {
-      Object value = wanted.get(i);
-      int distance = names(array.toList().subList(i, array.size())).indexOf(name(value));
+    for (int i = 0; i < newElements.size(); i++) {
+      Object value = newElements.get(i);
+      int offset = normalizeAll(array.toList().subList(i, array.size())).indexOf(normalize(value));
       if (i == array.size()) {
         array.add(value);
-      } else if (distance != 0) {
+      } else if (offset != 0) {
         array.insertBefore(i, value);
       } else if (!value.equals(array.get(i))) {
         array.set(i, value);
       }
-      if (distance > 0) {
-        for (TomlComment comment : array.entry(i + distance + 1).comments()) {
+      if (offset > 0) {
+        for (TomlComment comment : array.entry(i + offset + 1).comments()) {
           array.setComment(i, comment);
         }
-        array.remove(i + distance + 1);
+        array.remove(i + offset + 1);
       }
     }
   }
 
-  private static List<String> names(List<?> values) {
-    return values.stream().map(TomlEdit::name).collect(Collectors.toCollection(ArrayList::new));
+  private static List<String> normalizeAll(List<?> values) {
+    return values.stream().map(TomlEdit::normalize).collect(Collectors.toCollection(ArrayList::new));
   }
 
-  /// Two spellings of a package, a group or an extra are the same element.
-  private static String name(Object value) {
-    return ProjectName.normalise(value.toString());
+  /// Normalizes an array element, so that equivalent package, group or extra names compare as
+  /// equal.
+  private static String normalize(Object value) {
+    return ProjectName.normalize(value.toString());
   }
 
   private static void addComment(
-      MutableTomlTable root, List<String> key, Set<String> lines, TomlCommentCollapser source) {
-    TomlComment above = Objects.requireNonNull(root.entry(key)).comment(Placement.ABOVE);
-    List<String> comment = new ArrayList<>(above == null ? List.of() : above.lines());
-    List<String> present = comment.stream().map(line -> source.unfold("# " + line)).toList();
-    lines.stream().filter(line -> !present.contains("# " + line)).forEach(comment::add);
-    root.setCommentAbove(key, comment);
+      MutableTomlTable root, List<String> keyPath, Set<String> commentLines, TomlCommentCollapser collapser) {
+    TomlComment existingComment = Objects.requireNonNull(root.entry(keyPath)).comment(Placement.ABOVE);
+    List<String> comment = new ArrayList<>(existingComment == null ? List.of() : existingComment.lines());
+    List<String> existingLines = comment.stream().map(line -> collapser.expand("# " + line)).toList();
+    commentLines.stream().filter(line -> !existingLines.contains("# " + line)).forEach(comment::add);
+    root.setCommentAbove(keyPath, comment);
   }
 
   public static String applyAll(List<TomlEdit> edits, Path file, String text) {
-    String changed = text;
+    String editedText = text;
     for (TomlEdit edit : edits) {
-      changed = edit.applyTo(file, changed);
+      editedText = edit.applyTo(file, editedText);
     }
-    return changed;
+    return editedText;
   }
 
-  /// The table's header, and a line for each change.
-  public List<String> lines() {
+  /// Returns the edit as TOML lines for display: the table header, followed by the changed keys.
+  public List<String> previewLines() {
     return applyTo(Path.of(""), "").lines().toList();
   }
 }

@@ -10,13 +10,13 @@ import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.requirements.Hash;
 import org.tomlj.Toml;
 
-/// Values as TOML text.
+/// Formats values as TOML literals.
 public final class TomlLiterals {
-  private static final Pattern BARE = Pattern.compile("[A-Za-z0-9_-]+");
+  private static final Pattern BARE_KEY_PATTERN = Pattern.compile("[A-Za-z0-9_-]+");
 
   private TomlLiterals() {}
 
-  /// What a value says of itself, as a basic string on one line.
+  /// Formats `value.toString()` as a single-line TOML basic string.
   public static String string(Object value) {
     StringBuilder text = new StringBuilder("\"");
     value
@@ -27,46 +27,48 @@ public final class TomlLiterals {
     return text.append('"').toString();
   }
 
-  /// The same with every character escaped that a reviewer could not see.
-  public static String visible(String value) {
+  /// Like [#string], but also escapes invisible characters, which a reviewer could not see.
+  public static String printableString(String value) {
     return string(value)
         .codePoints()
         .mapToObj(c ->
-            PrintableText.of(Character.toString(c)).equals(Character.toString(c))
+            PrintableText.escape(Character.toString(c)).equals(Character.toString(c))
                 ? Character.toString(c)
                 : "\\U%08x".formatted(c))
         .collect(Collectors.joining());
   }
 
   public static String key(String key) {
-    return BARE.matcher(key).matches() ? key : string(key);
+    return BARE_KEY_PATTERN.matcher(key).matches() ? key : string(key);
   }
 
-  /// Strings on one line.
+  /// Formats the values as a single-line array of strings.
   public static String array(Collection<?> values) {
     return values.stream().map(TomlLiterals::string).collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /// Elements that are TOML text already, each on a line of its own: adding one changes one line.
-  public static String lines(List<String> elements) {
+  /// Formats an array with one element per line, so that adding an element gives a one-line diff.
+  /// The elements must already be TOML literals.
+  public static String multilineArray(List<String> elements) {
     return elements.isEmpty()
         ? "[]"
         : elements.stream()
-            .map(e -> "    " + e + ",\n")
+            .map(element -> "    " + element + ",\n")
             .collect(Collectors.joining("", "[\n", "]"));
   }
 
-  /// An inline table of values that are TOML text already, in the order of the map.
-  public static String inline(Map<String, String> values) {
+  /// Formats an inline table in the map's iteration order. The values must already be TOML
+  /// literals.
+  public static String inlineTable(Map<String, String> values) {
     return values.entrySet().stream()
-        .map(e -> key(e.getKey()) + " = " + e.getValue())
+        .map(entry -> key(entry.getKey()) + " = " + entry.getValue())
         .collect(Collectors.joining(", ", "{ ", " }"));
   }
 
-  /// Hashes as PEP 751 has them: `{ sha256 = "…" }`.
+  /// Formats hashes as a PEP 751 table: `{ sha256 = "…" }`.
   public static String hashes(Collection<Hash> hashes) {
     Map<String, String> values = new TreeMap<>();
-    hashes.stream().sorted().forEach(h -> values.putIfAbsent(h.algorithm(), string(h.hex())));
-    return inline(values);
+    hashes.stream().sorted().forEach(hash -> values.putIfAbsent(hash.algorithm(), string(hash.hex())));
+    return inlineTable(values);
   }
 }

@@ -50,54 +50,55 @@ import org.tomlj.internal.antlr.v4.runtime.Token;
 import org.tomlj.internal.antlr.v4.runtime.misc.Interval;
 import org.tomlj.internal.antlr.v4.runtime.misc.ParseCancellationException;
 
-/// A table of a TOML 1.1 file, read by what each key must hold.
+/// Provides typed access to a table of a TOML 1.1 file.
 ///
-/// What does not fit is refused with file, line and column. Keys are single names, never paths.
+/// A missing required key or a value of the wrong type throws an error with file, line and column.
+/// A `key` parameter is always a single key, never a dotted path.
 public final class TomlTableReader {
-  /// The size of the largest lock. Parsing needs about 50 times as much memory.
-  public static final long LOCK_LIMIT = 16L << 20;
+  /// The size limit for lock files. Parsing needs about 50 times the file's size in memory.
+  public static final long MAX_LOCK_BYTES = 16L << 20;
 
-  private static final TomlTable EMPTY = Toml.parse("");
-  private static final TomlPosition START = TomlPosition.positionAt(1, 1);
-  private static final Pattern PLACE = Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
+  private static final TomlTable EMPTY_TABLE = Toml.parse("");
+  private static final TomlPosition FILE_START = TomlPosition.positionAt(1, 1);
+  private static final Pattern LINE_NUMBER_PATTERN = Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
 
-  /// tomlj recovers quickly from any errors in a text of fewer characters.
-  private static final int SHORT = 8000;
+  /// Shorter documents need no truncation, because tomlj recovers from their syntax errors quickly.
+  private static final int MIN_LENGTH_TO_TRUNCATE = 8000;
 
   private final String file;
-  private final TomlCommentCollapser source;
+  private final TomlCommentCollapser collapser;
   private final TomlTable table;
   private final TomlPosition position;
 
-  private TomlTableReader(String file, TomlCommentCollapser source, TomlTable table, TomlPosition position) {
+  private TomlTableReader(String file, TomlCommentCollapser collapser, TomlTable table, TomlPosition position) {
     this.file = file;
-    this.source = source;
+    this.collapser = collapser;
     this.table = table;
     this.position = position;
   }
 
-  /// The root table of a file of at most `limit` bytes.
+  /// Parses a file of at most `maxBytes` and returns its root table.
   ///
-  /// @param hint what to do if it cannot be read
-  public static TomlTableReader read(Path file, long limit, String hint) {
-    String text = text(file, limit, hint);
+  /// @param hint the advice to print if the file cannot be read or parsed
+  public static TomlTableReader read(Path file, long maxBytes, String hint) {
+    String text = readText(file, maxBytes, hint);
     TomlTableReader root = FileSnapshot.parseCached(file, TomlTableReader.class, () -> parse(file.toString(), text, hint));
-    return new TomlTableReader(file.toString(), root.source, root.table, root.position);
+    return new TomlTableReader(file.toString(), root.collapser, root.table, root.position);
   }
 
-  /// The text of such a file.
-  public static String text(Path file, long limit, String hint) {
+  /// Reads a UTF-8 file of at most `maxBytes` without parsing it.
+  public static String readText(Path file, long maxBytes, String hint) {
     try {
       if (!Files.isRegularFile(file)) {
         throw AsamanException.badFile(
             file, Files.exists(file) ? "is not a file" : "not found", hint);
       }
-      if (Files.size(file) > limit) {
-        throw AsamanException.badFile(file, "is larger than " + (limit >> 20) + " MiB", hint);
+      if (Files.size(file) > maxBytes) {
+        throw AsamanException.badFile(file, "is larger than " + (maxBytes >> 20) + " MiB", hint);
       }
       return UTF_8
           .newDecoder()
-          .decode(ByteBuffer.wrap(FileSnapshot.read(file, (int) limit)))
+          .decode(ByteBuffer.wrap(FileSnapshot.read(file, (int) maxBytes)))
           .toString();
     } catch (CharacterCodingException _) {
       throw AsamanException.badFile(file, "is not UTF-8", hint);
@@ -106,47 +107,47 @@ public final class TomlTableReader {
     }
   }
 
-  /// The same without a hint.
-  public static TomlTableReader readSettings(Path file, long limit) {
-    return read(file, limit, "");
+  /// Like [#read], but errors have no hint.
+  public static TomlTableReader readSettings(Path file, long maxBytes) {
+    return read(file, maxBytes, "");
   }
 
-  /// The root table of a text that is shown as `file`.
+  /// Parses `text` and returns its root table. Errors report `file` as their location.
   public static TomlTableReader parse(String file, String text, String hint) {
-    return parse(file, text, hint, TomlTableReader::upToSyntaxError);
+    return parse(file, text, hint, TomlTableReader::truncateAfterSyntaxError);
   }
 
-  /// The same for a lock of the user's project. It takes less time if the text is valid, and can
-  /// take much longer if it is not.
+  /// Parses a lock file of the user's project, skipping the initial scan for syntax errors. This is
+  /// faster for valid TOML, but can be much slower for invalid TOML.
   public static TomlTableReader parseLock(String file, String text, String hint) {
     return parse(file, text, hint, UnaryOperator.identity());
   }
 
-  private static TomlTableReader parse(String file, String text, String hint, UnaryOperator<String> cutter) {
-    TomlCommentCollapser source = TomlCommentCollapser.forReading(text);
+  private static TomlTableReader parse(String file, String text, String hint, UnaryOperator<String> truncator) {
+    TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
     TomlParseResult result;
     try {
-      result = Toml.parse(cutter.apply(source.text()), TomlVersion.V1_1_0);
+      result = Toml.parse(truncator.apply(collapser.text()), TomlVersion.V1_1_0);
     } catch (RuntimeException e) {
-      // tomlj 2.2 fails on `[{ a = 1,]` before another table.
+      // tomlj 2.2 crashes on `[{ a = 1,]` followed by another table.
       throw AsamanException.badFile(file, "is not TOML: a bracket or brace is not closed", hint);
     }
-    TomlTableReader root = new TomlTableReader(file, source, result, START);
+    TomlTableReader root = new TomlTableReader(file, collapser, result, FILE_START);
     if (result.hasErrors()) {
       TomlParseError error = result.errors().getFirst();
-      String what = String.valueOf(error.getMessage()).replaceAll("\\s+", " ");
-      throw root.refuse(error.position(), root.withOriginalLines(what), hint);
+      String message = String.valueOf(error.getMessage()).replaceAll("\\s+", " ");
+      throw root.error(error.position(), root.restoreLineNumbers(message), hint);
     }
     return root;
   }
 
-  /// Cuts a text soon after its first syntax error, because tomlj needs quadratic time to recover.
-  /// What is left still holds that error.
-  private static String upToSyntaxError(String text) {
-    if (text.length() < SHORT) {
+  /// Truncates the text shortly after its first syntax error, because tomlj's error recovery takes
+  /// quadratic time. The result still contains that error.
+  private static String truncateAfterSyntaxError(String text) {
+    if (text.length() < MIN_LENGTH_TO_TRUNCATE) {
       return text;
     }
-    TomlParser parser = new TomlParser(new CommonTokenStream(TomlCommentCollapser.lexer(text)));
+    TomlParser parser = new TomlParser(new CommonTokenStream(TomlCommentCollapser.newLexer(text)));
     parser.removeErrorListeners();
     parser.setErrorHandler(new BailErrorStrategy());
     try {
@@ -159,17 +160,17 @@ public final class TomlTableReader {
     }
   }
 
-  private String withOriginalLines(String message) {
-    return PLACE
+  private String restoreLineNumbers(String message) {
+    return LINE_NUMBER_PATTERN
         .matcher(message)
-        .replaceAll(line -> Integer.toString(source.originalLine(Integer.parseInt(line.group()))));
+        .replaceAll(line -> Integer.toString(collapser.originalLine(Integer.parseInt(line.group()))));
   }
 
-  /// The same for a text that may be damaged. It lacks what cannot be parsed.
-  public static TomlTableReader parseWhatItCan(String file, String text) {
-    TomlCommentCollapser source = TomlCommentCollapser.forReading(text);
+  /// Parses possibly corrupt TOML without throwing, and omits whatever cannot be parsed.
+  public static TomlTableReader parseLeniently(String file, String text) {
+    TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
     try {
-      return new TomlTableReader(file, source, Toml.parse(source.text(), TomlVersion.V1_1_0), START);
+      return new TomlTableReader(file, collapser, Toml.parse(collapser.text(), TomlVersion.V1_1_0), FILE_START);
     } catch (RuntimeException _) {
       return parse(file, "", "");
     }
@@ -180,10 +181,10 @@ public final class TomlTableReader {
   }
 
   public int line() {
-    return source.originalLine(position.line());
+    return collapser.originalLine(position.line());
   }
 
-  /// Its keys, in the order of the file.
+  /// Returns the table's keys in file order.
   public List<String> keys() {
     return table.keySet().stream()
         .sorted(
@@ -192,84 +193,87 @@ public final class TomlTableReader {
         .toList();
   }
 
-  /// The text of a file that holds these of its keys, and no others.
+  /// Serializes selected keys of this table as a TOML document.
   ///
-  /// @param without keys that are left out wherever they stand below
-  public String textOf(Set<String> wanted, Set<String> without) {
-    return textOf(
-        (path, _) -> wanted.contains(path.getFirst()) && !without.contains(path.getLast()));
+  /// @param includedKeys the top-level keys to include
+  /// @param excludedKeys the keys to omit, also from nested tables
+  public String toToml(Set<String> includedKeys, Set<String> excludedKeys) {
+    return toToml(
+        (path, _) -> includedKeys.contains(path.getFirst()) && !excludedKeys.contains(path.getLast()));
   }
 
-  /// The text of a file that holds what is wanted of this one.
+  /// Serializes the keys that `filter` accepts as a TOML document.
   ///
-  /// @param wanted decides on each key, by the keys that lead to it and the table that it stands in
-  public String textOf(BiPredicate<List<String>, TomlTableReader> wanted) {
-    return source.unfold(Toml.toToml(plain(List.of(), wanted)));
+  /// @param filter receives each key's path and the table that contains the key
+  public String toToml(BiPredicate<List<String>, TomlTableReader> filter) {
+    return collapser.expand(Toml.toToml(toFilteredMap(List.of(), filter)));
   }
 
-  private Map<String, Object> plain(List<String> above, BiPredicate<List<String>, TomlTableReader> wanted) {
+  private Map<String, Object> toFilteredMap(List<String> parentPath, BiPredicate<List<String>, TomlTableReader> filter) {
     Map<String, Object> values = new TreeMap<>();
     table
         .toMap()
         .forEach((key, value) -> {
-          List<String> path = Stream.concat(above.stream(), Stream.of(key)).toList();
-          if (wanted.test(path, this)) {
-            values.put(key, isTable(key) ? table(key).plain(path, wanted) : value);
+          List<String> path = Stream.concat(parentPath.stream(), Stream.of(key)).toList();
+          if (filter.test(path, this)) {
+            values.put(key, isTable(key) ? table(key).toFilteredMap(path, filter) : value);
           }
         });
     return values;
   }
 
-  /// Its values as sorted maps, lists and plain objects.
-  public Map<String, Object> values() {
-    return values(table);
+  /// Converts the table recursively to sorted maps, lists and scalar values.
+  public Map<String, Object> toMap() {
+    return toMap(table);
   }
 
-  private static Map<String, Object> values(TomlTable table) {
+  private static Map<String, Object> toMap(TomlTable table) {
     Map<String, Object> values = new TreeMap<>();
-    table.entrySet().forEach(entry -> values.put(entry.getKey(), plain(entry.getValue())));
+    table.entrySet().forEach(entry -> values.put(entry.getKey(), toJavaValue(entry.getValue())));
     return values;
   }
 
-  private static Object plain(Object value) {
+  private static Object toJavaValue(Object value) {
     return switch (value) {
-      case TomlTable inner -> values(inner);
-      case TomlArray array -> array.toList().stream().map(TomlTableReader::plain).toList();
+      case TomlTable subtable -> toMap(subtable);
+      case TomlArray array -> array.toList().stream().map(TomlTableReader::toJavaValue).toList();
       default -> value;
     };
   }
 
-  /// Every value that is no table, by the keys that lead to it. Equal data gives equal maps.
-  public Map<List<String>, Object> leaves() {
-    return leaves(table);
+  /// Returns all leaf values by their key path. Documents with the same data give equal maps,
+  /// regardless of formatting.
+  public Map<List<String>, Object> flatten() {
+    return flatten(table);
   }
 
-  private static Map<List<String>, Object> leaves(TomlTable table) {
-    // A hash map would need quadratic time for keys that were chosen to have equal hashes.
+  private static Map<List<String>, Object> flatten(TomlTable table) {
+    // Use a TreeMap, because crafted keys with colliding hash codes would make a HashMap take
+    // quadratic time.
     Map<List<String>, Object> values =
         new TreeMap<>((left, right) ->
             Arrays.compare(left.toArray(String[]::new), right.toArray(String[]::new)));
-    addLeaves(table, List.of(), values);
+    flattenInto(table, List.of(), values);
     return values;
   }
 
-  private static void addLeaves(
-      TomlTable table, List<String> above, Map<List<String>, Object> values) {
+  private static void flattenInto(
+      TomlTable table, List<String> parentPath, Map<List<String>, Object> values) {
     for (String key : table.keySet()) {
-      List<String> path = Stream.concat(above.stream(), Stream.of(key)).toList();
+      List<String> path = Stream.concat(parentPath.stream(), Stream.of(key)).toList();
       Object value = Objects.requireNonNull(table.get(List.of(key)));
-      if (value instanceof TomlTable inner && !inner.isEmpty()) {
-        addLeaves(inner, path, values);
+      if (value instanceof TomlTable subtable && !subtable.isEmpty()) {
+        flattenInto(subtable, path, values);
       } else {
-        values.put(path, comparable(value));
+        values.put(path, flattenValue(value));
       }
     }
   }
 
-  private static Object comparable(Object value) {
+  private static Object flattenValue(Object value) {
     return switch (value) {
-      case TomlTable inner -> leaves(inner);
-      case TomlArray array -> array.toList().stream().map(TomlTableReader::comparable).toList();
+      case TomlTable subtable -> flatten(subtable);
+      case TomlArray array -> array.toList().stream().map(TomlTableReader::flattenValue).toList();
       default -> value;
     };
   }
@@ -278,62 +282,64 @@ public final class TomlTableReader {
     return table.contains(List.of(key));
   }
 
-  /// Refuses the first key that is none of these.
+  /// Throws if the table has an unknown key, and suggests a similar allowed key if there is one.
   ///
-  /// @param known with spaces between them
-  /// @param hint if empty, the keys are named
-  public void allowOnly(String known, String hint) {
-    List<String> keys = Stream.of(known.split(" ")).sorted().toList();
+  /// @param allowedKeys the allowed keys, separated by spaces
+  /// @param hint the advice if no key is similar; if empty, the error lists the allowed keys
+  public void rejectUnknownKeys(String allowedKeys, String hint) {
+    List<String> keys = Stream.of(allowedKeys.split(" ")).sorted().toList();
     for (String key : table.keySet()) {
       if (!keys.contains(key)) {
-        String instead =
-            SpellingSuggester.to(key, keys)
-                .map(nearest -> "use '" + nearest + "'")
+        String effectiveHint =
+            SpellingSuggester.suggest(key, keys)
+                .map(suggestion -> "use '" + suggestion + "'")
                 .orElse(hint.isEmpty() ? "known are " + String.join(", ", keys) : hint);
-        throw refuse(key, "unknown key '" + key + "'", instead);
+        throw error(key, "unknown key '" + key + "'", effectiveHint);
       }
     }
   }
 
-  /// The problem that a key's value is, or the table's where it has no such key.
-  public AsamanException refuse(String key, String what, String hint) {
-    return refuse(positionOf(key), what, hint);
+  /// Returns an error that points to `key`, or to this table if the key is missing.
+  public AsamanException error(String key, String message, String hint) {
+    return error(positionOf(key), message, hint);
   }
 
-  private AsamanException refuse(TomlPosition at, String what, String hint) {
-    int line = source.originalLine(at.line());
-    return new AsamanException(new Problem.BadPlace(file, line, at.column(), what, hint));
+  private AsamanException error(TomlPosition errorPosition, String message, String hint) {
+    int line = collapser.originalLine(errorPosition.line());
+    return new AsamanException(new Problem.InvalidInput(file, line, errorPosition.column(), message, hint));
   }
 
-  public String text(String key) {
-    return required(key, textIfAny(key));
+  public String string(String key) {
+    return requirePresent(key, optionalString(key));
   }
 
-  public Optional<String> textIfAny(String key) {
-    return value(key, String.class, "a string");
+  public Optional<String> optionalString(String key) {
+    return optionalValue(key, String.class, "a string");
   }
 
-  /// A text as what `parser` makes of it; its IllegalArgumentException is worded with the place.
-  public <T> T parsed(String key, Function<String, T> parser) {
-    return parse(key, text(key), parser);
+  /// Converts the string at `key` with `parser`. An `IllegalArgumentException` from the parser
+  /// becomes an error at the key's position.
+  public <T> T parseRequired(String key, Function<String, T> parser) {
+    return parseValue(key, string(key), parser);
   }
 
-  public <T> Optional<T> parsedIfAny(String key, Function<String, T> parser) {
-    return textIfAny(key).map(text -> parse(key, text, parser));
+  public <T> Optional<T> parseOptional(String key, Function<String, T> parser) {
+    return optionalString(key).map(text -> parseValue(key, text, parser));
   }
 
-  /// The same for a text that stands at the key.
-  public <T> T parse(String key, String text, Function<String, T> parser) {
+  /// Applies `parser` to `text`, and reports an `IllegalArgumentException` as an error at the
+  /// position of `key`.
+  public <T> T parseValue(String key, String text, Function<String, T> parser) {
     try {
       return parser.apply(text);
     } catch (IllegalArgumentException e) {
-      throw refuse(key, "'" + key + "': " + e.getMessage(), "");
+      throw error(key, "'" + key + "': " + e.getMessage(), "");
     }
   }
 
-  /// An http or https address of a host.
-  public URI address(String key) {
-    return parsed(
+  /// Returns the value at `key`, which must be an HTTP or HTTPS URL with a host.
+  public URI httpUrl(String key) {
+    return parseRequired(
         key,
         text -> {
           URI uri = URI.create(text);
@@ -346,46 +352,47 @@ public final class TomlTableReader {
   }
 
   public boolean isTrue(String key) {
-    return value(key, Boolean.class, "true or false").orElse(false);
+    return optionalValue(key, Boolean.class, "true or false").orElse(false);
   }
 
-  public OptionalLong numberIfAny(String key) {
-    return value(key, Long.class, "a number").stream().mapToLong(Long::longValue).findFirst();
+  public OptionalLong optionalNumber(String key) {
+    return optionalValue(key, Long.class, "a number").stream().mapToLong(Long::longValue).findFirst();
   }
 
-  /// A date and time with its offset; a date alone is its beginning in UTC.
-  public Optional<Instant> instantIfAny(String key) {
+  /// Returns the offset date-time at `key`, if present. A plain date means the start of that day in
+  /// UTC.
+  public Optional<Instant> optionalInstant(String key) {
     return switch (table.get(List.of(key))) {
       case null -> Optional.empty();
       case OffsetDateTime time -> Optional.of(time.toInstant());
       case LocalDate date -> Optional.of(date.atStartOfDay(ZoneOffset.UTC).toInstant());
-      default -> throw wrong(key, "a date and time such as 2024-01-31T12:00:00Z");
+      default -> throw typeError(key, "a date and time such as 2024-01-31T12:00:00Z");
     };
   }
 
-  /// The hashes of a file, as PEP 751 has them: `hashes = { sha256 = "…" }`.
+  /// Returns the sorted hashes of a PEP 751 file entry: `hashes = { sha256 = "…" }`.
   public List<Hash> hashes() {
     TomlTableReader hashes = table("hashes");
     return hashes.keys().stream()
-        .map(key -> hashes.parsed(key, hex -> new Hash(key, hex)))
+        .map(key -> hashes.parseRequired(key, hex -> new Hash(key, hex)))
         .sorted()
         .toList();
   }
 
-  /// The strings of an array; none where there is no such key.
-  public List<String> texts(String key) {
-    return elements(key, String.class, "strings", (text, _) -> text);
+  /// Returns the array of strings at `key`, or an empty list if the key is missing.
+  public List<String> strings(String key) {
+    return mapElements(key, String.class, "strings", (text, _) -> text);
   }
 
   public List<Long> numbers(String key) {
-    return elements(key, Long.class, "numbers", (number, _) -> number);
+    return mapElements(key, Long.class, "numbers", (number, _) -> number);
   }
 
-  public <T> List<T> parsedAll(String key, Function<String, T> parser) {
-    return texts(key).stream().map(text -> parse(key, text, parser)).toList();
+  public <T> List<T> parseEach(String key, Function<String, T> parser) {
+    return strings(key).stream().map(text -> parseValue(key, text, parser)).toList();
   }
 
-  public boolean isText(String key) {
+  public boolean isString(String key) {
     return table.get(List.of(key)) instanceof String;
   }
 
@@ -397,118 +404,119 @@ public final class TomlTableReader {
     return table.get(List.of(key)) instanceof TomlTable;
   }
 
-  /// Whether a key holds an array that starts with a table.
-  public boolean holdsTables(String key) {
+  /// Returns true if the value at `key` is an array whose first element is a table.
+  public boolean isArrayOfTables(String key) {
     return table.get(List.of(key)) instanceof TomlArray array
         && !array.isEmpty()
         && array.get(0) instanceof TomlTable;
   }
 
   public TomlTableReader table(String key) {
-    return required(key, tableIfAny(key));
+    return requirePresent(key, optionalTable(key));
   }
 
-  public Optional<TomlTableReader> tableIfAny(String key) {
-    return value(key, TomlTable.class, "a table")
-        .map(found -> new TomlTableReader(file, source, found, positionOf(key)));
+  public Optional<TomlTableReader> optionalTable(String key) {
+    return optionalValue(key, TomlTable.class, "a table")
+        .map(subtable -> new TomlTableReader(file, collapser, subtable, positionOf(key)));
   }
 
-  /// A table that is empty where there is no such key.
+  /// Returns the table at `key`, or an empty table if the key is missing.
   public TomlTableReader tableOrEmpty(String key) {
-    return tableIfAny(key).orElseGet(() -> new TomlTableReader(file, source, EMPTY, START));
+    return optionalTable(key).orElseGet(() -> new TomlTableReader(file, collapser, EMPTY_TABLE, FILE_START));
   }
 
-  /// The table that several keys lead to, such as `tool.hatch`; empty where there is none.
-  public TomlTableReader at(String keys) {
-    TomlTableReader inner = this;
-    for (String key : keys.split("\\.")) {
-      inner = inner.tableOrEmpty(key);
+  /// Returns the table at a dotted path such as `tool.hatch`, or an empty table if it is missing.
+  public TomlTableReader tableAt(String dottedPath) {
+    TomlTableReader subtable = this;
+    for (String key : dottedPath.split("\\.")) {
+      subtable = subtable.tableOrEmpty(key);
     }
-    return inner;
+    return subtable;
   }
 
-  /// The strings of this table by key, in the order of the file.
-  public Map<String, String> pairs() {
-    Map<String, String> pairs = new LinkedHashMap<>();
-    keys().forEach(key -> pairs.put(key, text(key)));
-    return pairs;
+  /// Returns the table's entries in file order. Every value must be a string.
+  public Map<String, String> toStringMap() {
+    Map<String, String> values = new LinkedHashMap<>();
+    keys().forEach(key -> values.put(key, string(key)));
+    return values;
   }
 
-  /// The tables of an array; none where there is no such key.
+  /// Returns the array of tables at `key`, or an empty list if the key is missing.
   public List<TomlTableReader> tables(String key) {
-    return elements(
-        key, TomlTable.class, "tables", (element, at) -> new TomlTableReader(file, source, element, at));
+    return mapElements(
+        key, TomlTable.class, "tables", (element, elementPosition) -> new TomlTableReader(file, collapser, element, elementPosition));
   }
 
-  /// An array that mixes strings and tables.
-  public <T> List<T> textsAndTables(
-      String key, Function<String, T> ofText, Function<TomlTableReader, T> ofTable) {
-    return elements(
+  /// Converts each element of an array that may contain both strings and tables.
+  public <T> List<T> mapStringsAndTables(
+      String key, Function<String, T> stringMapper, Function<TomlTableReader, T> tableMapper) {
+    return mapElements(
         key,
         Object.class,
         "strings and tables",
-        (element, at) ->
+        (element, elementPosition) ->
             switch (element) {
-              case String text -> ofText.apply(text);
-              case TomlTable inner -> ofTable.apply(new TomlTableReader(file, source, inner, at));
-              default -> throw wrong(key, "an array of strings and tables");
+              case String text -> stringMapper.apply(text);
+              case TomlTable subtable -> tableMapper.apply(new TomlTableReader(file, collapser, subtable, elementPosition));
+              default -> throw typeError(key, "an array of strings and tables");
             });
   }
 
-  /// The tables in an array of arrays.
+  /// Returns the tables in the array of arrays at `key`, skipping inner elements that are not
+  /// tables.
   public List<List<TomlTableReader>> tableLists(String key) {
-    return elements(
+    return mapElements(
         key,
         TomlArray.class,
         "arrays",
-        (array, at) ->
+        (array, elementPosition) ->
             array.toList().stream()
                 .filter(TomlTable.class::isInstance)
-                .map(element -> new TomlTableReader(file, source, (TomlTable) element, at))
+                .map(element -> new TomlTableReader(file, collapser, (TomlTable) element, elementPosition))
                 .toList());
   }
 
-  /// A key that holds one string or an array of them.
-  public List<String> textOrTexts(String key) {
-    return table.get(List.of(key)) instanceof String text ? List.of(text) : texts(key);
+  /// Returns the value at `key` as a list, accepting either one string or an array of strings.
+  public List<String> stringOrStrings(String key) {
+    return table.get(List.of(key)) instanceof String text ? List.of(text) : strings(key);
   }
 
-  private <T, R> List<R> elements(
-      String key, Class<T> type, String what, BiFunction<T, TomlPosition, R> reader) {
+  private <T, R> List<R> mapElements(
+      String key, Class<T> type, String typeDescription, BiFunction<T, TomlPosition, R> reader) {
     List<R> elements = new ArrayList<>();
-    value(key, TomlArray.class, "an array of " + what)
+    optionalValue(key, TomlArray.class, "an array of " + typeDescription)
         .ifPresent(array -> {
           for (int i = 0; i < array.size(); i++) {
-            TomlPosition at = Objects.requireNonNullElse(array.inputPositionOf(i), position);
+            TomlPosition elementPosition = Objects.requireNonNullElse(array.inputPositionOf(i), position);
             if (!type.isInstance(array.get(i))) {
-              throw refuse(at, "'" + key + "' must hold " + what, "");
+              throw error(elementPosition, "'" + key + "' must hold " + typeDescription, "");
             }
-            elements.add(reader.apply(type.cast(array.get(i)), at));
+            elements.add(reader.apply(type.cast(array.get(i)), elementPosition));
           }
         });
     return elements;
   }
 
-  private <T> Optional<T> value(String key, Class<T> type, String what) {
+  private <T> Optional<T> optionalValue(String key, Class<T> type, String typeDescription) {
     Object value = table.get(List.of(key));
     if (value == null) {
       return Optional.empty();
     }
     if (!type.isInstance(value)) {
-      throw wrong(key, what);
+      throw typeError(key, typeDescription);
     }
     return Optional.of(type.cast(value));
   }
 
-  private AsamanException wrong(String key, String what) {
-    return refuse(key, "'" + key + "' must be " + what, "");
+  private AsamanException typeError(String key, String typeDescription) {
+    return error(key, "'" + key + "' must be " + typeDescription, "");
   }
 
-  private <T> T required(String key, Optional<T> value) {
-    return value.orElseThrow(() -> refuse(key, "has no '" + key + "'", ""));
+  private <T> T requirePresent(String key, Optional<T> value) {
+    return value.orElseThrow(() -> error(key, "has no '" + key + "'", ""));
   }
 
-  /// Where a key stands, or the table where that is not known.
+  /// Returns the position of `key`, falling back to the position of this table.
   private TomlPosition positionOf(String key) {
     return Objects.requireNonNullElse(table.inputPositionOf(List.of(key)), position);
   }

@@ -94,7 +94,7 @@ final class CanonicalizationDiff {
     List<String> signatures =
         names(before, member -> member.isRegularFile() && !kept.contains(member.name()));
     if (!signatures.isEmpty()) {
-      String all = ProblemFormatter.count(signatures.size(), "signature");
+      String all = ProblemFormatter.pluralize(signatures.size(), "signature");
       add("signatures", "left out " + all + " of the old RECORD" + shown(signatures));
     }
   }
@@ -110,7 +110,7 @@ final class CanonicalizationDiff {
           "times",
           String.format(
               "set the time of %s from %s to %s",
-              ProblemFormatter.count(times.size(), "file"),
+              ProblemFormatter.pluralize(times.size(), "file"),
               first.equals(last) ? first : first + " - " + last,
               TIME.format(times.getFirst().now().modifiedTime())));
     }
@@ -122,7 +122,7 @@ final class CanonicalizationDiff {
           "modes",
           String.format(
               "set the mode of %s: %s had %s, has %06o",
-              ProblemFormatter.count(modes.size(), "file"),
+              ProblemFormatter.pluralize(modes.size(), "file"),
               one.now().name(),
               was == 0 ? "none" : String.format("%06o", was),
               one.now().unixMode()));
@@ -138,7 +138,7 @@ final class CanonicalizationDiff {
       add(
           "compression",
           "packed "
-              + ProblemFormatter.count(packed.size(), "file")
+              + ProblemFormatter.pluralize(packed.size(), "file")
               + " again: "
               + was
               + " bytes became "
@@ -147,11 +147,11 @@ final class CanonicalizationDiff {
     List<String> dropped = new ArrayList<>();
     int extras = different(kept, ZipMember::hasExtraFields).size();
     if (extras > 0) {
-      dropped.add("the extra fields of " + ProblemFormatter.count(extras, "file"));
+      dropped.add("the extra fields of " + ProblemFormatter.pluralize(extras, "file"));
     }
     int descriptors = different(kept, ZipMember::hasDataDescriptor).size();
     if (descriptors > 0) {
-      dropped.add("the data descriptors of " + ProblemFormatter.count(descriptors, "file"));
+      dropped.add("the data descriptors of " + ProblemFormatter.pluralize(descriptors, "file"));
     }
     if (!dropped.isEmpty()) {
       add("headers", "left out " + String.join(" and ", dropped));
@@ -204,6 +204,6 @@ final class CanonicalizationDiff {
   }
 
   static String shown(List<String> names) {
-    return ": " + ProblemFormatter.some(names, MOST_NAMES);
+    return ": " + ProblemFormatter.abbreviateList(names, MOST_NAMES);
   }
 }

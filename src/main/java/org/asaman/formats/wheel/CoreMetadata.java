@@ -61,18 +61,18 @@ public record CoreMetadata(List<Reading> readings) {
 
   private static Reading reading(MetadataHeaders headers) {
     Set<String> requirements = values(headers, "Requires-Dist", Requirement::parse);
-    Set<String> extras = values(headers, "Provides-Extra", ProjectName::normalise);
+    Set<String> extras = values(headers, "Provides-Extra", ProjectName::normalize);
     Set<String> mentioned =
         requirements.stream()
             .flatMap(text -> Stream.of(text.split("[\"' ,]")).skip(1))
-            .map(ProjectName::normalise)
+            .map(ProjectName::normalize)
             .collect(Collectors.toSet());
     extras.removeIf(name ->
         !mentioned.contains(name)
             && !name.startsWith(UNUSUAL)
             && requirements.stream().noneMatch(text -> text.startsWith(UNUSUAL)));
     return new Reading(
-        values(headers, "Name", ProjectName::normalise),
+        values(headers, "Name", ProjectName::normalize),
         requirements,
         values(headers, "Requires-Python", SpecifierSet::parse),
         extras);

@@ -28,15 +28,15 @@ record DistInfoValidator(WheelName name, WheelErrorCollector faults) {
 
   void checkMetadata(String path, byte[] content) {
     MetadataHeaders block = MetadataHeaders.parse(content);
-    String format = block.required("Metadata-Version");
+    String format = block.requiredValue("Metadata-Version");
     // Every release of majors 1 and 2 is read: a new minor only adds fields.
     if (!format.matches("[12]\\.[0-9]{1,9}")) {
       throw new IllegalArgumentException("Metadata-Version '" + format + "' is none that is known");
     }
     // Which of two an installer would take, nobody knows.
-    Optional<String> _ = block.single("Requires-Python");
-    ProjectName project = ProjectName.of(block.required("Name"));
-    Version version = Version.parse(block.required("Version"));
+    Optional<String> _ = block.optionalValue("Requires-Python");
+    ProjectName project = ProjectName.of(block.requiredValue("Name"));
+    Version version = Version.parse(block.requiredValue("Version"));
     agree(path, "name", project, name.name());
     agree(path, "version", version, name.version());
   }
@@ -44,19 +44,19 @@ record DistInfoValidator(WheelName name, WheelErrorCollector faults) {
   /// Gives whether WHEEL says that all of the wheel is `purelib`.
   boolean checkWheel(String path, byte[] content) {
     MetadataHeaders block = MetadataHeaders.parse(content);
-    String format = block.required("Wheel-Version");
+    String format = block.requiredValue("Wheel-Version");
     // A new minor version may be installed by older tools, a new major one must not.
     if (!format.matches("1\\.[0-9]{1,9}")) {
       throw new IllegalArgumentException(
           "Wheel-Version '" + format + "' is not 1.0 or one that is compatible with it");
     }
-    String pure = block.required("Root-Is-Purelib");
+    String pure = block.requiredValue("Root-Is-Purelib");
     if (!pure.matches("(?i)true|false")) {
       throw new IllegalArgumentException(
           "Root-Is-Purelib is '" + pure + "', neither true nor false");
     }
-    SortedSet<WheelTag> tags = tags(block.all("Tag"));
-    Optional<BuildTag> build = block.single("Build").map(BuildTag::parse);
+    SortedSet<WheelTag> tags = tags(block.values("Tag"));
+    Optional<BuildTag> build = block.optionalValue("Build").map(BuildTag::parse);
     agree(path, "tags", tags, name.tags());
     agree(path, "build number", words(build), words(name.build()));
     return Boolean.parseBoolean(pure);

@@ -62,7 +62,7 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
   }
 
   public static Stream<String> lines(TomlTableReader groups) {
-    return groups.keys().stream().flatMap(group -> lines(group, groups.table(group).pairs()));
+    return groups.keys().stream().flatMap(group -> lines(group, groups.table(group).toStringMap()));
   }
 
   /// A line without the minor version of Python at the end of a command's name, as in `pip3.12`.

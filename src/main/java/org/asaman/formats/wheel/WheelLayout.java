@@ -66,7 +66,7 @@ record WheelLayout(WheelName name, List<ZipMember> members, WheelErrorCollector 
     int dash = stem.lastIndexOf('-');
     return folder.endsWith(suffix)
         && dash > 0
-        && ProjectName.normalise(stem.substring(0, dash)).equals(name.name().value())
+        && ProjectName.normalize(stem.substring(0, dash)).equals(name.name().value())
         && Version.tryParse(stem.substring(dash + 1)).equals(Optional.of(name.version()));
   }
 

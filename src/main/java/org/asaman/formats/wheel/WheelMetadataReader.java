@@ -33,9 +33,9 @@ public final class WheelMetadataReader {
 
   /// Its `Requires-Dist` lines, without those that installers cannot read either.
   public static List<Requirement> requirements(Path wheel) {
-    return of(wheel).all("Requires-Dist").stream()
+    return of(wheel).values("Requires-Dist").stream()
         .flatMap(text -> {
-          return ExceptionTranslator.parse(() -> Requirement.parse(text)).stream();
+          return ExceptionTranslator.tryParse(() -> Requirement.parse(text)).stream();
         })
         .toList();
   }
@@ -68,7 +68,7 @@ public final class WheelMetadataReader {
   /// differently.
   public static Optional<List<String>> recordedPaths(byte[] record) {
     String rows = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
-    return ExceptionTranslator.parse(() -> RecordCsv.rows(rows, MOST_ROWS))
+    return ExceptionTranslator.tryParse(() -> RecordCsv.rows(rows, MOST_ROWS))
         .filter(all -> all.stream().flatMap(List::stream).noneMatch(AMBIGUOUS.asPredicate()))
         .map(all -> all.stream().map(List::getFirst).toList());
   }

@@ -95,6 +95,6 @@ public record WheelName(
 
   /// Empty if the file is not named like a wheel.
   public static Optional<WheelName> tryParse(String fileName) {
-    return ExceptionTranslator.parse(() -> parse(fileName));
+    return ExceptionTranslator.tryParse(() -> parse(fileName));
   }
 }

@@ -88,7 +88,7 @@ record ArchivePair(
   }
 
   private String told(String path) {
-    return PrintableText.of(name.isEmpty() ? path : name + "!/" + path);
+    return PrintableText.escape(name.isEmpty() ? path : name + "!/" + path);
   }
 
   private static Likeness likeness(Set<String> differing, boolean wheels) {

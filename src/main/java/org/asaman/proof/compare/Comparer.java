@@ -58,7 +58,7 @@ public record Comparer(boolean functions) {
     String leftName = String.valueOf(left.getFileName());
     String rightName = String.valueOf(right.getFileName());
     boolean wheels = leftName.endsWith(".whl") && rightName.endsWith(".whl");
-    AsamanException.refuseIf(
+    AsamanException.throwUsageIf(
         !wheels && !(ArchiveExtensions.isSdist(leftName) && ArchiveExtensions.isSdist(rightName)),
         left + " and " + right + " are neither two wheels nor two sdists by their names",
         "name two .whl files, or two of .tar.gz, .tgz, .tar.bz2, .tar.xz and .zip");

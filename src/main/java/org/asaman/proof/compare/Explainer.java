@@ -127,7 +127,7 @@ record Explainer(Budget budget, boolean functions) {
         return !leftHeader.equals(rightHeader);
       }
       String inner = path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
-      explain(told + "!/" + PrintableText.of(inner), inner, leftContent, rightContent, depth + 1);
+      explain(told + "!/" + PrintableText.escape(inner), inner, leftContent, rightContent, depth + 1);
       return true;
     } catch (IOException _) {
       return false;

@@ -30,7 +30,7 @@ public final class TextLines {
 
   /// The same, with CRLF read as LF. Empty unless both files are texts.
   public static List<Difference> ignoringLineEnds(String member, byte[] left, byte[] right) {
-    return ExceptionTranslator.orEmpty(() ->
+    return ExceptionTranslator.tryRead(() ->
             differences(
                 member, text(left).replace("\r\n", "\n"), text(right).replace("\r\n", "\n")))
         .orElse(List.of());

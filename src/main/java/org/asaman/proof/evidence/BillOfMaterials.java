@@ -246,7 +246,7 @@ public final class BillOfMaterials {
 
   /// A marker that cannot be evaluated may hold.
   private static boolean mayApply(Requirement requirement, Set<String> extras) {
-    return ExceptionTranslator.parse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras)).orElse(true);
+    return ExceptionTranslator.tryParse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras)).orElse(true);
   }
 
   private void writeWheel(ObjectNode node, ShippedWheel wheel) {
@@ -384,16 +384,16 @@ public final class BillOfMaterials {
 
   /// What the package says of its licence: the SPDX expression, else names in words.
   private static List<SbomComponent.License> licenses(MetadataHeaders metadata) {
-    List<String> expression = metadata.all("License-Expression");
+    List<String> expression = metadata.values("License-Expression");
     if (!expression.isEmpty()) {
       return List.of(SbomComponent.License.expression(expression.getFirst()));
     }
     return Stream.concat(
-            metadata.all("Classifier").stream()
+            metadata.values("Classifier").stream()
                 .filter(text -> text.startsWith("License :: "))
                 .map(text -> text.substring(text.lastIndexOf(" :: ") + 4))
                 .filter(name -> !name.equals("OSI Approved")),
-            metadata.all("License").stream()
+            metadata.values("License").stream()
                 .filter(text -> text.length() <= LONGEST_LICENCE && !text.contains("\n")))
         .filter(name -> !name.isBlank() && !name.equals("UNKNOWN"))
         .distinct()

@@ -192,7 +192,7 @@ public record BuildTools(
   /// A package or a crate has one name. A library has others in each distribution.
   private static boolean hasName(String purl, String name, Requirement wanted) {
     return purl.matches("pkg:(pypi|cargo)/.*")
-        ? ProjectName.normalise(name).equals(wanted.name().value())
+        ? ProjectName.normalize(name).equals(wanted.name().value())
         : UpstreamProject.isMeant(wanted.name(), name);
   }
 

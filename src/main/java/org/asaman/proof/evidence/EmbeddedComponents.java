@@ -142,8 +142,8 @@ final class EmbeddedComponents {
 
   private boolean isTheWheel(SbomComponent component) {
     return (component.is("pypi") || component.purl().isEmpty())
-        && ProjectName.normalise(component.name())
-            .equals(ProjectName.normalise(wheel.wheel().name()));
+        && ProjectName.normalize(component.name())
+            .equals(ProjectName.normalize(wheel.wheel().name()));
   }
 
   /// Readers of evidence find the licence of a build record under `license.name`.
@@ -240,7 +240,7 @@ final class EmbeddedComponents {
   /// Counts a file for the declared library of the same project, or else for a new component.
   private void add(Occurrence file, List<SbomComponent> declared, boolean mayBeNew) {
     Optional<SbomComponent> known =
-        ExceptionTranslator.parse(() -> ProjectName.of(file.library().name()))
+        ExceptionTranslator.tryParse(() -> ProjectName.of(file.library().name()))
             .flatMap(name ->
                 declared.stream()
                     .filter(library -> UpstreamProject.isMeant(name, library.name()))
@@ -285,7 +285,7 @@ final class EmbeddedComponents {
     List<SbomComponent> strings = mayBeNew ? linkedInto(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
-        UpstreamProject.ofFile(stem).map(UpstreamProject::name).orElse(PrintableText.of(stem));
+        UpstreamProject.ofFile(stem).map(UpstreamProject::name).orElse(PrintableText.escape(stem));
     SbomComponent library =
         graft
             .flatMap(BuildRecord.Graft::owner)

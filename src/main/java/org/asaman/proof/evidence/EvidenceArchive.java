@@ -91,7 +91,7 @@ public final class EvidenceArchive {
           .filter(Files::isRegularFile)
           .forEach(file ->
               members.put(
-                  "evidence/" + PortablePath.between(folder, file),
+                  "evidence/" + PortablePath.relativize(folder, file),
                   () -> Files.newInputStream(file)));
       add(
           "bom.cdx.json",

@@ -213,7 +213,7 @@ public record Witnesses(
             wheel.sha256() + ".whl",
             IndexOptions.resolveUrl(builder.evidenceLocation(), wheel.path()),
             List.of(hash));
-    return ExceptionTranslator.get(() -> index.download(file, List.of(hash), store));
+    return ExceptionTranslator.tryGet(() -> index.download(file, List.of(hash), store));
   }
 
   /// What a statement says of the wheel, once every field is found to be about it.

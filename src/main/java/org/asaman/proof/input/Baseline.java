@@ -1,6 +1,6 @@
 package org.asaman.proof.input;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,7 +91,7 @@ public record Baseline(String reference, Map<String, String> environment) {
                       .flatMap(key ->
                           packages
                               .table(key)
-                              .parsedAll("patches", patch -> path.resolveSibling(patch))
+                              .parseEach("patches", patch -> path.resolveSibling(patch))
                               .stream())
                       .toList(),
                   root);
@@ -121,7 +121,7 @@ public record Baseline(String reference, Map<String, String> environment) {
       revision = finder.apply(input.resolveSibling(""));
     } catch (AsamanException e) {
       if (isFile()) {
-        refuseIf(
+        throwUsageIf(
             mayMeanRevision(),
             "--since "
                 + reference
@@ -153,7 +153,7 @@ public record Baseline(String reference, Map<String, String> environment) {
   }
 
   private boolean isFile() {
-    return ExceptionTranslator.parse(() -> Path.of(reference)).filter(Files::isRegularFile).isPresent();
+    return ExceptionTranslator.tryParse(() -> Path.of(reference)).filter(Files::isRegularFile).isPresent();
   }
 
   /// The change under review could add a file named `main` to a clone that lacks this branch.
@@ -168,12 +168,12 @@ public record Baseline(String reference, Map<String, String> environment) {
   private void requireOneMeaning(GitRunner git) {
     for (AmbiguousRevisionCheck name : AmbiguousRevisionCheck.forRevision(reference)) {
       List<String> meanings = name.findConflicts(git);
-      refuseIf(
+      throwUsageIf(
           !meanings.isEmpty(),
           "--since " + reference + " is ambiguous: it can mean " + String.join(" or ", meanings),
           "delete the tag or branch that you do not mean, or give a full ref name or commit hash");
     }
-    refuseIf(
+    throwUsageIf(
         isFile(),
         "--since " + reference + " is ambiguous: it is both a git revision and a file",
         "give a full ref name or commit hash, or name the file as ./" + reference);
@@ -181,7 +181,7 @@ public record Baseline(String reference, Map<String, String> environment) {
 
   /// A copy such as `uv.lock.old` has the format of today's file.
   private Earlier ofFile(Path older, Path input, Path scratch) throws IOException {
-    refuseIf(
+    throwUsageIf(
         Files.exists(input) && Files.isSameFile(older, input),
         "--since " + reference + " is the file to verify",
         "name an older copy or a git revision");

@@ -204,7 +204,7 @@ public final class BaselineReader {
         new SettingsDiff(
             before,
             now,
-            PortablePath.between(Path.of("").toAbsolutePath(), file.toAbsolutePath()),
+            PortablePath.relativize(Path.of("").toAbsolutePath(), file.toAbsolutePath()),
             earlier::relocate);
     loosened.addAll(settings.loosened());
     return settings;
@@ -287,7 +287,7 @@ public final class BaselineReader {
             RequirementsOption.TRUSTED_HOST);
     return input.file().optionLines().stream()
         .filter(line -> line.options().stream().anyMatch(use -> places.contains(use.option())))
-        .map(OptionLine::text);
+        .map(OptionLine::rawText);
   }
 
   /// What a project says about its Python. Another Python installs other wheels of the same lock.

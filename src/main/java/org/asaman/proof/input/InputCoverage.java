@@ -43,7 +43,7 @@ public record InputCoverage(
             .allMatch(input ->
                 !DependencyFileReader.isLock(input.path())
                     && input.file().lines().isEmpty()
-                    && input.file().files().stream().noneMatch(RequirementsReader::isExport));
+                    && input.file().files().stream().noneMatch(RequirementsReader::isGeneratedByResolver));
   }
 
   /// Unlike a lock, a requirements file need not list what these projects depend on.
@@ -52,7 +52,7 @@ public record InputCoverage(
         .filter(input -> !DependencyFileReader.isLock(input.path()))
         .flatMap(input -> input.file().lines().stream())
         .map(RequirementLine::target)
-        .filter(RequirementTarget.OwnProject.class::isInstance)
+        .filter(RequirementTarget.WorkspaceProject.class::isInstance)
         .map(RequirementTarget::toString)
         .toList();
   }
@@ -91,7 +91,7 @@ public record InputCoverage(
             || inputs.stream()
                 .filter(input -> !DependencyFileReader.isLock(input.path()))
                 .flatMap(input -> input.file().files().stream())
-                .anyMatch(RequirementsReader::isExport);
+                .anyMatch(RequirementsReader::isGeneratedByResolver);
     if (nothingElse && !resolved) {
       listener.warn(
           "only your own project is listed, so its dependencies are not verified; list them with uv export or pip-compile");

@@ -37,7 +37,7 @@ public final class InstallableNames {
       return file.version(project);
     }
     List<String> parts = parts(file.filename());
-    return parts.size() > 2 && ProjectName.normalise(parts.getFirst()).equals(project.value())
+    return parts.size() > 2 && ProjectName.normalize(parts.getFirst()).equals(project.value())
         ? Version.tryParse(parts.get(1))
             .or(() ->
                 Version.tryParse(parts.get(1).replace('_', '-').replaceFirst("-py3\\.\\d$", "")))

@@ -83,7 +83,7 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
         otherPlatforms.stream().map(name -> new Coverage.LeftOut(Coverage.Reason.PLATFORM, name)),
         spare.stream()
             .map(hash ->
-                new Coverage.LeftOut(Coverage.Reason.HASH, release.subject() + " " + hash)));
+                new Coverage.LeftOut(Coverage.Reason.HASH, release.displayName() + " " + hash)));
   }
 
   /// The hashes without a file name that none of the files is known to have.
@@ -103,6 +103,6 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
   private static AsamanException contradiction(Dependency dependency, Hash hash, String file) {
     String what =
         "is listed with " + hash + ", which the index has for no " + file + "; do not install it";
-    return AsamanException.badWheel(dependency.release().subject(), what);
+    return AsamanException.badWheel(dependency.release().displayName(), what);
   }
 }

@@ -29,8 +29,8 @@ public record LockDiff(
   /// Whether a dependency that no index has is pinned to the same commit or hashes as before.
   public boolean isUnchanged(RequirementLine now) {
     boolean pinned =
-        now.target() instanceof RequirementTarget.Elsewhere other
-            ? other.whence().isPinned()
+        now.target() instanceof RequirementTarget.NonIndexDependency other
+            ? other.source().isPinned()
             : now.target() instanceof RequirementTarget.Url && !now.hashes().isEmpty();
     return pinned
         && direct.stream()

@@ -4,7 +4,7 @@ import java.util.List;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -28,7 +28,7 @@ final class NewestRelease {
     return new Release(
         name,
         SpecifierSet.ANY
-            .pick(versions, Prereleases.IF_NEEDED)
+            .selectNewest(versions, PrereleaseMode.IF_NEEDED)
             .orElseThrow(() ->
                 AsamanException.usage(
                     "'"

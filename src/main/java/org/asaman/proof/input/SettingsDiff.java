@@ -100,7 +100,7 @@ final class SettingsDiff {
   }
 
   static String withoutLogin(String text) {
-    return SecretRedactor.hide(text).replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
+    return SecretRedactor.redact(text).replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
   }
 
   private void compareVerify(VerifyConfig old, VerifyConfig now) {
@@ -131,7 +131,7 @@ final class SettingsDiff {
                     decisions,
                     key.getFirst(),
                     "",
-                    PrintableText.cut(String.join(", ", all), 1000)
+                    PrintableText.truncate(String.join(", ", all), 1000)
                         + (all.size() > 1 ? ", " + all.size() + " in all" : "")
                         + " ("
                         + key.getLast()

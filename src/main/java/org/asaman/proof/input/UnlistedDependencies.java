@@ -33,7 +33,7 @@ public record UnlistedDependencies(
   /// Each such project, with one that needs it.
   SortedMap<ProjectName, ProjectName> find(List<RequirementLine> lines, List<Artifact> artifacts) {
     Map<String, List<Artifact>> byName =
-        artifacts.stream().collect(Collectors.groupingBy(one -> ProjectName.normalise(one.name())));
+        artifacts.stream().collect(Collectors.groupingBy(one -> ProjectName.normalize(one.name())));
     Set<ProjectName> listed = new HashSet<>();
     Deque<Wanted> open = new ArrayDeque<>();
     for (RequirementLine line : lines) {
@@ -106,7 +106,7 @@ public record UnlistedDependencies(
   /// Keeps what a wheel requires, for those who have it open anyway.
   public static String remember(CacheStore store, String sha256, MetadataHeaders metadata) {
     String text =
-        metadata.all("Requires-Dist").stream()
+        metadata.values("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))
             .collect(Collectors.joining("\n"));
     store.putValue(key(sha256), text);

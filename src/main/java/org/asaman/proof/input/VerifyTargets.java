@@ -1,6 +1,6 @@
 package org.asaman.proof.input;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -134,7 +134,7 @@ public final class VerifyTargets {
       }
     });
     unchanged.forEach(one ->
-        leftOut.add(new Coverage.LeftOut(Coverage.Reason.UNCHANGED, one.release().subject())));
+        leftOut.add(new Coverage.LeftOut(Coverage.Reason.UNCHANGED, one.release().displayName())));
   }
 
   /// Whether something that shares the settings, and that this run did not read, may install a
@@ -188,7 +188,7 @@ public final class VerifyTargets {
     if (word.endsWith(Recipe.SUFFIX)) {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {
-      refuseIf(
+      throwUsageIf(
           UserLockFinder.isOutputFolder(path),
           path + " is both a folder of your wheels and a virtual environment",
           "see who put pyvenv.cfg or the wheels there, and remove them");
@@ -213,7 +213,7 @@ public final class VerifyTargets {
     others.removeAll(environment.fromIndex());
     for (Release own : environment.ownReleases()) {
       others.remove(own);
-      leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, own.subject()));
+      leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, own.displayName()));
     }
     others.forEach(release ->
         unknown.add(
@@ -250,7 +250,7 @@ public final class VerifyTargets {
     if (found.isEmpty()) {
       ProjectFiles.glob(folder, "{pixi.lock,environment.yml}").forEach(ProjectFiles::resolveDependencyFile);
     }
-    refuseIf(
+    throwUsageIf(
         found.isEmpty(),
         "this folder has no lock or requirements file",
         "name one, or a package as NAME==VERSION");
@@ -322,7 +322,7 @@ public final class VerifyTargets {
   public void resolve(BuildService.RebuildSession builds, ProgressListener listener) {
     for (ProjectName name : newest) {
       Release release = NewestRelease.of(name, builds.index(), builds.python());
-      listener.note("verifying " + release.subject() + ", the newest release for this Python");
+      listener.note("verifying " + release.displayName() + ", the newest release for this Python");
       dependencies.add(Dependency.of(release));
     }
     UnpublishedReleases unpublished =
@@ -436,13 +436,13 @@ public final class VerifyTargets {
       case RequirementTarget.Named named ->
           VerificationResult.unknown(
               shown, "is not pinned; write " + named.requirement().name() + "==VERSION");
-      case RequirementTarget.Odd odd ->
+      case RequirementTarget.Invalid odd ->
           VerificationResult.unknown(
               odd.name().map(name -> Artifact.of(name, odd.version())).orElse(shown),
               ProblemFormatter.oneLine(odd.problem()));
-      case RequirementTarget.Elsewhere other ->
-          VerificationResult.directReference(other.project(), other.version(), other.whence());
-      case RequirementTarget.Url _, RequirementTarget.ArchivePath _, RequirementTarget.Git _, RequirementTarget.OwnProject _ ->
+      case RequirementTarget.NonIndexDependency other ->
+          VerificationResult.directReference(other.project(), other.version(), other.source());
+      case RequirementTarget.Url _, RequirementTarget.ArchivePath _, RequirementTarget.Git _, RequirementTarget.WorkspaceProject _ ->
           target
               .name()
               .map(name ->

@@ -135,7 +135,7 @@ public record WheelSelector(
             .collect(
                 Collectors.toMap(
                     DistributionFile::filename,
-                    wheel -> PrintableText.cut(wheel.yanked().orElseThrow(), 500),
+                    wheel -> PrintableText.truncate(wheel.yanked().orElseThrow(), 500),
                     (first, _) -> first)));
   }
 

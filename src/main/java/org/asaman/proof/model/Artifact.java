@@ -28,7 +28,7 @@ public record Artifact(String name, String version, String filename, String sha2
   }
 
   public Optional<Release> release() {
-    return ExceptionTranslator.parse(() -> Release.parse(name + "==" + version));
+    return ExceptionTranslator.tryParse(() -> Release.parse(name + "==" + version));
   }
 
   public Optional<WheelName> wheel() {
@@ -50,6 +50,6 @@ public record Artifact(String name, String version, String filename, String sha2
 
   /// The normalised name of its package.
   public String project() {
-    return ProjectName.normalise(name);
+    return ProjectName.normalize(name);
   }
 }

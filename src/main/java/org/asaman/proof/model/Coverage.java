@@ -43,7 +43,7 @@ public record Coverage(
   public record LeftOut(Reason reason, String name) {
     /// The normalised name of its package.
     public String project() {
-      return ProjectName.normalise(
+      return ProjectName.normalize(
           name.replaceFirst("[^\\w.-].*", "")
               .replaceFirst(
                   name.endsWith(".whl") ? "-.*" : reason == Reason.SDIST ? "-[^-]*$" : "$", ""));

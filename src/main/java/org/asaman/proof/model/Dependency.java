@@ -46,7 +46,7 @@ public record Dependency(
   public static Optional<Release> pinned(Requirement requirement) {
     return requirement
         .specifier()
-        .pin()
+        .pinnedVersion()
         .filter(_ -> requirement.url().isEmpty())
         .map(version -> new Release(requirement.name(), version));
   }

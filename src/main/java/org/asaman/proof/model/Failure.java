@@ -17,15 +17,15 @@ public record Failure(Cause cause, boolean contradicts) {
     Cause cause =
         switch (problem) {
           case Problem.NotFound missing ->
-              missing.what().equals(Problem.NotFound.SDIST) ? Cause.NO_SDIST : Cause.NOT_IN_INDEX;
-          case Problem.BadPin _ -> Cause.OTHER_INPUTS;
+              missing.description().equals(Problem.NotFound.SDIST) ? Cause.NO_SDIST : Cause.NOT_IN_INDEX;
+          case Problem.InvalidPin _ -> Cause.OTHER_INPUTS;
           case Problem.Quarantined _ -> Cause.QUARANTINED;
           case Problem.StaleLock _, Problem.BuildFailed _ -> Cause.BUILD_FAILS;
-          case Problem.Unresolved unresolved ->
-              unresolved.unreached() ? Cause.NO_ANSWER : Cause.NO_TOOLS;
+          case Problem.UnresolvedBuildRequirements unresolved ->
+              unresolved.indexUnreachable() ? Cause.NO_ANSWER : Cause.NO_TOOLS;
           case Problem.BadInterpreter _ -> Cause.NO_TOOLS;
           case Problem.BadArchive _,
-              Problem.BadPlace _,
+              Problem.InvalidInput _,
               Problem.BadWheel _,
               Problem.HashMismatch _ ->
               Cause.UNREADABLE;
@@ -43,13 +43,13 @@ public record Failure(Cause cause, boolean contradicts) {
       case SetupException ofRun -> throw ofRun;
       case CancellationException stopped -> throw stopped;
       case AsamanException known -> known.problem();
-      case OutOfMemoryError _ -> Problem.tooLarge(release.subject());
+      case OutOfMemoryError _ -> Problem.tooLarge(release.displayName());
       default ->
           new Problem.BadArchive(
-              release.subject(),
+              release.displayName(),
               "",
               "could not be checked, for a fault in asaman ("
-                  + PrintableText.cut(fault.toString(), 200)
+                  + PrintableText.truncate(fault.toString(), 200)
                   + "); please report it");
     };
   }

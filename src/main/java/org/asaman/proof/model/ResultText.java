@@ -51,7 +51,7 @@ public final class ResultText {
               : remarks.stream()
                   .map(remark ->
                       remark
-                          .replaceFirst("^\\Q" + release.subject() + ": \\E", "")
+                          .replaceFirst("^\\Q" + release.displayName() + ": \\E", "")
                           .replaceFirst(
                               "^source distribution: not found", "has no source distribution"))
                   .findFirst()

@@ -46,7 +46,7 @@ public record VerificationResult(
   /// The result of a dependency from a repository, a URL or a path.
   public static VerificationResult directReference(
       ProjectName name, Optional<Version> version, DirectSource whence) {
-    List<String> address = whence.address().isEmpty() ? List.of() : List.of(whence.address());
+    List<String> address = whence.baseUrl().isEmpty() ? List.of() : List.of(whence.baseUrl());
     return of(
         Artifact.of(name, version),
         new NotRun(

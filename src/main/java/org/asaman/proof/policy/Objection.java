@@ -131,11 +131,11 @@ public record Objection(
   /// A library is accepted by its content and name. Outside the wheel's own folder, a copy of it
   /// could replace that of another package.
   private static AcceptedFinding.Subject subject(Rule rule, Identity file, String wheel) {
-    String project = ProjectName.normalise(wheel.replaceFirst("-.*", ""));
+    String project = ProjectName.normalize(wheel.replaceFirst("-.*", ""));
     return BundledLibrary.at(file.path())
         .filter(library ->
             rule == Rule.BUNDLED_LIBRARY
-                && ProjectName.normalise(library.project()).equals(project))
+                && ProjectName.normalize(library.project()).equals(project))
         .<AcceptedFinding.Subject>map(_ ->
             new AcceptedFinding.Cause(
                 rule.toString(),

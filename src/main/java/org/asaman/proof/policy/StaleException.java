@@ -78,7 +78,7 @@ public record StaleException(VerifyConfig.AllowEntry exception, Why why) {
     try {
       return names(exception, WheelName.parse(leftOut.name()).release());
     } catch (IllegalArgumentException _) {
-      return ProjectName.normalise(leftOut.name().replaceFirst("[^\\w.-].*", ""))
+      return ProjectName.normalize(leftOut.name().replaceFirst("[^\\w.-].*", ""))
           .equals(exception.name().value());
     }
   }

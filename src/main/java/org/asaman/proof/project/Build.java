@@ -22,7 +22,7 @@ record Build(
     BuildCode code) {
   /// The project's name as the settings spell it.
   String name() {
-    return pyproject.at("project").textIfAny("name").orElse(folder.release.name().value());
+    return pyproject.tableAt("project").optionalString("name").orElse(folder.release.name().value());
   }
 
   Build withFiles(FileTree files) {
@@ -32,7 +32,7 @@ record Build(
 
   /// The normalised name, as a module.
   String moduleName() {
-    return ProjectName.normalise(name()).replace('-', '_');
+    return ProjectName.normalize(name()).replace('-', '_');
   }
 
   /// Installs a file, or all files below a folder, at a place.

@@ -157,9 +157,9 @@ public final class BuildCode {
 
   private void read(PythonAstNode script, boolean isEntry) {
     Set<PythonAstNode> statements = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (PythonAstNode node : script.all()) {
+    for (PythonAstNode node : script.walk()) {
       if (node.kind() == PythonAstNode.Kind.BLOCK) {
-        statements.addAll(node.parts());
+        statements.addAll(node.children());
       }
       writes |= node.kind() == PythonAstNode.Kind.CALL && isWriting(node);
       note(node, isEntry, statements.contains(node));
@@ -167,17 +167,17 @@ public final class BuildCode {
   }
 
   private static boolean isWriting(PythonAstNode call) {
-    PythonAstNode function = call.part(0);
+    PythonAstNode function = call.child(0);
     // A plain name may be imported from a module such as `os`.
-    String owner = function.kind() == PythonAstNode.Kind.ATTRIBUTE ? function.part(0).text() : "os";
+    String owner = function.kind() == PythonAstNode.Kind.ATTRIBUTE ? function.child(0).text() : "os";
     // That of a string takes two arguments, that of a path one.
-    if (function.text().equals("replace") && call.parts().size() == 2) {
+    if (function.text().equals("replace") && call.children().size() == 2) {
       return true;
     }
     if (function.text().equals("open")) {
-      return call.parts().stream()
+      return call.children().stream()
           .skip(1)
-          .map(argument -> argument.kind() == PythonAstNode.Kind.KEYWORD ? argument.part(0) : argument)
+          .map(argument -> argument.kind() == PythonAstNode.Kind.KEYWORD ? argument.child(0) : argument)
           .anyMatch(
               mode -> mode.kind() == PythonAstNode.Kind.STRING && mode.text().matches("[rbt]*[wax+][bt+]*"));
     }
@@ -187,7 +187,7 @@ public final class BuildCode {
   }
 
   private void note(PythonAstNode node, boolean isEntry, boolean isStatement) {
-    if (node.kind() == PythonAstNode.Kind.STRING || node.kind() == PythonAstNode.Kind.FORMAT) {
+    if (node.kind() == PythonAstNode.Kind.STRING || node.kind() == PythonAstNode.Kind.F_STRING) {
       String text = node.text().replaceAll("https?://\\S+", "");
       note(text, words);
       if (!isStatement) {
@@ -195,7 +195,7 @@ public final class BuildCode {
         note(text, mentioned);
       }
     } else if (node.kind() == PythonAstNode.Kind.IMPORT && isEntry) {
-      String module = node.part(0).text().replace('.', '/');
+      String module = node.child(0).text().replace('.', '/');
       imports(module);
       imported.add(module);
       Stream.of(module, FilePaths.normal(FilePaths.folder(module)))

@@ -28,7 +28,7 @@ public record EggInfo(
             .filter(path -> isOf(project.release(), path))
             .min(Comparator.comparingInt(String::length));
     List<Requires> listed =
-        pkgInfo.all("Requires-Dist").stream()
+        pkgInfo.values("Requires-Dist").stream()
             .map(line -> Requires.parse(line.replace("\n", "")))
             .toList();
     return new EggInfo(
@@ -41,7 +41,7 @@ public record EggInfo(
   }
 
   static boolean isOf(Release release, String folder) {
-    return ProjectName.normalise(FilePaths.name(FilePaths.normal(folder)))
+    return ProjectName.normalize(FilePaths.name(FilePaths.normal(folder)))
         .equals(release.name() + "-egg-info");
   }
 
@@ -52,7 +52,7 @@ public record EggInfo(
         declared.version(),
         declared
             .pythons()
-            .or(() -> Requires.specifiers(String.join(",", pkgInfo.all("Requires-Python")))),
+            .or(() -> Requires.specifiers(String.join(",", pkgInfo.values("Requires-Python")))),
         complete(declared.requirements(), requirements)
             .plus(
                 Declared.of(

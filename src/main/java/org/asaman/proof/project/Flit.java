@@ -12,15 +12,15 @@ final class Flit implements Backend {
   @Override
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
-    TomlTableReader flit = build.pyproject().at("tool.flit");
-    TomlTableReader old = flit.at("metadata");
+    TomlTableReader flit = build.pyproject().tableAt("tool.flit");
+    TomlTableReader old = flit.tableAt("metadata");
     String name =
         build.name().replaceFirst("-stubs$", "").replace('-', '_')
             + (build.name().endsWith("-stubs") ? "-stubs" : "");
     String module =
-        flit.at("module")
-            .textIfAny("name")
-            .or(() -> old.textIfAny("module"))
+        flit.tableAt("module")
+            .optionalString("name")
+            .or(() -> old.optionalString("module"))
             .orElse(name)
             .replace('.', '/');
     build
@@ -30,33 +30,33 @@ final class Flit implements Backend {
                 path,
                 module + (path.endsWith(".py") ? ".py" : ""),
                 file -> !Build.isBytecode(file)));
-    flit.at("external-data")
-        .textIfAny("directory")
+    flit.tableAt("external-data")
+        .optionalString("directory")
         .ifPresent(data -> build.copy(data, ".data/data", file -> !file.contains("/__pycache__/")));
-    List<Glob> excluded = flit.at("sdist").texts("exclude").stream().map(folder::pattern).toList();
+    List<Glob> excluded = flit.tableAt("sdist").strings("exclude").stream().map(folder::pattern).toList();
     build.plan().unpacked = path -> excluded.stream().anyMatch(glob -> glob.covers(path));
 
     return Metadata.of(
         build.pyproject(),
         new Metadata(
-            old.textIfAny("dist-name").or(() -> old.textIfAny("module")),
+            old.optionalString("dist-name").or(() -> old.optionalString("module")),
             Optional.empty(),
-            old.textIfAny("requires-python").flatMap(Requires::specifiers),
+            old.optionalString("requires-python").flatMap(Requires::specifiers),
             Declared.of(
                 Stream.of(
-                        old.texts("requires").stream().map(Requires::parse),
-                        old.texts("dev-requires").stream()
+                        old.strings("requires").stream().map(Requires::parse),
+                        old.strings("dev-requires").stream()
                             .map(line -> Requires.parse(line).forExtra("dev")),
-                        Requires.ofExtras(old.at("requires-extra")))
+                        Requires.ofExtras(old.tableAt("requires-extra")))
                     .flatMap(Function.identity())
                     .toList()),
             Declared.of(
                 Stream.of(
-                        EntryPoints.lines("console_scripts", flit.at("scripts").pairs()),
-                        EntryPoints.lines(flit.at("entrypoints")),
+                        EntryPoints.lines("console_scripts", flit.tableAt("scripts").toStringMap()),
+                        EntryPoints.lines(flit.tableAt("entrypoints")),
                         EntryPoints.lines(
                             folder.text(
-                                old.textIfAny("entry-points-file").orElse("entry_points.txt"))))
+                                old.optionalString("entry-points-file").orElse("entry_points.txt"))))
                     .flatMap(Function.identity())
                     .toList())));
   }

@@ -40,7 +40,7 @@ final class HatchSelection {
     this.doubtful = doubtful;
     folder = build.folder();
     general = settings;
-    target = settings.at("targets." + kind);
+    target = settings.tableAt("targets." + kind);
     boolean guess =
         kind.equals("wheel")
             && Stream.of("include", "packages", "only-include")
@@ -82,11 +82,11 @@ final class HatchSelection {
   }
 
   private List<String> texts(String key) {
-    return owner(key).texts(key);
+    return owner(key).strings(key);
   }
 
   private Map<String, String> pairs(String key) {
-    return owner(key).at(key).pairs();
+    return owner(key).tableAt(key).toStringMap();
   }
 
   private boolean isOn(String key) {

@@ -37,7 +37,7 @@ final class Hatchling implements Backend {
           .forEach((path, source) -> plan.install(path, source, Plan.Need.OPTIONAL));
     }
     if (build.folder().tree instanceof SdistTree
-        && Stream.of("sources", "packages").noneMatch(settings.at("targets.sdist")::has)
+        && Stream.of("sources", "packages").noneMatch(settings.tableAt("targets.sdist")::has)
         && selected.keySet().stream().noneMatch(path -> path.endsWith(".py"))) {
       installMoved(build, settings, wheel);
     }
@@ -50,13 +50,13 @@ final class Hatchling implements Backend {
             ".dist-info/extra_metadata/")
         .forEach((key, place) ->
             wheel
-                .explicit(settings.at("targets.wheel." + key).pairs())
+                .explicit(settings.tableAt("targets.wheel." + key).toStringMap())
                 .forEach((path, source) -> plan.install(place + path, source)));
     Supplier<Set<String>> packed =
         new Lazy<>(() ->
             new HashSet<>(new HatchSelection(build, settings, "sdist", false).selected().values()));
     plan.unpacked = path -> !packed.get().contains(path);
-    for (TomlTableReader hooks : List.of(settings.at("hooks"), settings.at("targets.wheel.hooks"))) {
+    for (TomlTableReader hooks : List.of(settings.tableAt("hooks"), settings.tableAt("targets.wheel.hooks"))) {
       hooks.keys().forEach(name -> hook(build, name, hooks.table(name)));
     }
     plan.versionFiles.stream()
@@ -69,14 +69,14 @@ final class Hatchling implements Backend {
       }
       plan.widen(build.folder(), path -> !wheel.isExcludedByName(path));
     }
-    TomlTableReader hooks = section(file, build.pyproject(), "metadata").at("hooks");
+    TomlTableReader hooks = section(file, build.pyproject(), "metadata").tableAt("hooks");
     if (hooks.has("custom")) {
-      build.code().add(hooks.at("custom").textIfAny("path").orElse("hatch_build.py"));
+      build.code().add(hooks.tableAt("custom").optionalString("path").orElse("hatch_build.py"));
     }
     Metadata metadata =
         Metadata.of(
             build.pyproject(),
-            Metadata.UNKNOWN.plus(listed(build, hooks.at("requirements_txt")), Declared.unknown()));
+            Metadata.UNKNOWN.plus(listed(build, hooks.tableAt("requirements_txt")), Declared.unknown()));
     // A build hook can add requirements too.
     return build.code().hasLiteral("dependencies")
         ? metadata.plus(Declared.unknown(), Declared.of(List.of()))
@@ -102,17 +102,17 @@ final class Hatchling implements Backend {
 
   /// A section of `hatch.toml` replaces that of `[tool.hatch]`.
   static TomlTableReader section(TomlTableReader file, TomlTableReader pyproject, String name) {
-    return (file.has(name) ? file : pyproject.at("tool.hatch")).at(name);
+    return (file.has(name) ? file : pyproject.tableAt("tool.hatch")).tableAt(name);
   }
 
   private static void hook(Build build, String name, TomlTableReader hook) {
     Plan plan = build.plan();
     if (PLAIN_HOOKS.contains(name)) {
-      hook.textIfAny(name.equals("version") ? "path" : "version-file")
+      hook.optionalString(name.equals("version") ? "path" : "version-file")
           .map(FilePaths::normal)
           .ifPresent(plan.versionFiles::add);
       if (name.equals("vcs")) {
-        plan.addVersionTemplate(hook.textIfAny("version-file"), hook.textIfAny("template"));
+        plan.addVersionTemplate(hook.optionalString("version-file"), hook.optionalString("template"));
       }
       return;
     }
@@ -120,8 +120,8 @@ final class Hatchling implements Backend {
     build.code().addPlugIn(name);
     if (name.equals("mypyc")) {
       plan.compiled.mypyc = true;
-      IgnoreRules included = IgnoreRules.of(hook.texts("include").stream(), build.folder());
-      IgnoreRules excluded = IgnoreRules.of(hook.texts("exclude").stream(), build.folder());
+      IgnoreRules included = IgnoreRules.of(hook.strings("include").stream(), build.folder());
+      IgnoreRules excluded = IgnoreRules.of(hook.strings("exclude").stream(), build.folder());
       plan.files()
           .forEach((path, entry) ->
               FilePaths.module(path)
@@ -132,7 +132,7 @@ final class Hatchling implements Backend {
       return;
     }
     if (name.equals("custom")) {
-      build.code().add(hook.textIfAny("path").orElse("hatch_build.py"));
+      build.code().add(hook.optionalString("path").orElse("hatch_build.py"));
     }
     plan.compiled.assumeFromSources(build.folder());
   }
@@ -142,9 +142,9 @@ final class Hatchling implements Backend {
     Function<String, Stream<Requires>> lines = file -> Requires.lines(build.folder().text(file));
     return Declared.of(
         Stream.concat(
-                Stream.concat(hook.texts("files").stream(), hook.textOrTexts("filename").stream())
+                Stream.concat(hook.strings("files").stream(), hook.stringOrStrings("filename").stream())
                     .flatMap(lines),
-                Requires.ofExtras(hook.at("optional-dependencies"), lines))
+                Requires.ofExtras(hook.tableAt("optional-dependencies"), lines))
             .toList());
   }
 }

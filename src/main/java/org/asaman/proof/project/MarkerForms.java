@@ -86,7 +86,7 @@ final class MarkerForms {
   private List<Set<Comparison>> ways(Marker marker) {
     return switch (marker) {
       case Comparison one -> List.of(Set.of(one));
-      case Marker.Sequence(List<Marker> parts, List<String> words) -> {
+      case Marker.Compound(List<Marker> parts, List<String> words) -> {
         List<Set<Comparison>> ways = new ArrayList<>();
         int start = 0;
         for (int end = 1; end <= parts.size(); end++) {

@@ -19,8 +19,8 @@ final class Maturin implements Backend {
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();
-    TomlTableReader settings = build.pyproject().at("tool.maturin");
-    List<String> packages = new ArrayList<>(settings.texts("python-packages"));
+    TomlTableReader settings = build.pyproject().tableAt("tool.maturin");
+    List<String> packages = new ArrayList<>(settings.strings("python-packages"));
     boolean inSrc =
         folder.has("rust/Cargo.toml")
             && Stream.concat(packages.stream(), Stream.of(build.name().replace('-', '_')))
@@ -41,19 +41,19 @@ final class Maturin implements Backend {
         path ->
             !(folder.tree instanceof CommitFiles commit)
                 || !commit.isOutside(path)
-                || settings.textIfAny("python-source").orElse("").startsWith("..");
-    TomlTableReader old = cargo.at("package.metadata.maturin");
+                || settings.optionalString("python-source").orElse("").startsWith("..");
+    TomlTableReader old = cargo.tableAt("package.metadata.maturin");
     String root =
         settings
-            .textIfAny("python-source")
-            .or(() -> old.textIfAny("python-source"))
+            .optionalString("python-source")
+            .or(() -> old.optionalString("python-source"))
             .map(packed)
             .orElse(inSrc ? "src" : "");
     String module =
         settings
-            .textIfAny("module-name")
-            .or(() -> old.textIfAny("name"))
-            .or(() -> cargo.at("lib").textIfAny("name"))
+            .optionalString("module-name")
+            .or(() -> old.optionalString("name"))
+            .or(() -> cargo.tableAt("lib").optionalString("name"))
             .orElse(build.name())
             .replace('-', '_');
     String top = FilePaths.topName(module);
@@ -97,7 +97,7 @@ final class Maturin implements Backend {
                   : Plan.Need.OPTIONAL);
           plan.install(path, path, Plan.Need.OPTIONAL);
         });
-    build.copy(settings.textIfAny("data").orElse(module + ".data"), ".data", _ -> true);
+    build.copy(settings.optionalString("data").orElse(module + ".data"), ".data", _ -> true);
     String extension = module.contains(".") ? module.replace('.', '/') : top + "/" + top;
     String name = FilePaths.name(extension);
     plan.compiled.modules.add(extension);
@@ -122,10 +122,10 @@ final class Maturin implements Backend {
     String crate = FilePaths.folder(manifest);
     cargo
         .tables("bin")
-        .forEach(program -> program.textIfAny("name").ifPresent(plan.compiled.programs::add));
+        .forEach(program -> program.optionalString("name").ifPresent(plan.compiled.programs::add));
     cargo
-        .at("package")
-        .textIfAny("name")
+        .tableAt("package")
+        .optionalString("name")
         .filter(_ -> folder.has(crate + "src/main.rs"))
         .ifPresent(plan.compiled.programs::add);
     folder
@@ -133,7 +133,7 @@ final class Maturin implements Backend {
         .forEach(path -> plan.compiled.programs.add(FilePaths.topName(FilePaths.name(path))));
     build.code().add(crate + "build.rs");
     // These generate their Python, and name their library, while they build.
-    if (settings.textIfAny("bindings").filter(kind -> kind.matches("cffi|uniffi")).isPresent()) {
+    if (settings.optionalString("bindings").filter(kind -> kind.matches("cffi|uniffi")).isPresent()) {
       plan.open();
       plan.compiled.unnamed = true;
     }
@@ -154,20 +154,20 @@ final class Maturin implements Backend {
 
   private static Stream<String> patterns(TomlTableReader settings, String key, String format) {
     return settings
-        .textsAndTables(
+        .mapStringsAndTables(
             key,
             path -> path,
             entry ->
                 entry.has("from")
-                        || (entry.has("format") && !entry.textOrTexts("format").contains(format))
+                        || (entry.has("format") && !entry.stringOrStrings("format").contains(format))
                     ? ""
-                    : entry.text("path"))
+                    : entry.string("path"))
         .stream()
         .filter(path -> !path.isEmpty());
   }
 
   /// The crate's manifest, if the settings name it.
   static Optional<String> manifest(TomlTableReader pyproject) {
-    return pyproject.at("tool.maturin").textIfAny("manifest-path");
+    return pyproject.tableAt("tool.maturin").optionalString("manifest-path");
   }
 }

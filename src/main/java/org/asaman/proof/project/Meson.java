@@ -102,7 +102,7 @@ final class Meson implements Backend {
   private static List<Script> read(
       Build build, Script file, Map<String, Plan.Entry> usual, Set<String> listed) {
     String script = file.path();
-    List<PythonToken> tokens = PythonTokenizer.of(build.folder().text(script));
+    List<PythonToken> tokens = PythonTokenizer.tokenize(build.folder().text(script));
     List<Script> inner = new ArrayList<>();
     Map<String, List<String>> lists = new HashMap<>();
     int conditions = file.conditional() ? 1 : 0;
@@ -132,7 +132,7 @@ final class Meson implements Backend {
         }
       } else if (token.is("install_sources") && !FileRole.isTestOrSample(script)) {
         List<PythonToken> call = statement(build, tokens, i + 2);
-        int keyword = call.indexOf(new PythonToken(PythonToken.Kind.SIGN, ":"));
+        int keyword = call.indexOf(new PythonToken(PythonToken.Kind.OPERATOR, ":"));
         Optional<String> place =
             place(call).filter(_ -> call.stream().noneMatch(one -> one.is("preserve_path")));
         for (String name : strings(build, keyword < 0 ? call : call.subList(0, keyword), lists)) {

@@ -43,20 +43,20 @@ public record Metadata(
       return dynamic;
     }
     TomlTableReader project = pyproject.table("project");
-    List<String> open = project.texts("dynamic");
+    List<String> open = project.strings("dynamic");
 
     Declared<Requires> requirements =
         Declared.of(
             Stream.concat(
-                    project.texts("dependencies").stream().map(Requires::parse),
-                    Requires.ofExtras(project.at("optional-dependencies")))
+                    project.strings("dependencies").stream().map(Requires::parse),
+                    Requires.ofExtras(project.tableAt("optional-dependencies")))
                 .toList());
     Declared<String> entryPoints =
         Declared.of(
             Stream.of(
-                    EntryPoints.lines("console_scripts", project.at("scripts").pairs()),
-                    EntryPoints.lines("gui_scripts", project.at("gui-scripts").pairs()),
-                    EntryPoints.lines(project.at("entry-points")))
+                    EntryPoints.lines("console_scripts", project.tableAt("scripts").toStringMap()),
+                    EntryPoints.lines("gui_scripts", project.tableAt("gui-scripts").toStringMap()),
+                    EntryPoints.lines(project.tableAt("entry-points")))
                 .flatMap(Function.identity())
                 .toList());
     boolean always = open.contains("dependencies");
@@ -65,11 +65,11 @@ public record Metadata(
         dynamic.requirements.flatMap(
             line -> Stream.of(line).filter(_ -> line.isOptional() ? optional : always));
     return new Metadata(
-        project.textIfAny("name").or(dynamic::name),
-        open.contains("version") ? dynamic.version : project.textIfAny("version"),
+        project.optionalString("name").or(dynamic::name),
+        open.contains("version") ? dynamic.version : project.optionalString("version"),
         open.contains("requires-python")
             ? dynamic.pythons
-            : project.textIfAny("requires-python").flatMap(Requires::specifiers),
+            : project.optionalString("requires-python").flatMap(Requires::specifiers),
         requirements.plus(always ? more : more.closed()),
         Stream.of("scripts", "gui-scripts", "entry-points").anyMatch(open::contains)
             ? entryPoints.plus(dynamic.entryPoints)

@@ -16,11 +16,11 @@ public final class PackedLayout {
 
   public static void apply(CommitFiles commit, SdistTree sdist) {
     TomlTableReader settings = settings(commit, "pyproject.toml");
-    String backend = settings.at("build-system").textIfAny("build-backend").orElse("");
+    String backend = settings.tableAt("build-system").optionalString("build-backend").orElse("");
     if (backend.startsWith("hatchling")) {
       TomlTableReader build = Hatchling.section(settings(commit, "hatch.toml"), settings, "build");
-      (build.at("targets.sdist").has("force-include") ? build.at("targets.sdist") : build)
-          .at("force-include").pairs().entrySet().stream()
+      (build.tableAt("targets.sdist").has("force-include") ? build.tableAt("targets.sdist") : build)
+          .tableAt("force-include").toStringMap().entrySet().stream()
               .limit(MOST_INCLUDED)
               .forEach(entry -> commit.include(entry.getKey(), entry.getValue()));
     } else if (backend.startsWith("maturin")) {

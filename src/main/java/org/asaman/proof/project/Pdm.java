@@ -25,18 +25,18 @@ final class Pdm implements Backend {
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();
-    TomlTableReader pdm = build.pyproject().at("tool.pdm");
+    TomlTableReader pdm = build.pyproject().tableAt("tool.pdm");
     // pdm-pep517 had these options one table higher, and `build` named a script.
     TomlTableReader settings = pdm.isTable("build") ? pdm.table("build") : pdm;
-    List<String> includes = new ArrayList<>(settings.texts("includes"));
-    List<String> excludes = new ArrayList<>(settings.texts("excludes"));
+    List<String> includes = new ArrayList<>(settings.strings("includes"));
+    List<String> excludes = new ArrayList<>(settings.strings("excludes"));
     boolean inSrc =
         includes.isEmpty()
             ? folder.hasFolder("src")
             : includes.stream().anyMatch(path -> parts(path).getFirst().equals("src"))
                 && !excludes.contains("src")
                 && !excludes.contains("src/");
-    String root = settings.textIfAny("package-dir").orElse(inSrc ? "src" : "");
+    String root = settings.optionalString("package-dir").orElse(inSrc ? "src" : "");
     if (includes.isEmpty()) {
       folder.children(root).stream()
           .filter(path ->
@@ -48,9 +48,9 @@ final class Pdm implements Backend {
       includes.add(FilePaths.join(root, "*.py"));
     }
     List<String> sourceOnly =
-        settings.texts("source-includes").isEmpty()
+        settings.strings("source-includes").isEmpty()
             ? List.of("tests")
-            : settings.texts("source-includes");
+            : settings.strings("source-includes");
     includes.addAll(sourceOnly);
     Set<String> packed = collect(folder, includes, excludes, WEIGHT.reversed());
     plan.unpacked = path -> !packed.contains(path);
@@ -60,12 +60,12 @@ final class Pdm implements Backend {
         .forEach(path -> plan.install(ProjectFolder.inside(root, path), path, Plan.Need.OPTIONAL));
     collect(folder, includes, excludes, WEIGHT.reversed())
         .forEach(path -> plan.install(ProjectFolder.inside(root, path), path));
-    TomlTableReader data = settings.at("wheel-data");
+    TomlTableReader data = settings.tableAt("wheel-data");
     for (String scheme : data.keys()) {
-      data.textsAndTables(
+      data.mapStringsAndTables(
               scheme,
               path -> List.of(path, ""),
-              entry -> List.of(entry.text("path"), entry.textIfAny("relative-to").orElse("")))
+              entry -> List.of(entry.string("path"), entry.optionalString("relative-to").orElse("")))
           .forEach(entry ->
               folder
                   .globFiles(entry.getFirst(), true)
@@ -79,10 +79,10 @@ final class Pdm implements Backend {
                                   : ProjectFolder.inside(entry.getLast(), path)),
                           path)));
     }
-    pdm.at("version")
-        .textIfAny("write_to")
+    pdm.tableAt("version")
+        .optionalString("write_to")
         .ifPresent(path -> plan.versionFiles.add(FilePaths.join(root, path)));
-    build.code().add(settings.textIfAny("custom-hook").orElse("pdm_build.py"));
+    build.code().add(settings.optionalString("custom-hook").orElse("pdm_build.py"));
     if (settings.isTrue("run-setuptools")) {
       build.code().add("setup.py");
     }

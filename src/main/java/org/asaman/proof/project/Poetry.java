@@ -18,13 +18,13 @@ final class Poetry implements Backend {
   public Metadata read(Build build) {
     ProjectFolder folder = build.folder();
     Plan plan = build.plan();
-    TomlTableReader poetry = build.pyproject().at("tool.poetry");
+    TomlTableReader poetry = build.pyproject().tableAt("tool.poetry");
     Map<String, List<String>> included = new TreeMap<>();
     poetry
-        .textsAndTables(
+        .mapStringsAndTables(
             "include",
             path -> Map.entry(path, List.<String>of()),
-            entry -> Map.entry(entry.text("path"), entry.textOrTexts("format")))
+            entry -> Map.entry(entry.string("path"), entry.stringOrStrings("format")))
         .stream()
         .filter(entry ->
             (entry.getValue().isEmpty() && mayBeVersionOne(build))
@@ -32,19 +32,19 @@ final class Poetry implements Backend {
         .forEach(entry ->
             files(folder, entry.getKey()).forEach(path -> included.put(path, entry.getValue())));
     Set<String> excluded =
-        poetry.texts("exclude").stream()
+        poetry.strings("exclude").stream()
             .flatMap(pattern -> files(folder, pattern))
             .collect(Collectors.toSet());
     Set<String> wheelOnly = new HashSet<>();
     List<TomlTableReader> packages =
         poetry.tables("packages").stream().filter(entry -> isFor("wheel", entry)).toList();
     for (TomlTableReader entry : packages) {
-      String from = entry.textIfAny("from").orElse("");
-      files(folder, from + "/" + entry.text("include"))
+      String from = entry.optionalString("from").orElse("");
+      files(folder, from + "/" + entry.string("include"))
           .filter(path -> !excluded.contains(path))
           .forEach(path -> {
             plan.install(
-                entry.textIfAny("to").orElse("") + "/" + ProjectFolder.inside(from, path), path);
+                entry.optionalString("to").orElse("") + "/" + ProjectFolder.inside(from, path), path);
             if (!isFor("sdist", entry)) {
               wheelOnly.add(path);
             }
@@ -73,15 +73,15 @@ final class Poetry implements Backend {
       }
     });
     plan.unpacked = wheelOnly::contains;
-    TomlTableReader scripts = poetry.at("scripts");
+    TomlTableReader scripts = poetry.tableAt("scripts");
     scripts.keys().stream()
         .filter(scripts::isTable)
         .map(scripts::table)
-        .filter(script -> script.textIfAny("type").equals(Optional.of("file")))
-        .map(script -> FilePaths.normal(script.text("reference")))
+        .filter(script -> script.optionalString("type").equals(Optional.of("file")))
+        .map(script -> FilePaths.normal(script.string("reference")))
         .filter(folder::has)
         .forEach(path -> plan.install(".data/scripts/" + FilePaths.name(path), path));
-    (poetry.isText("build") ? poetry.textIfAny("build") : poetry.at("build").textIfAny("script"))
+    (poetry.isString("build") ? poetry.optionalString("build") : poetry.tableAt("build").optionalString("script"))
         .ifPresent(script -> {
           build.code().add(script);
           plan.open();
@@ -96,8 +96,8 @@ final class Poetry implements Backend {
 
   /// Version 1 needs a name in its own table, and ignores `[project]`.
   private static boolean mayBeVersionOne(Build build) {
-    return build.pyproject().at("tool.poetry").has("name")
-        && build.pyproject().at("build-system").texts("requires").stream()
+    return build.pyproject().tableAt("tool.poetry").has("name")
+        && build.pyproject().tableAt("build-system").strings("requires").stream()
             .map(Requires::parse)
             .filter(
                 line -> line.target().name().matches("poetry(-core)?") && line.markers().isEmpty())
@@ -108,7 +108,7 @@ final class Poetry implements Backend {
   }
 
   private static boolean isFor(String format, TomlTableReader entry) {
-    return !entry.has("format") || entry.textOrTexts("format").contains(format);
+    return !entry.has("format") || entry.stringOrStrings("format").contains(format);
   }
 
   private static Stream<String> files(ProjectFolder folder, String pattern) {

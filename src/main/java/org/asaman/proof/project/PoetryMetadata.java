@@ -17,14 +17,14 @@ final class PoetryMetadata {
   private PoetryMetadata() {}
 
   static Metadata read(TomlTableReader pyproject) {
-    TomlTableReader poetry = pyproject.at("tool.poetry");
-    TomlTableReader project = pyproject.at("project");
-    TomlTableReader all = poetry.at("dependencies");
+    TomlTableReader poetry = pyproject.tableAt("tool.poetry");
+    TomlTableReader project = pyproject.tableAt("project");
+    TomlTableReader all = poetry.tableAt("dependencies");
     Map<String, List<String>> extras = new HashMap<>();
-    for (String extra : poetry.at("extras").keys()) {
+    for (String extra : poetry.tableAt("extras").keys()) {
       poetry
-          .at("extras")
-          .texts(extra)
+          .tableAt("extras")
+          .strings(extra)
           .forEach(name ->
               extras
                   .computeIfAbsent(Requires.parse(name).target().name(), _ -> new ArrayList<>())
@@ -35,24 +35,24 @@ final class PoetryMetadata {
             all.keys().stream()
                 .filter(name -> !name.equalsIgnoreCase("python"))
                 .flatMap(name -> {
-                  List<String> own = extras.getOrDefault(ProjectName.normalise(name), List.of());
-                  return all.isText(name)
+                  List<String> own = extras.getOrDefault(ProjectName.normalize(name), List.of());
+                  return all.isString(name)
                       ? Stream.of(
                           inExtras(
-                              Declared.of(List.of(requires(name, all.text(name)))), own, false))
+                              Declared.of(List.of(requires(name, all.string(name)))), own, false))
                       : (all.isTable(name) ? List.of(all.table(name)) : all.tables(name))
                           .stream()
                               .map(one ->
                                   inExtras(detailed(name, one), own, one.isTrue("optional")));
                 }));
-    TomlTableReader scripts = poetry.at("scripts");
+    TomlTableReader scripts = poetry.tableAt("scripts");
     Declared<String> points =
         Declared.all(scripts.keys().stream().map(name -> script(scripts, name)))
-            .plus(Declared.of(EntryPoints.lines(poetry.at("plugins")).toList()));
+            .plus(Declared.of(EntryPoints.lines(poetry.tableAt("plugins")).toList()));
     Metadata old =
         new Metadata(
-            poetry.textIfAny("name"),
-            poetry.textIfAny("version"),
+            poetry.optionalString("name"),
+            poetry.optionalString("version"),
             Optional.empty(),
             requirements,
             points);
@@ -80,21 +80,21 @@ final class PoetryMetadata {
 
   private static Declared<String> script(TomlTableReader scripts, String name) {
     Declared<String> targets =
-        scripts.isText(name)
-            ? Declared.of(List.of(scripts.text(name)))
+        scripts.isString(name)
+            ? Declared.of(List.of(scripts.string(name)))
             : targets(scripts.table(name));
     return targets.flatMap(target -> EntryPoints.lines("console_scripts", Map.of(name, target)));
   }
 
   /// Only some versions write a script's `extras`, and version 2 ignores a `callable`.
   private static Declared<String> targets(TomlTableReader script) {
-    if (script.textIfAny("type").equals(Optional.of("file"))) {
+    if (script.optionalString("type").equals(Optional.of("file"))) {
       return Declared.of(List.of());
     }
-    String target = script.textIfAny("callable").orElseGet(() -> script.text("reference"));
+    String target = script.optionalString("callable").orElseGet(() -> script.string("reference"));
     return new Declared<>(
         script.has("callable") ? List.of() : List.of(target),
-        script.has("extras") ? List.of(target, target + script.texts("extras")) : List.of(target),
+        script.has("extras") ? List.of(target, target + script.strings("extras")) : List.of(target),
         false);
   }
 
@@ -112,9 +112,9 @@ final class PoetryMetadata {
       return Declared.unknown();
     }
     Requires line =
-        requires(name + one.texts("extras"), one.textIfAny("version").orElse("*"))
-            .when(one.textIfAny("markers").orElse(""))
-            .when(one.textIfAny("platform").map("sys_platform == '%s'"::formatted).orElse(""));
+        requires(name + one.strings("extras"), one.optionalString("version").orElse("*"))
+            .when(one.optionalString("markers").orElse(""))
+            .when(one.optionalString("platform").map("sys_platform == '%s'"::formatted).orElse(""));
     // Versions of Poetry disagree on whether `>3.8` means the minor version or the full one.
     Requires minor = line.when(python(one, "python_version"));
     Requires full = line.when(python(one, "python_full_version"));
@@ -123,7 +123,7 @@ final class PoetryMetadata {
   }
 
   private static String python(TomlTableReader dependency, String variable) {
-    return PoetryConstraint.parsePython(dependency.textIfAny("python").orElse("*"))
+    return PoetryConstraint.parsePython(dependency.optionalString("python").orElse("*"))
         .alternatives()
         .stream()
         .map(set ->

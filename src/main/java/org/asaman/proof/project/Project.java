@@ -69,7 +69,7 @@ public record Project(
       return read(folder, folder.toml("pyproject.toml"));
     } catch (AsamanException e) {
       throw switch (e.problem()) {
-        case Problem.BadPlace(String file, int line, int column, String what, _) ->
+        case Problem.InvalidInput(String file, int line, int column, String what, _) ->
             folder.refused(file + ":" + line + ":" + column, what);
         case Problem.BadFile(String file, String what, _)
             when folder.read.contains(FilePaths.normal(file)) ->
@@ -80,19 +80,19 @@ public record Project(
   }
 
   private static Project read(ProjectFolder folder, TomlTableReader pyproject) {
-    TomlTableReader system = pyproject.at("build-system");
+    TomlTableReader system = pyproject.tableAt("build-system");
     TomlTableReader caller =
-        system.textIfAny("build-backend").equals(Optional.of(BuildSystemTable.OWN_BACKEND))
-            ? pyproject.at("tool.asaman")
+        system.optionalString("build-backend").equals(Optional.of(BuildSystemTable.OWN_BACKEND))
+            ? pyproject.tableAt("tool.asaman")
             : system;
     String module =
         caller
-            .textIfAny(caller.equals(system) ? "build-backend" : "backend")
+            .optionalString(caller.equals(system) ? "build-backend" : "backend")
             .orElse("setuptools")
             .replaceFirst("(?s)[.:].*", "");
-    List<String> ownCode = caller.texts("backend-path");
+    List<String> ownCode = caller.strings("backend-path");
     Set<String> tools =
-        system.texts("requires").stream()
+        system.strings("requires").stream()
             .map(line -> Requires.parse(line).target().name())
             .collect(Collectors.toSet());
     Build build = new Build(folder, pyproject, module, tools, new Plan(), new BuildCode(folder));
@@ -120,7 +120,7 @@ public record Project(
               pyproject, metadata.withoutVersion().plus(Declared.unknown(), Declared.unknown()));
     }
     pyproject
-        .leaves()
+        .flatten()
         .forEach((key, value) -> {
           if (value instanceof String path
               && VERSION_KEY.matcher(String.join(".", key)).matches()) {
@@ -145,20 +145,20 @@ public record Project(
   }
 
   private static void readScm(Build build) {
-    TomlTableReader tool = build.pyproject().at("tool");
-    TomlTableReader scm = tool.at(tool.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
+    TomlTableReader tool = build.pyproject().tableAt("tool");
+    TomlTableReader scm = tool.tableAt(tool.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
     // This path starts at the root of the repository.
     int depth =
-        scm.isText("root") ? FilePaths.normal(scm.text("root")).split("\\.\\.", -1).length - 1 : 0;
+        scm.isString("root") ? FilePaths.normal(scm.string("root")).split("\\.\\.", -1).length - 1 : 0;
     Optional<String> written =
-        scm.textIfAny("write_to")
+        scm.optionalString("write_to")
             .map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depth, 20) + "}", ""));
     Plan plan = build.plan();
     written.ifPresent(plan.versionFiles::add);
     if (build.tools().contains("setuptools-scm")) {
-      plan.addVersionTemplate(written, scm.textIfAny("write_to_template"));
+      plan.addVersionTemplate(written, scm.optionalString("write_to_template"));
       plan.addVersionTemplate(
-          scm.textIfAny("version_file"), scm.textIfAny("version_file_template"));
+          scm.optionalString("version_file"), scm.optionalString("version_file_template"));
     }
   }
 
@@ -183,16 +183,16 @@ public record Project(
 
   /// The build requirements by name.
   public Stream<String> tools() {
-    return pyproject.at("build-system").texts("requires").stream()
+    return pyproject.tableAt("build-system").strings("requires").stream()
         .map(line -> Requires.parse(line).target().name());
   }
 
   /// Whether the settings name a file as a licence.
   public boolean isLicence(String path) {
     ProjectFolder folder = new ProjectFolder(files, release);
-    return Stream.of(pyproject.at("project"), pyproject.at("tool.setuptools"))
+    return Stream.of(pyproject.tableAt("project"), pyproject.tableAt("tool.setuptools"))
         .filter(table -> !table.isTable("license-files"))
-        .flatMap(table -> table.textOrTexts("license-files").stream().limit(100))
+        .flatMap(table -> table.stringOrStrings("license-files").stream().limit(100))
         .anyMatch(pattern -> folder.pattern(pattern).matches(path));
   }
 }

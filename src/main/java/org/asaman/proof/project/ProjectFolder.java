@@ -41,7 +41,7 @@ final class ProjectFolder {
   }
 
   AsamanException refused(String path, String what) {
-    return AsamanException.badArchive("the source of " + release.subject(), path, what);
+    return AsamanException.badArchive("the source of " + release.displayName(), path, what);
   }
 
   boolean has(String path) {

@@ -121,8 +121,8 @@ public final class RequirementSet {
 
   private static Marker withExtra(Marker marker, String extra) {
     return switch (marker) {
-      case Marker.Sequence(List<Marker> parts, List<String> words) ->
-          new Marker.Sequence(parts.stream().map(part -> withExtra(part, extra)).toList(), words);
+      case Marker.Compound(List<Marker> parts, List<String> words) ->
+          new Marker.Compound(parts.stream().map(part -> withExtra(part, extra)).toList(), words);
       case Marker.Comparison one
           when Requires.variable(one).equals("extra") && one.operator().matches("==|!=") ->
           Requires.literal(one).equals(extra) == one.operator().equals("==") ? ALWAYS : NEVER;

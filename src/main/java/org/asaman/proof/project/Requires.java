@@ -34,7 +34,7 @@ public record Requires(
           text,
           new Target(
               parsed.name().value(),
-              parsed.extras().stream().map(ProjectName::normalise).collect(Collectors.toSet()),
+              parsed.extras().stream().map(ProjectName::normalize).collect(Collectors.toSet()),
               parsed.url().orElse("")),
           List.of(parsed.specifier()),
           parsed.marker().stream().map(Requires::normal).toList());
@@ -46,8 +46,8 @@ public record Requires(
   /// uv writes `platform_system` as the `sys_platform` that means the same.
   private static Marker normal(Marker marker) {
     return switch (marker) {
-      case Marker.Sequence(List<Marker> parts, List<String> words) ->
-          new Marker.Sequence(parts.stream().map(Requires::normal).toList(), words);
+      case Marker.Compound(List<Marker> parts, List<String> words) ->
+          new Marker.Compound(parts.stream().map(Requires::normal).toList(), words);
       case Marker.Comparison one
           when variable(one).equals("platform_system")
               && one.operator().matches("==|!=")
@@ -76,7 +76,7 @@ public record Requires(
   static Stream<Requires> ofExtras(TomlTableReader extras, Function<String, Stream<Requires>> reader) {
     return extras.keys().stream()
         .flatMap(extra ->
-            extras.texts(extra).stream().flatMap(reader).map(line -> line.forExtra(extra)));
+            extras.strings(extra).stream().flatMap(reader).map(line -> line.forExtra(extra)));
   }
 
   static Stream<Requires> ofExtras(TomlTableReader extras) {
@@ -98,7 +98,7 @@ public record Requires(
   }
 
   public static Optional<SpecifierSet> specifiers(String text) {
-    return ExceptionTranslator.parse(() -> SpecifierSet.parse(text));
+    return ExceptionTranslator.tryParse(() -> SpecifierSet.parse(text));
   }
 
   /// @param key an extra, a marker after a colon, or both
@@ -138,7 +138,7 @@ public record Requires(
     return switch (marker) {
       case Marker.Comparison one ->
           !variable(one).equals("extra") || !one.operator().equals("==") || literal(one).isEmpty();
-      case Marker.Sequence(List<Marker> parts, List<String> words) ->
+      case Marker.Compound(List<Marker> parts, List<String> words) ->
           words.contains("or")
               ? parts.stream().anyMatch(Requires::mayHoldWithoutExtras)
               : parts.stream().allMatch(Requires::mayHoldWithoutExtras);
@@ -160,7 +160,7 @@ public record Requires(
   private static Stream<Marker.Comparison> comparisons(Marker marker) {
     return switch (marker) {
       case Marker.Comparison one -> Stream.of(one);
-      case Marker.Sequence(List<Marker> parts, _) -> parts.stream().flatMap(Requires::comparisons);
+      case Marker.Compound(List<Marker> parts, _) -> parts.stream().flatMap(Requires::comparisons);
     };
   }
 

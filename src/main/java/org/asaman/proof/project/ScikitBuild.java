@@ -9,42 +9,42 @@ import org.asaman.proof.tree.FilePaths;
 final class ScikitBuild implements Backend {
   @Override
   public Metadata read(Build build) {
-    TomlTableReader settings = build.pyproject().at("tool.scikit-build");
-    TomlTableReader wheel = settings.at("wheel");
+    TomlTableReader settings = build.pyproject().tableAt("tool.scikit-build");
+    TomlTableReader wheel = settings.tableAt("wheel");
     Plan plan = build.plan();
     plan.open();
     if (wheel.isTable("packages")) {
       wheel
-          .at("packages")
-          .pairs()
+          .tableAt("packages")
+          .toStringMap()
           .forEach((to, from) -> UsualLayout.install(build, from, to, true));
     } else {
       wheel
-          .texts("packages")
+          .strings("packages")
           .forEach(from ->
               UsualLayout.install(build, from, FilePaths.name(FilePaths.normal(from)), true));
     }
     if (plan.files().isEmpty()) {
       UsualLayout.install(build);
     }
-    plan.own(wheel.textIfAny("install-dir").orElse(build.moduleName()), build.moduleName());
-    IgnoreRules excluded = IgnoreRules.of(wheel.texts("exclude").stream(), build.folder());
+    plan.own(wheel.optionalString("install-dir").orElse(build.moduleName()), build.moduleName());
+    IgnoreRules excluded = IgnoreRules.of(wheel.strings("exclude").stream(), build.folder());
     plan.remove((installed, source) -> excluded.matches(installed) || excluded.matches(source));
     plan.unpacked =
         IgnoreRules.of(
                 Stream.concat(
-                    settings.at("sdist").texts("exclude").stream(),
+                    settings.tableAt("sdist").strings("exclude").stream(),
                     build.folder().text(".gitignore").lines()),
                 build.folder())
             ::matches;
     settings
         .tables("generate")
-        .forEach(file -> plan.versionFiles.add(FilePaths.normal(file.text("path"))));
+        .forEach(file -> plan.versionFiles.add(FilePaths.normal(file.string("path"))));
     build
         .code()
         .add(
             FilePaths.join(
-                settings.at("cmake").textIfAny("source-dir").orElse(""), "CMakeLists.txt"));
+                settings.tableAt("cmake").optionalString("source-dir").orElse(""), "CMakeLists.txt"));
     build.folder().tree.paths().stream()
         .filter(path -> path.endsWith("/CMakeLists.txt") && !FileRole.isTestOrSample(path))
         .forEach(build.code()::addHelper);

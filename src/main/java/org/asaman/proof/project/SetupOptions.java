@@ -43,7 +43,7 @@ final class SetupOptions {
       arguments.rest().add(Constants.UNKNOWN);
     }
     readConfig();
-    readProject(pyproject.at("tool.setuptools"));
+    readProject(pyproject.tableAt("tool.setuptools"));
     if (pyproject.has("project") && get("include_package_data").isNothing()) {
       ofProject.put("include_package_data", Constants.TRUE);
     }
@@ -110,7 +110,7 @@ final class SetupOptions {
               entries.put(
                   key.equals("*") ? "" : key,
                   name.equals("extras_require")
-                      ? requirements(config.expand("options." + name, text))
+                      ? requirements(config.interpolate("options." + name, text))
                       : list(name, split(text, ","))));
       if (!entries.isEmpty()) {
         ofConfig.put(name, Value.mapping(entries));
@@ -182,22 +182,22 @@ final class SetupOptions {
             "namespace_packages")
         .forEach((key, name) -> {
           if (settings.has(key)) {
-            ofProject.put(name, Value.texts(settings.texts(key)));
+            ofProject.put(name, Value.texts(settings.strings(key)));
           }
         });
     for (String key :
         List.of("package-dir", "cmdclass", "package-data", "exclude-package-data", "data-files")) {
       String name = key.replace('-', '_');
-      TomlTableReader table = settings.at(key);
+      TomlTableReader table = settings.tableAt(key);
       Map<String, Value> entries = new LinkedHashMap<>();
       table
           .keys()
           .forEach(inner ->
               entries.put(
                   inner.equals("*") ? "" : inner,
-                  table.isText(inner)
-                      ? new Text(table.text(inner))
-                      : list(name, table.texts(inner))));
+                  table.isString(inner)
+                      ? new Text(table.string(inner))
+                      : list(name, table.strings(inner))));
       if (settings.has(key)) {
         ofProject.put(name, Value.mapping(entries));
       }
@@ -206,25 +206,25 @@ final class SetupOptions {
       ofProject.put("include_package_data", Value.of(settings.isTrue("include-package-data")));
     }
     if (settings.isTable("packages")) {
-      TomlTableReader find = settings.at("packages.find");
+      TomlTableReader find = settings.tableAt("packages.find");
       ofProject.put(
           "packages",
           find(
-              find.texts("where"),
+              find.strings("where"),
               !find.has("namespaces") || find.isTrue("namespaces"),
-              find.texts("include"),
-              find.texts("exclude")));
+              find.strings("include"),
+              find.strings("exclude")));
     } else if (settings.has("packages")) {
-      ofProject.put("packages", Value.texts(settings.texts("packages")));
+      ofProject.put("packages", Value.texts(settings.strings("packages")));
     }
-    TomlTableReader dynamic = settings.at("dynamic");
+    TomlTableReader dynamic = settings.tableAt("dynamic");
     Map.of("dependencies", "install_requires", "entry-points", "entry_points")
         .forEach((key, name) -> {
           if (dynamic.has(key)) {
-            ofProject.put(name, contents(dynamic.at(key).textOrTexts("file")));
+            ofProject.put(name, contents(dynamic.tableAt(key).stringOrStrings("file")));
           }
         });
-    TomlTableReader extras = dynamic.at("optional-dependencies");
+    TomlTableReader extras = dynamic.tableAt("optional-dependencies");
     if (!extras.keys().isEmpty()) {
       ofProject.put(
           "extras_require",
@@ -232,7 +232,7 @@ final class SetupOptions {
               extras.keys().stream()
                   .collect(
                       Collectors.toMap(
-                          key -> key, key -> contents(extras.table(key).textOrTexts("file"))))));
+                          key -> key, key -> contents(extras.table(key).stringOrStrings("file"))))));
     }
     if (dynamic.has("version")) {
       ofProject.put("version", Constants.UNKNOWN);

@@ -103,7 +103,7 @@ final class SetupScript {
   private Flow statement(PythonAstNode node) {
     switch (node.kind()) {
       case BLOCK -> {
-        for (PythonAstNode part : node.parts()) {
+        for (PythonAstNode part : node.children()) {
           Flow flow = run(part);
           if (flow != Flow.NEXT) {
             return flow;
@@ -114,28 +114,28 @@ final class SetupScript {
           scope.put(
               node.text(),
               new Symbol(
-                  node.part(0).text().replaceFirst("^distutils\\.(core|extension)", "setuptools")));
+                  node.child(0).text().replaceFirst("^distutils\\.(core|extension)", "setuptools")));
       case FUNCTION -> scope.put(node.text(), new Value.Procedure(node));
       case CLASS -> scope.put(node.text(), new Symbol("class." + node.text()));
       case IF -> {
-        Optional<Boolean> truth = eval(node.part(0)).truth();
+        Optional<Boolean> truth = eval(node.child(0)).truth();
         return truth.isPresent()
-            ? run(node.part(truth.get() ? 1 : 2))
-            : either(List.of(() -> run(node.part(1)), () -> run(node.part(2))));
+            ? run(node.child(truth.get() ? 1 : 2))
+            : either(List.of(() -> run(node.child(1)), () -> run(node.child(2))));
       }
       case TRY -> {
-        List<Supplier<Flow>> ways = new ArrayList<>(List.of(() -> run(node.part(0))));
-        node.parts().stream().skip(2).forEach(handler -> ways.add(() -> run(handler)));
-        Flow flow = ways.size() == 1 ? run(node.part(0)) : either(ways);
-        run(node.part(1));
+        List<Supplier<Flow>> ways = new ArrayList<>(List.of(() -> run(node.child(0))));
+        node.children().stream().skip(2).forEach(handler -> ways.add(() -> run(handler)));
+        Flow flow = ways.size() == 1 ? run(node.child(0)) : either(ways);
+        run(node.child(1));
         return flow;
       }
       case FOR -> {
-        return loop(node, () -> run(node.part(2)));
+        return loop(node, () -> run(node.child(2)));
       }
       case JUMP -> {
         if (node.text().equals("return")) {
-          Value value = eval(node.part(0));
+          Value value = eval(node.child(0));
           returned = returned.is(Constants.ABSENT) ? value : Value.either(returned, value);
         }
         return Flow.valueOf(node.text().toUpperCase(Locale.ROOT));
@@ -171,14 +171,14 @@ final class SetupScript {
   private Flow loop(PythonAstNode node, Supplier<Flow> body) {
     Object outer = branch;
     boolean mayLeave =
-        node.all().stream()
+        node.walk().stream()
             .anyMatch(part -> part.kind() == Kind.JUMP && !part.text().equals("continue"));
-    spend(node.all().size() / 20);
-    for (Value item : builtins.items(eval(node.part(1)))) {
+    spend(node.walk().size() / 20);
+    for (Value item : builtins.items(eval(node.child(1)))) {
       Supplier<Flow> round =
           () -> {
             assign(
-                node.part(0),
+                node.child(0),
                 item.options().stream()
                     .filter(Value::isPresent)
                     .reduce(Value::either)
@@ -197,16 +197,16 @@ final class SetupScript {
   private void assign(PythonAstNode target, Value value) {
     switch (target.kind()) {
       case NAME -> scope.put(target.text(), value);
-      case BLOCK -> assign(target.part(0), value);
+      case BLOCK -> assign(target.child(0), value);
       case LIST -> {
         List<Value> items = builtins.items(value);
         boolean fits =
-            items.size() == target.parts().size() && items.stream().allMatch(Value::isPresent);
-        for (int i = 0; i < target.parts().size(); i++) {
-          assign(target.part(i), fits ? items.get(i) : new Unknown(List.of(value)));
+            items.size() == target.children().size() && items.stream().allMatch(Value::isPresent);
+        for (int i = 0; i < target.children().size(); i++) {
+          assign(target.child(i), fits ? items.get(i) : new Unknown(List.of(value)));
         }
       }
-      case INDEX -> builtins.set(eval(target.part(0)), eval(target.part(1)), value);
+      case SUBSCRIPT -> builtins.set(eval(target.child(0)), eval(target.child(1)), value);
       default -> {}
     }
   }
@@ -224,7 +224,7 @@ final class SetupScript {
       case STRING -> new Text(node.text());
       case NUMBER -> new Symbol(node.text());
       case NAME -> lookUp(node.text());
-      case FORMAT -> {
+      case F_STRING -> {
         String text =
             FIELD
                 .matcher(node.text())
@@ -234,21 +234,21 @@ final class SetupScript {
         spend(text.length() / 100);
         yield text.contains("{") ? Constants.UNKNOWN : new Text(text);
       }
-      case LIST -> new Items(arguments(node.parts()), branch);
-      case DICT -> keywords(node.parts());
-      case ATTRIBUTE -> builtins.attribute(eval(node.part(0)), node.text());
-      case INDEX -> builtins.index(eval(node.part(0)), eval(node.part(1)));
+      case LIST -> new Items(arguments(node.children()), branch);
+      case DICT -> keywords(node.children());
+      case ATTRIBUTE -> builtins.attribute(eval(node.child(0)), node.text());
+      case SUBSCRIPT -> builtins.index(eval(node.child(0)), eval(node.child(1)));
       case OPERATOR ->
-          builtins.operator(node.text(), node.parts().stream().map(this::eval).toList());
-      case CHOICE ->
-          eval(node.part(1))
+          builtins.operator(node.text(), node.children().stream().map(this::eval).toList());
+      case CONDITIONAL ->
+          eval(node.child(1))
               .truth()
-              .map(truth -> eval(node.part(truth ? 0 : 2)))
-              .orElseGet(() -> Value.either(eval(node.part(0)), eval(node.part(2))));
+              .map(truth -> eval(node.child(truth ? 0 : 2)))
+              .orElseGet(() -> Value.either(eval(node.child(0)), eval(node.child(2))));
       case ASSIGN -> assignment(node);
       case COMPREHENSION -> {
         Value made =
-            node.part(0).kind() == Kind.PAIR
+            node.child(0).kind() == Kind.PAIR
                 ? keywords(List.of())
                 : new Items(new ArrayList<>(), branch);
         Object outer = branch;
@@ -259,7 +259,7 @@ final class SetupScript {
       case CALL -> call(node);
       default ->
           new Unknown(
-              node.parts().stream()
+              node.children().stream()
                   .filter(_ -> !node.text().equals("lambda"))
                   .map(this::eval)
                   .toList());
@@ -271,25 +271,25 @@ final class SetupScript {
   }
 
   private Value assignment(PythonAstNode node) {
-    Value value = eval(node.parts().getLast());
+    Value value = eval(node.children().getLast());
     if (node.text().isEmpty()) {
-      node.parts().subList(0, node.parts().size() - 1).forEach(target -> assign(target, value));
+      node.children().subList(0, node.children().size() - 1).forEach(target -> assign(target, value));
       return value;
     }
-    Value old = eval(node.part(0));
+    Value old = eval(node.child(0));
     if (node.text().equals("+") && old.options().stream().anyMatch(Items.class::isInstance)) {
       builtins.method(old, "extend", List.of(value), keywords(List.of()));
     } else {
-      assign(node.part(0), builtins.operator(node.text(), List.of(old, value)));
+      assign(node.child(0), builtins.operator(node.text(), List.of(old, value)));
     }
     return value;
   }
 
   private Flow comprehend(PythonAstNode node, int clause, Value made) {
-    PythonAstNode element = node.part(0);
-    if (clause == node.parts().size()) {
+    PythonAstNode element = node.child(0);
+    if (clause == node.children().size()) {
       if (element.kind() == Kind.PAIR) {
-        builtins.set(made, eval(element.part(0)), eval(element.part(1)));
+        builtins.set(made, eval(element.child(0)), eval(element.child(1)));
       } else {
         builtins.method(made, "append", List.of(eval(element)), keywords(List.of()));
       }
@@ -298,9 +298,9 @@ final class SetupScript {
     depth++;
     Supplier<Flow> rest = () -> comprehend(node, clause + 1, made);
     Flow flow =
-        node.part(clause).kind() == Kind.FOR
-            ? loop(node.part(clause), rest)
-            : eval(node.part(clause))
+        node.child(clause).kind() == Kind.FOR
+            ? loop(node.child(clause), rest)
+            : eval(node.child(clause))
                 .truth()
                 .map(truth -> truth ? rest.get() : Flow.NEXT)
                 .orElseGet(() -> either(List.of(rest, () -> Flow.NEXT)));
@@ -314,7 +314,7 @@ final class SetupScript {
       if (part.kind() != Kind.UNPACK && part.kind() != Kind.KEYWORD) {
         values.add(eval(part));
       } else if (part.text().equals("*")) {
-        values.addAll(builtins.items(eval(part.part(0))));
+        values.addAll(builtins.items(eval(part.child(0))));
       }
     }
     return values;
@@ -324,21 +324,21 @@ final class SetupScript {
     Mapping made = new Mapping(new LinkedHashMap<>(), new ArrayList<>(), branch);
     for (PythonAstNode part : parts) {
       if (part.kind() == Kind.KEYWORD) {
-        made.entries().put(part.text(), eval(part.part(0)));
+        made.entries().put(part.text(), eval(part.child(0)));
       } else if (part.kind() == Kind.PAIR) {
-        builtins.set(made, eval(part.part(0)), eval(part.part(1)));
+        builtins.set(made, eval(part.child(0)), eval(part.child(1)));
       } else if (part.kind() == Kind.UNPACK && part.text().equals("**")) {
-        builtins.update(made, eval(part.part(0)));
+        builtins.update(made, eval(part.child(0)));
       }
     }
     return made;
   }
 
   private Value call(PythonAstNode node) {
-    PythonAstNode callee = node.part(0);
+    PythonAstNode callee = node.child(0);
     boolean method = callee.kind() == Kind.ATTRIBUTE;
-    Value owner = eval(method ? callee.part(0) : callee);
-    List<PythonAstNode> parts = node.parts().subList(1, node.parts().size());
+    Value owner = eval(method ? callee.child(0) : callee);
+    List<PythonAstNode> parts = node.children().subList(1, node.children().size());
     List<Value> arguments = arguments(parts);
     Mapping keywords = keywords(parts);
     if (method && owner.options().stream().noneMatch(Symbol.class::isInstance)) {
@@ -369,10 +369,10 @@ final class SetupScript {
     Map<String, Value> own = new HashMap<>(running.isEmpty() ? Map.of() : scope);
     spend(own.size() / 20);
     Deque<Value> rest = new ArrayDeque<>(arguments);
-    for (PythonAstNode parameter : definition.part(0).parts()) {
+    for (PythonAstNode parameter : definition.child(0).children()) {
       PythonAstNode name =
           parameter.kind() == Kind.UNPACK || parameter.kind() == Kind.PAIR
-              ? parameter.part(0)
+              ? parameter.child(0)
               : parameter;
       if (parameter.kind() == Kind.UNPACK) {
         own.put(name.text(), parameter.text().equals("*") ? Value.list(rest.stream()) : keywords);
@@ -384,7 +384,7 @@ final class SetupScript {
             name.text(),
             keywords.entries().containsKey(name.text())
                 ? keywords.get(name.text())
-                : parameter.kind() == Kind.KEYWORD ? eval(parameter.part(0)) : Constants.UNKNOWN);
+                : parameter.kind() == Kind.KEYWORD ? eval(parameter.child(0)) : Constants.UNKNOWN);
       }
     }
     Map<String, Value> outerScope = scope;
@@ -393,9 +393,9 @@ final class SetupScript {
     scope = own;
     returned = Constants.ABSENT;
     running.add(definition);
-    Flow flow = run(definition.part(1));
+    Flow flow = run(definition.child(1));
     running.remove(definition);
-    List<PythonAstNode> body = definition.all();
+    List<PythonAstNode> body = definition.walk();
     spend(body.size() / 20);
     Value result =
         flow == Flow.RETURN
@@ -408,7 +408,7 @@ final class SetupScript {
     branch = outerBranch;
     body.stream()
         .filter(part -> part.kind() == Kind.OTHER && part.text().equals("global"))
-        .flatMap(part -> part.all().stream())
+        .flatMap(part -> part.walk().stream())
         .filter(name -> own.containsKey(name.text()))
         .forEach(name ->
             globals.merge(

@@ -54,7 +54,7 @@ final class Setuptools implements Backend {
     versionFiles(build, options);
     options.script.filter(_ -> custom).ifPresent(script -> startFiles(build, script));
     Stream.concat(
-            build.pyproject().at("tool.setuptools.dynamic.version").textIfAny("attr").stream(),
+            build.pyproject().tableAt("tool.setuptools.dynamic.version").optionalString("attr").stream(),
             options
                 .config
                 .option("metadata", "version")
@@ -80,7 +80,7 @@ final class Setuptools implements Backend {
     }
     // The script may write the file itself, or have setuptools-scm write it.
     options.script.stream()
-        .flatMap(script -> script.all().stream())
+        .flatMap(script -> script.walk().stream())
         .filter(node ->
             node.kind() == PythonAstNode.Kind.STRING && node.text().matches("(?i)[\\w./-]*version[\\w.-]*"))
         .forEach(node -> files.add(FilePaths.normal(node.text())));
@@ -89,9 +89,9 @@ final class Setuptools implements Backend {
   /// A command of the project's own may install a `.pth` file that it names, or spell one out.
   private static void startFiles(Build build, PythonAstNode script) {
     for (PythonAstNode command :
-        script.all().stream().filter(node -> node.kind() == PythonAstNode.Kind.CLASS).toList()) {
+        script.walk().stream().filter(node -> node.kind() == PythonAstNode.Kind.CLASS).toList()) {
       Map<String, String> constants = new HashMap<>();
-      for (PythonAstNode node : command.all()) {
+      for (PythonAstNode node : command.walk()) {
         build.folder().spend(50);
         if (node.kind() == PythonAstNode.Kind.STRING && FileRole.isSiteFile(node.text())) {
           Stream.of(node.text(), "src/" + node.text())
@@ -100,11 +100,11 @@ final class Setuptools implements Backend {
                   build
                       .plan()
                       .install(FilePaths.name(path), FilePaths.normal(path), Plan.Need.OPTIONAL));
-        } else if (node.kind() == PythonAstNode.Kind.ASSIGN && node.part(0).text().startsWith("_pth_")) {
-          node.all().stream()
+        } else if (node.kind() == PythonAstNode.Kind.ASSIGN && node.child(0).text().startsWith("_pth_")) {
+          node.walk().stream()
               .filter(part -> part.kind() == PythonAstNode.Kind.STRING)
               .findFirst()
-              .ifPresent(text -> constants.put(node.part(0).text(), text.text()));
+              .ifPresent(text -> constants.put(node.child(0).text(), text.text()));
         }
       }
       if (constants.containsKey("_pth_name")) {

@@ -15,18 +15,18 @@ record SetuptoolsExtensions(Build build, SetupOptions options) {
     Values values = new Values(build.folder());
     build
         .pyproject()
-        .at("tool.setuptools")
+        .tableAt("tool.setuptools")
         .tables("ext-modules")
-        .forEach(module -> compiled.modules.add(module.text("name").replace('.', '/')));
-    TomlTableReader rust = build.pyproject().at("tool.setuptools-rust");
+        .forEach(module -> compiled.modules.add(module.string("name").replace('.', '/')));
+    TomlTableReader rust = build.pyproject().tableAt("tool.setuptools-rust");
     compiled.unnamed =
         rust.has("ext-modules")
             || rust.has("bins")
             || Stream.of("cffi_modules", "rust_extensions", "libraries", "milksnake_tasks")
                 .anyMatch(options::names);
     rust.tables("bins").stream()
-        .filter(program -> program.isText("target"))
-        .forEach(program -> compiled.programs.add(program.text("target")));
+        .filter(program -> program.isString("target"))
+        .forEach(program -> compiled.programs.add(program.string("target")));
     String outer = options.get("ext_package").asText().map(name -> name + ".").orElse("");
     Value modules = options.get("ext_modules");
     compiled.unnamed |= options.names("ext_modules") && values.leaves(modules).open();

@@ -190,7 +190,7 @@ final class SetuptoolsFiles {
     boolean replaced =
         ownCommands
             && options.script.stream()
-                .flatMap(script -> script.all().stream())
+                .flatMap(script -> script.walk().stream())
                 .anyMatch(node ->
                     node.kind() == PythonAstNode.Kind.ATTRIBUTE && node.text().equals("package_data"));
     packages.forEach((source, name) -> {
@@ -281,8 +281,8 @@ final class SetuptoolsFiles {
     String name =
         build
             .pyproject()
-            .at("project")
-            .textIfAny("name")
+            .tableAt("project")
+            .optionalString("name")
             .or(() -> options.get("name").asText())
             .map(text -> text.replaceAll("[^A-Za-z0-9.]+", "_") + ".egg-info")
             .orElse("");

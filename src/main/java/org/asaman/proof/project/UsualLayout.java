@@ -27,7 +27,7 @@ final class UsualLayout {
     String project = folder.release.name().value() + "-";
     Predicate<String> own =
         path ->
-            project.startsWith(ProjectName.normalise(FilePaths.topName(FilePaths.name(path))) + "-")
+            project.startsWith(ProjectName.normalize(FilePaths.topName(FilePaths.name(path))) + "-")
                 && !roots.contains(path);
     Predicate<String> importable = path -> path.contains("/") || folder.has(path + "/__init__.py");
     for (Predicate<String> wanted : List.of(own, importable)) {

@@ -9,21 +9,21 @@ import org.asaman.formats.toml.TomlTableReader;
 final class UvBuild implements Backend {
   @Override
   public Metadata read(Build build) {
-    TomlTableReader settings = build.pyproject().at("tool.uv.build-backend");
+    TomlTableReader settings = build.pyproject().tableAt("tool.uv.build-backend");
     boolean defaults = !settings.has("default-excludes") || settings.isTrue("default-excludes");
     List<Glob> excluded =
         Stream.of(
                 defaults ? List.of("__pycache__", "*.pyc", "*.pyo") : List.<String>of(),
-                settings.texts("wheel-exclude"),
-                settings.texts("source-exclude"))
+                settings.strings("wheel-exclude"),
+                settings.strings("source-exclude"))
             .flatMap(List::stream)
             .map(text -> build.folder().pattern(text.startsWith("/") ? text : "**/" + text))
             .toList();
     Predicate<String> wanted = path -> excluded.stream().noneMatch(glob -> glob.covers(path));
-    String root = settings.textIfAny("module-root").orElse("src");
+    String root = settings.optionalString("module-root").orElse("src");
     List<String> modules =
         settings.has("module-name")
-            ? settings.textOrTexts("module-name")
+            ? settings.stringOrStrings("module-name")
             : List.of(
                 settings.isTrue("namespace")
                     ? build.moduleName()
@@ -31,7 +31,7 @@ final class UvBuild implements Backend {
     modules.stream()
         .map(name -> name.replace('.', '/'))
         .forEach(path -> build.copy(root + "/" + path, path, wanted));
-    settings.at("data").pairs().forEach((kind, from) -> build.copy(from, ".data/" + kind, wanted));
+    settings.tableAt("data").toStringMap().forEach((kind, from) -> build.copy(from, ".data/" + kind, wanted));
     return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
   }
 }

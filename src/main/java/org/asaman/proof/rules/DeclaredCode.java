@@ -67,7 +67,7 @@ public final class DeclaredCode implements FileRule {
       String name = FilePaths.topName(FilePaths.name(path));
       return compiled.hasProgram(name)
           || (compiled.isUnnamed()
-              && (ProjectName.normalise(name).startsWith(sides.release().name().value())
+              && (ProjectName.normalize(name).startsWith(sides.release().name().value())
                   || sides.project().code().mentions(name)
                   || sides.project().uses("meson-python", "scikit-build-core")));
     }
@@ -90,7 +90,7 @@ public final class DeclaredCode implements FileRule {
   public static boolean isLibrary(Release release, String path) {
     String folder = FilePaths.folder(path);
     return folder.matches("[^/]+\\.(dy)?libs/")
-        && ProjectName.normalise(folder.substring(0, folder.lastIndexOf('.')))
+        && ProjectName.normalize(folder.substring(0, folder.lastIndexOf('.')))
             .equals(release.name().value());
   }
 

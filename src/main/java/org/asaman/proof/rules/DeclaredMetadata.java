@@ -95,7 +95,7 @@ final class DeclaredMetadata {
           if (!found.readings().stream()
                   .allMatch(
                       reading -> reading.names().equals(Set.of(sides.release().name().value())))
-              || !MetadataHeaders.parse(content).all("Version").stream()
+              || !MetadataHeaders.parse(content).values("Version").stream()
                   .map(Version::tryParse)
                   .toList()
                   .equals(List.of(Optional.of(sides.release().version())))) {
@@ -138,9 +138,9 @@ final class DeclaredMetadata {
     // pip ignores the requirements of an extra that is not declared.
     Stream<String> extras =
         Stream.concat(
-                sides.generated.get().pkgInfo().all("Provides-Extra").stream(),
-                sides.project().pyproject().at("project.optional-dependencies").keys().stream())
-            .map(ProjectName::normalise)
+                sides.generated.get().pkgInfo().values("Provides-Extra").stream(),
+                sides.project().pyproject().tableAt("project.optional-dependencies").keys().stream())
+            .map(ProjectName::normalize)
             .distinct()
             .filter(extra -> !reading.extras().contains(extra))
             .filter(

@@ -83,8 +83,8 @@ final class FilledTemplate implements FileRule {
       return false;
     }
     try {
-      List<PythonToken> expected = PythonTokenizer.of(template);
-      Iterator<PythonToken> found = PythonTokenizer.of(text).iterator();
+      List<PythonToken> expected = PythonTokenizer.tokenize(template);
+      Iterator<PythonToken> found = PythonTokenizer.tokenize(text).iterator();
       int at = 0;
       while (at < expected.size() && found.hasNext()) {
         PythonToken token = expected.get(at);

@@ -39,7 +39,7 @@ final class GeneratedSetup implements FileRule {
     String text = sides.found.text(path);
     return PythonParser.parse(text)
         .filter(_ -> !text.replace("\r\n", "\n").contains("\r"))
-        .flatMap(script -> arguments(script.parts()))
+        .flatMap(script -> arguments(script.children()))
         .filter(arguments ->
             arguments.entrySet().stream()
                 .allMatch(argument -> isDeclared(sides, argument.getKey(), argument.getValue())))
@@ -50,7 +50,7 @@ final class GeneratedSetup implements FileRule {
   private static Optional<Map<String, PythonAstNode>> arguments(List<PythonAstNode> statements) {
     if (statements.size() < 2
         || statements.getFirst().kind() != Kind.IMPORT
-        || !(statements.getFirst().text() + " " + statements.getFirst().part(0).text())
+        || !(statements.getFirst().text() + " " + statements.getFirst().child(0).text())
             .matches("setup (setuptools|distutils\\.core)\\.setup")) {
       return Optional.empty();
     }
@@ -58,38 +58,38 @@ final class GeneratedSetup implements FileRule {
     for (PythonAstNode statement : statements.subList(1, statements.size() - 1)) {
       if (statement.kind() != Kind.ASSIGN
           || !statement.text().isEmpty()
-          || statement.parts().size() != 2
-          || statement.part(0).kind() != Kind.NAME
-          || !statement.part(1).all().stream()
+          || statement.children().size() != 2
+          || statement.child(0).kind() != Kind.NAME
+          || !statement.child(1).walk().stream()
               .allMatch(node -> CONSTANT.contains(node.kind()) || node.kind() == Kind.NAME)
-          || statement.part(0).text().equals("setup")
-          || names.put(statement.part(0).text(), statement.part(1)) != null) {
+          || statement.child(0).text().equals("setup")
+          || names.put(statement.child(0).text(), statement.child(1)) != null) {
         return Optional.empty();
       }
     }
     PythonAstNode call = statements.getLast();
     if (call.kind() != Kind.CALL
-        || call.part(0).kind() != Kind.NAME
-        || !call.part(0).text().equals("setup")) {
+        || call.child(0).kind() != Kind.NAME
+        || !call.child(0).text().equals("setup")) {
       return Optional.empty();
     }
     UnaryOperator<PythonAstNode> value =
         node -> node.kind() == Kind.NAME ? names.getOrDefault(node.text(), node) : node;
     Map<String, PythonAstNode> arguments = new HashMap<>();
-    for (PythonAstNode argument : call.parts().subList(1, call.parts().size())) {
+    for (PythonAstNode argument : call.children().subList(1, call.children().size())) {
       if (argument.kind() == Kind.KEYWORD) {
-        arguments.put(argument.text(), value.apply(argument.part(0)));
+        arguments.put(argument.text(), value.apply(argument.child(0)));
       } else if (argument.kind() == Kind.UNPACK
-          && call.parts().size() == 2
-          && argument.part(0).kind() == Kind.NAME
-          && value.apply(argument.part(0)).kind() == Kind.DICT) {
+          && call.children().size() == 2
+          && argument.child(0).kind() == Kind.NAME
+          && value.apply(argument.child(0)).kind() == Kind.DICT) {
         value
-            .apply(argument.part(0))
-            .parts()
+            .apply(argument.child(0))
+            .children()
             .forEach(pair ->
                 arguments.put(
-                    pair.part(0).kind() == Kind.STRING ? pair.part(0).text() : "",
-                    value.apply(pair.part(1))));
+                    pair.child(0).kind() == Kind.STRING ? pair.child(0).text() : "",
+                    value.apply(pair.child(1))));
       } else {
         return Optional.empty();
       }
@@ -100,16 +100,16 @@ final class GeneratedSetup implements FileRule {
   /// Whoever runs the script by hand must get nothing that the commit does not declare.
   private static boolean isDeclared(Sides sides, String key, PythonAstNode value) {
     if (!KEYS.matcher(key).matches()
-        || !(value.all().stream().allMatch(node -> CONSTANT.contains(node.kind()))
+        || !(value.walk().stream().allMatch(node -> CONSTANT.contains(node.kind()))
             || (value.kind() == Kind.NAME && value.text().equals("None")))) {
       return false;
     }
     Metadata declared = sides.project().metadata();
     Stream<String> strings =
         (value.kind() == Kind.DICT && !key.equals("install_requires")
-                ? value.parts().stream().map(pair -> pair.part(1))
+                ? value.children().stream().map(pair -> pair.child(1))
                 : Stream.of(value))
-            .flatMap(node -> node.all().stream())
+            .flatMap(node -> node.walk().stream())
             .filter(node -> node.kind() == Kind.STRING)
             .map(PythonAstNode::text);
     return switch (key) {

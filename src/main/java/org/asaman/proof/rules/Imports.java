@@ -77,7 +77,7 @@ final class Imports {
       String text = modules.text(path);
       if (text.contains(word)) {
         try {
-          names(PythonTokenizer.of(text), word).stream()
+          names(PythonTokenizer.tokenize(text), word).stream()
               .filter(name -> name.contains(word))
               .forEach(found::add);
         } catch (IllegalArgumentException _) {
@@ -98,7 +98,7 @@ final class Imports {
       PythonToken token = tokens.get(i);
       boolean ends = token.kind() == PythonToken.Kind.NEWLINE || token.is(";");
       if (token.is("import") || token.is("from")) {
-        from = name.toString().contains(word) ? PrintableText.cut(name.toString(), 300) + "." : "";
+        from = name.toString().contains(word) ? PrintableText.truncate(name.toString(), 300) + "." : "";
         importing = token.is("import");
         name.setLength(0);
       } else if (ends || token.is(",") || token.is("as")) {

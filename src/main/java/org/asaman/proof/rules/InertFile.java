@@ -37,7 +37,7 @@ public final class InertFile {
           && isText(sides, path)
           && !sides.isInstalled(path)
           && !sides.project().code().mayUse(path)
-          && sides.project().pyproject().at("project").isText("readme");
+          && sides.project().pyproject().tableAt("project").isString("readme");
     }
     String info = InfoFiles.name(sides, path);
     if (sides.link != Link.SOURCE && !info.isEmpty()) {

@@ -67,7 +67,7 @@ final class InfoFiles {
             && wheel.paths().stream()
                 .anyMatch(file -> file.matches("(?s)[^/]+\\.data/(pure|plat)lib/.*"));
     Function<byte[], List<String>> root =
-        content -> MetadataHeaders.parse(content).all("Root-Is-Purelib");
+        content -> MetadataHeaders.parse(content).values("Root-Is-Purelib");
     return sides.foundIs(
             path, content -> Content.text(content).lines().allMatch(WHEEL_FIELD.asMatchPredicate()))
         && (!split

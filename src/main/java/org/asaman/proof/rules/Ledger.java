@@ -214,6 +214,6 @@ public final class Ledger {
   }
 
   public static String shown(String fact) {
-    return PrintableText.of(PrintableText.cut(fact.strip(), MOST_FACT));
+    return PrintableText.escape(PrintableText.truncate(fact.strip(), MOST_FACT));
   }
 }

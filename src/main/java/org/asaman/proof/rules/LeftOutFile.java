@@ -29,7 +29,7 @@ final class LeftOutFile {
     }
     try {
       List<String> words =
-          PythonTokenizer.of(sides.expected.text(path)).stream()
+          PythonTokenizer.tokenize(sides.expected.text(path)).stream()
               .dropWhile(token -> token.kind() == PythonToken.Kind.STRING)
               .map(token ->
                   token.kind() == PythonToken.Kind.STRING ? "'" + token.text() + "'" : token.text())

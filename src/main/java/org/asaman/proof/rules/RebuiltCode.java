@@ -22,7 +22,7 @@ public final class RebuiltCode {
     }
     List<String> tags =
         MetadataHeaders.parse(sides.found.text(WheelTree.INFO + "WHEEL").getBytes(UTF_8))
-            .all("Tag");
+            .values("Tag");
     return !tags.isEmpty()
         && tags.stream().allMatch(tag -> tag.endsWith("-none-any"))
         && sides.found.paths().stream()

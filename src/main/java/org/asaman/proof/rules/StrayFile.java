@@ -48,8 +48,8 @@ final class StrayFile implements FileRule {
     }
     boolean text = sides.foundIs(path, Content::isPlainText);
     boolean described =
-        project.pyproject().at("project").isText("readme")
-            && FilePaths.normal(project.pyproject().at("project").text("readme")).equals(path);
+        project.pyproject().tableAt("project").isString("readme")
+            && FilePaths.normal(project.pyproject().tableAt("project").string("readme")).equals(path);
     if (!sides.isAdded(path)
         && (described
             || !text

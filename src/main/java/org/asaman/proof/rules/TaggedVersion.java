@@ -40,7 +40,7 @@ public final class TaggedVersion implements FileRule {
     return project.files() instanceof CommitFiles commit
         && commit.commit().tag().isPresent()
         && (commit.folder().isEmpty()
-            || ProjectName.normalise(commit.commit().tag().orElseThrow())
+            || ProjectName.normalize(commit.commit().tag().orElseThrow())
                 .matches(Pattern.quote(project.release().name().value()) + "\\W+v?\\d.*")
             || NOTHING.matcher(stated).matches()
             || FIRST.matcher(stated).matches());

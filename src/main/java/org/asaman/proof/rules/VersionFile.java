@@ -113,7 +113,7 @@ final class VersionFile implements FileRule {
             .map(line -> line.substring(line.indexOf('#')));
     Stream<String> docstrings =
         PythonParser.parse(text).stream()
-            .flatMap(script -> script.parts().stream())
+            .flatMap(script -> script.children().stream())
             .filter(statement -> statement.kind() == PythonAstNode.Kind.STRING)
             .map(PythonAstNode::text);
     return Stream.concat(comments, docstrings)

@@ -91,7 +91,7 @@ final class VersionModule implements FileRule {
         && sides.project().plan().isOpen()
         && sides.project().code().names(FilePaths.name(path))
         && found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate())
-        && old.get().parts().stream().noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
+        && old.get().children().stream().noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
         && sides.imports.get().takenFrom(path).stream()
             .filter(name -> !found.containsKey(name))
             .noneMatch(bound(old.get())::contains);
@@ -100,12 +100,12 @@ final class VersionModule implements FileRule {
   /// The names that a module sets, and `*`.
   private static Set<String> bound(PythonAstNode script) {
     Set<String> names = new HashSet<>(Set.of("*"));
-    for (PythonAstNode node : script.all()) {
+    for (PythonAstNode node : script.walk()) {
       switch (node.kind()) {
         case ASSIGN ->
-            node.parts()
-                .subList(0, node.parts().size() - 1)
-                .forEach(target -> target.all().forEach(part -> names.add(part.text())));
+            node.children()
+                .subList(0, node.children().size() - 1)
+                .forEach(target -> target.walk().forEach(part -> names.add(part.text())));
         case IMPORT, FUNCTION, CLASS -> names.add(node.text());
         default -> {}
       }
@@ -132,42 +132,42 @@ final class VersionModule implements FileRule {
             .toList();
     return stated.equals(List.of(Optional.of(version)))
         && names.values().stream()
-            .flatMap(value -> value.all().stream())
+            .flatMap(value -> value.walk().stream())
             .allMatch(node -> PLAIN.matcher(node.text()).matches());
   }
 
   /// The value of each name; empty if the module does anything else.
   private static Optional<Map<String, PythonAstNode>> literals(PythonAstNode script) {
     Map<String, PythonAstNode> names = new HashMap<>();
-    for (PythonAstNode statement : script.parts()) {
+    for (PythonAstNode statement : script.children()) {
       if (statement.kind() == PythonAstNode.Kind.STRING) {
         continue;
       }
       if (statement.kind() == PythonAstNode.Kind.IMPORT
           && statement
-              .part(0)
+              .child(0)
               .text()
               .matches("__future__\\.annotations|typing\\.(Final|Tuple|Optional|Union)")
-          && statement.part(0).text().endsWith("." + statement.text())
+          && statement.child(0).text().endsWith("." + statement.text())
           && !names.containsKey(statement.text())) {
         continue;
       }
       if (statement.kind() != PythonAstNode.Kind.ASSIGN || !statement.text().isEmpty()) {
         return Optional.empty();
       }
-      PythonAstNode last = statement.parts().getLast();
+      PythonAstNode last = statement.children().getLast();
       PythonAstNode value = last.kind() == PythonAstNode.Kind.NAME ? names.getOrDefault(last.text(), last) : last;
-      for (PythonAstNode target : statement.parts().subList(0, statement.parts().size() - 1)) {
+      for (PythonAstNode target : statement.children().subList(0, statement.children().size() - 1)) {
         // Python evaluates an annotation too.
         PythonAstNode name =
             target.kind() == PythonAstNode.Kind.BLOCK
-                    && target.part(1).all().stream().allMatch(VersionModule::isOfType)
-                ? target.part(0)
+                    && target.child(1).walk().stream().allMatch(VersionModule::isOfType)
+                ? target.child(0)
                 : target;
         if (name.kind() != PythonAstNode.Kind.NAME
             || !name.text().matches("\\w+")
             || READ_BY_PYTHON.matcher(name.text()).matches()
-            || !value.all().stream().allMatch(VersionModule::isLiteral)) {
+            || !value.walk().stream().allMatch(VersionModule::isLiteral)) {
           return Optional.empty();
         }
         names.put(name.text(), value);
@@ -178,7 +178,7 @@ final class VersionModule implements FileRule {
 
   private static boolean isOfType(PythonAstNode node) {
     return switch (node.kind()) {
-      case INDEX, LIST -> true;
+      case SUBSCRIPT, LIST -> true;
       case OPERATOR -> node.text().equals("|");
       case NAME -> node.text().matches("str|int|bool|tuple|None|Final|Tuple|Optional|Union");
       default -> false;

@@ -315,7 +315,7 @@ public record Rebuilder(
 
     private void phase(String name) {
       listener.onEvent(
-          new ProgressEvent.Phase(release.subject(), ready.source().isFolder() ? "sdist: " + name : name));
+          new ProgressEvent.Phase(release.displayName(), ready.source().isFolder() ? "sdist: " + name : name));
     }
   }
 }

@@ -58,7 +58,7 @@ public final class FolderTree implements FileTree {
             }
             boolean regular = attributes.isRegularFile() || (trusted && Files.isRegularFile(file));
             entries.put(
-                PortablePath.between(top, file),
+                PortablePath.relativize(top, file),
                 new Entry(file, regular, !regular && attributes.isSymbolicLink()));
             return FileVisitResult.CONTINUE;
           }

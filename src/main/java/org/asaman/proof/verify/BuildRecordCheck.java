@@ -121,7 +121,7 @@ record BuildRecordCheck(
                     expected.findOverriddenSettings(inputs).stream())
                 .toList())
         .map(problem -> {
-          String what = problem.what() + ": " + ProblemFormatter.some(problem.differences(), MOST_SHOWN);
+          String what = problem.message() + ": " + ProblemFormatter.abbreviateList(problem.differences(), MOST_SHOWN);
           if (!pinned && wheel.explicitlyNamed()) {
             throw AsamanException.badFile(wheel.wheel(), what, problem.hint());
           }
@@ -231,7 +231,7 @@ record BuildRecordCheck(
         verdict
             .problem()
             .map(problem ->
-                ProblemFormatter.lines(problem instanceof Problem.Located at ? at.problem() : problem))
+                ProblemFormatter.lines(problem instanceof Problem.AtLine at ? at.problem() : problem))
             .orElseGet(() ->
                 verdict.causes().stream()
                     .map(cause ->
@@ -277,11 +277,11 @@ record BuildRecordCheck(
 
   private static Cause cause(Problem problem) {
     return switch (problem) {
-      case Problem.Located located -> cause(located.problem());
-      case Problem.ForBuild tool -> cause(tool.problem());
-      case Problem.BadPin _, Problem.StaleLock _, Problem.HashMismatch _ -> Cause.OTHER_INPUTS;
+      case Problem.AtLine located -> cause(located.problem());
+      case Problem.BuildDependencyFailed tool -> cause(tool.problem());
+      case Problem.InvalidPin _, Problem.StaleLock _, Problem.HashMismatch _ -> Cause.OTHER_INPUTS;
       case Problem.NotFound _ -> Cause.NOT_IN_INDEX;
-      default -> problem.mayPass() ? Cause.NO_ANSWER : Cause.BUILD_FAILS;
+      default -> problem.isTransient() ? Cause.NO_ANSWER : Cause.BUILD_FAILS;
     };
   }
 

@@ -128,7 +128,7 @@ record InstalledCheck(
     for (Release seed : seeds.keySet()) {
       List<Finding> findings = comparison.findings(Optional.of(seed));
       if (findings.isEmpty()) {
-        leftOut.accept(new Coverage.LeftOut(Coverage.Reason.SEED, seed.subject()));
+        leftOut.accept(new Coverage.LeftOut(Coverage.Reason.SEED, seed.displayName()));
       } else {
         results.add(changed(VerificationResult.unknown(Artifact.of(seed), ""), findings));
       }
@@ -186,7 +186,7 @@ record InstalledCheck(
         ofBuild.or(
             one -> one.member().startsWith("../") && installed.get().contains(one.member())));
     String files =
-        ProblemFormatter.some(changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
+        ProblemFormatter.abbreviateList(changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
     return VerificationResult.unknown(
             wheel.artifact(),
             "is installed from another wheel than the published one (see "

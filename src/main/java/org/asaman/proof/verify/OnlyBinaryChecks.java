@@ -67,7 +67,7 @@ final class OnlyBinaryChecks {
                 wheel instanceof Original.Published published
                     && published.filename().equals(fileName))
             .findFirst()
-            .flatMap(wheel -> ExceptionTranslator.get(() -> index.find(wheel).sdist()))
+            .flatMap(wheel -> ExceptionTranslator.tryGet(() -> index.find(wheel).sdist()))
             .flatMap(ShippedWheel::listed);
     return result.with(
         result.attempt().with(InputsUsed.ofPublished(InputsUsed.Kind.PUBLISHED, sdist)));

@@ -78,7 +78,7 @@ final class OwnWheelsCheck {
                         release, VerificationResult.unknown(Artifact.of(release), "")),
                     findings));
           } else if (!results.containsKey(release)) {
-            leftOut.add(new Coverage.LeftOut(Coverage.Reason.SEED, release.subject()));
+            leftOut.add(new Coverage.LeftOut(Coverage.Reason.SEED, release.displayName()));
           }
         });
     leftOut.addAll(comparison.unchecked());
@@ -103,7 +103,7 @@ final class OwnWheelsCheck {
   private void identify(Release release) {
     boolean built = !folder.versions(release.name()).isEmpty();
     if (environment.ownReleases().contains(release)) {
-      leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, release.subject()));
+      leftOut.add(new Coverage.LeftOut(Coverage.Reason.OWN_PROJECT, release.displayName()));
     } else if (new SeedWheels(check).isSeed(release)
         && !(built && lock.map(one -> one.names(release.name())).orElse(true))) {
       identifySeed(release);
@@ -148,7 +148,7 @@ final class OwnWheelsCheck {
   }
 
   private void failAsUnlocked(Release release, LockedPackages locked) {
-    String files = ProblemFormatter.some(locked.files().stream().map(Path::toString).toList(), 3);
+    String files = ProblemFormatter.abbreviateList(locked.files().stream().map(Path::toString).toList(), 3);
     List<String> pins = locked.pins(release.name()).stream().map(String::valueOf).toList();
     fail(
         release,
@@ -156,7 +156,7 @@ final class OwnWheelsCheck {
         pins.isEmpty()
             ? "is installed, but is not in " + files + "; uninstall it, or add it there"
             : "is installed, but is locked at %s in %s; run asaman sync, or install again as asaman build says"
-                .formatted(ProblemFormatter.some(pins, 3), files));
+                .formatted(ProblemFormatter.abbreviateList(pins, 3), files));
   }
 
   private void identifyAmongOurs(Release release) {
@@ -198,12 +198,12 @@ final class OwnWheelsCheck {
     List<String> unused =
         folder.byRelease().keySet().stream()
             .filter(release -> !installed.contains(release.name()))
-            .map(Release::subject)
+            .map(Release::displayName)
             .toList();
     if (!unused.isEmpty()) {
       check
           .listener()
-          .note("in " + folder.location() + ", and not installed: " + ProblemFormatter.some(unused, 10));
+          .note("in " + folder.location() + ", and not installed: " + ProblemFormatter.abbreviateList(unused, 10));
     }
   }
 

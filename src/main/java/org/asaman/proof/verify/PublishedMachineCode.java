@@ -104,7 +104,7 @@ record PublishedMachineCode(ProjectName project, Set<String> files) {
   /// program or module with the project's name, or a private module such as `_cffi_backend`.
   private boolean isBesidePackage(String path, Set<String> packages) {
     String name = FilePaths.topName(path.replaceFirst("^[^/]+\\.data/scripts/", ""));
-    boolean hasProjectName = (ProjectName.normalise(name) + "-").startsWith(project.value() + "-");
+    boolean hasProjectName = (ProjectName.normalize(name) + "-").startsWith(project.value() + "-");
     if (path.matches("[^/]+\\.(libs|dylibs|data/scripts)/[^/]+")) {
       return hasProjectName || packages.contains(name + "/");
     }

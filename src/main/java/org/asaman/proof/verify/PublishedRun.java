@@ -1,6 +1,6 @@
 package org.asaman.proof.verify;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -112,7 +112,7 @@ final class PublishedRun {
         .filter(ReleasePlan::isEmpty)
         .forEach(plan ->
             listener.onEvent(
-                new ProgressEvent.Finished(plan.release().subject(), ProgressEvent.Outcome.CACHED, "unchanged")));
+                new ProgressEvent.Finished(plan.release().displayName(), ProgressEvent.Outcome.CACHED, "unchanged")));
     plans.removeIf(ReleasePlan::isEmpty);
     List<VerificationResult> results =
         new ArrayList<>(withNews(plans, checks.run(plans, this::depth, listener)));
@@ -125,7 +125,7 @@ final class PublishedRun {
           .forEach(seed ->
               listener.onEvent(
                   new ProgressEvent.Finished(
-                      seed.subject(), ProgressEvent.Outcome.CACHED, "came with your Python")));
+                      seed.displayName(), ProgressEvent.Outcome.CACHED, "came with your Python")));
       List<ReleasePlan> own =
           ParallelTasks.mapIo(
               environment.fromIndex().stream().filter(one -> !seeds.containsKey(one)).toList(),
@@ -217,7 +217,7 @@ final class PublishedRun {
       return all.getFirst();
     }
     VirtualEnvironment first = environments.getFirst();
-    refuseIf(
+    throwUsageIf(
         environments.stream().anyMatch(other -> !other.python().equals(first.python())),
         "the virtual environments are of different Pythons",
         "verify them one by one");

@@ -187,7 +187,7 @@ final class QuickCheck {
     VerificationResult result =
         VerificationResult.of(artifact, failure.outcome()).with(failure.publication());
     try {
-      return original instanceof Original.OnDisk wheel && !problem.mayPass()
+      return original instanceof Original.OnDisk wheel && !problem.isTransient()
           ? ifPublished(result, hosted.sha256(wheel))
           : result;
     } catch (AsamanException _) {

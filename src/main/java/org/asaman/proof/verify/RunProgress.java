@@ -49,6 +49,6 @@ record RunProgress(ProgressListener listener, Policy policy) {
           default -> ProgressEvent.Outcome.FAILED;
         };
     return new ProgressEvent.Finished(
-        release.subject(), outcome, word == ResultLabel.DIFFERS ? "" : word.toString());
+        release.displayName(), outcome, word == ResultLabel.DIFFERS ? "" : word.toString());
   }
 }

@@ -85,11 +85,11 @@ final class SelectionCache {
       known.ifPresent(_ -> forget(key));
       return selected;
     } catch (AsamanException e) {
-      if (!pinned || !e.problem().mayPass()) {
+      if (!pinned || !e.problem().isTransient()) {
         known.ifPresent(_ -> forget(key));
         throw e;
       }
-      unconfirmed.put(dependency.release().subject(), known.get().day());
+      unconfirmed.put(dependency.release().displayName(), known.get().day());
       return known.get().selected();
     }
   }
@@ -134,10 +134,10 @@ final class SelectionCache {
             new ProgressEvent.Warning(
                 "the index did not answer for %s, such as %s; using its answer of %s, which is %s old"
                     .formatted(
-                        ProblemFormatter.count(unconfirmed.size(), "package"),
+                        ProblemFormatter.pluralize(unconfirmed.size(), "package"),
                         unconfirmed.keySet().iterator().next(),
                         LocalDate.ofEpochDay(day),
-                        ProblemFormatter.count(today() - day, "day"))));
+                        ProblemFormatter.pluralize(today() - day, "day"))));
   }
 
   private static long today() {

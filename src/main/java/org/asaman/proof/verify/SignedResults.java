@@ -55,7 +55,7 @@ public record SignedResults(
               Optional.of(wheel.result()).filter(result -> result != strict.result()),
               wheel.notes().stream()
                   .limit(MAX_NOTES)
-                  .map(note -> PrintableText.cut(note.member() + " " + ResultText.what(note), 500))
+                  .map(note -> PrintableText.truncate(note.member() + " " + ResultText.what(note), 500))
                   .toList(),
               wheel.has(Cause.OTHER_INSTRUCTIONS),
               Rule.VERSION,

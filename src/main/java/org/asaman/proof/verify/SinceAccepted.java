@@ -110,7 +110,7 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
   }
 
   private Optional<ReleaseFiles> fetch(ProjectName project, String filename) {
-    return ExceptionTranslator.find(() ->
+    return ExceptionTranslator.tryFind(() ->
         hosted.index().listFilesUnfiltered(project).stream()
             .filter(file -> file.filename().equals(filename))
             .findFirst()

@@ -152,7 +152,7 @@ final class SourceCheck {
                 .store()
                 .verifiedPath(
                     hosted.fetch(wheel.release().name(), hosted.find(wheel).wheel().orElseThrow()));
-    try (WheelTree files = new WheelTree("the wheel of " + wheel.release().subject(), file)) {
+    try (WheelTree files = new WheelTree("the wheel of " + wheel.release().displayName(), file)) {
       return strays.in(files);
     }
   }

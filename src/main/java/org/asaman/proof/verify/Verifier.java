@@ -1,6 +1,6 @@
 package org.asaman.proof.verify;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
 
   public Verification verify(VerifyTargets targets, SyncedResults synced)
       throws InterruptedException {
-    refuseIf(
+    throwUsageIf(
         options.quick()
             && (!targets.recorded.isEmpty()
                 || !synced.wheels().isEmpty()
@@ -69,11 +69,11 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         "recipes and wheels with a build record need a rebuild",
         "leave out --quick");
     BuildRequest request = options.request();
-    refuseIf(
+    throwUsageIf(
         options.quick() && request.root().isPresent(),
         "--root is for builds, and --quick builds nothing",
         "use one");
-    refuseIf(
+    throwUsageIf(
         options.allPlatforms() && !targets.environments.isEmpty(),
         "a virtual environment is for one platform",
         "leave out --all-platforms, or name a lock file");

@@ -90,7 +90,7 @@ final class BuildAnnouncer implements ProgressListener {
         new ProgressEvent.Overview(
             "%s: keeping %d%s, building %d (%d compiled)%s"
                 .formatted(
-                    ProblemFormatter.count(packages.size(), "package"),
+                    ProblemFormatter.pluralize(packages.size(), "package"),
                     packages.size() - built.size() - published - fetched,
                     fetched == 0 ? "" : ", fetched " + fetched,
                     built.size(),
@@ -173,6 +173,6 @@ final class BuildAnnouncer implements ProgressListener {
     return times.isEmpty()
         ? "minutes"
         : (times.size() < names.size() ? "more than " : "about ")
-            + ProblemFormatter.count(minutes, "minute");
+            + ProblemFormatter.pluralize(minutes, "minute");
   }
 }

@@ -52,9 +52,9 @@ final class FailedBuildFixer {
   }
 
   static Optional<SuggestedBuildSettings> adviceFor(PackageOutcome.Failed failed) {
-    return failed.problem().innermost() instanceof Problem.BuildFailed build
+    return failed.problem().rootCause() instanceof Problem.BuildFailed build
             && failed.project().isPresent()
-        ? build.advice()
+        ? build.suggestedSettings()
         : Optional.empty();
   }
 
@@ -143,7 +143,7 @@ final class FailedBuildFixer {
       }
       givenUp.put(name, failed);
       tried.remove(name);
-      if (!adviceSoFar.isEmpty() && !failed.problem().mayPass()) {
+      if (!adviceSoFar.isEmpty() && !failed.problem().isTransient()) {
         log.note(failed.subject() + ": that was not enough, so its settings stay as they are");
       }
     });

@@ -52,8 +52,8 @@ record FailureSummary(
       taken.ifPresent(published::add);
       fix |= advice.isPresent();
       retry |=
-          failed.problem().innermost() instanceof Problem.IndexFailed
-              || failed.problem().innermost() instanceof Problem.RemoteFailed;
+          failed.problem().rootCause() instanceof Problem.IndexFailed
+              || failed.problem().rootCause() instanceof Problem.RemoteFailed;
       lines.add(
           failed.subject()
               + ": "
@@ -71,36 +71,36 @@ record FailureSummary(
     }
 
     return new AsamanException(
-        new Problem.Unfinished(
+        new Problem.PackagesFailed(
             problems, lines, fix || retry || !published.isEmpty() ? command : List.of()));
   }
 
   /// Whether `--only-binary` is a safe suggestion for this error. It never is after a hash
   /// mismatch.
   private static boolean isBuildProblem(Problem problem) {
-    return switch (problem.innermost()) {
+    return switch (problem.rootCause()) {
       case Problem.BuildFailed _, Problem.BadArchive _, Problem.BadWheel _ -> true;
       // Of missing files, only a missing sdist counts: its error points to a line in the user's
       // lock.
-      case Problem.NotFound _ -> problem instanceof Problem.Located;
+      case Problem.NotFound _ -> problem instanceof Problem.AtLine;
       // This matches a file that only the build needs, such as a Rust crate that cannot be fetched.
-      case Problem.BadFile _ -> problem instanceof Problem.ForBuild;
-      case Problem.Unresolved tools -> !tools.unreached();
+      case Problem.BadFile _ -> problem instanceof Problem.BuildDependencyFailed;
+      case Problem.UnresolvedBuildRequirements tools -> !tools.indexUnreachable();
       default -> false;
     };
   }
 
   private static String cause(PackageOutcome.Failed failed) {
-    Problem problem = failed.problem().innermost();
+    Problem problem = failed.problem().rootCause();
     String text =
         switch (problem) {
-          case Problem.BuildFailed build when build.lines().isEmpty() -> build.what();
+          case Problem.BuildFailed build when build.logExcerpt().isEmpty() -> build.message();
           case Problem.BuildFailed build when build.hint().isEmpty() ->
-              build.what() + ": " + build.lines().getLast().strip();
+              build.message() + ": " + build.logExcerpt().getLast().strip();
           case Problem.BuildFailed build -> build.hint().replaceFirst("(?s)[;\n].*", "");
-          case Problem.NotFound missing when missing.ofSdist() -> "no " + Problem.NotFound.SDIST;
+          case Problem.NotFound missing when missing.isMissingSdist() -> "no " + Problem.NotFound.SDIST;
           default -> ProblemFormatter.oneLine(problem).replaceFirst("; .*", "");
         };
-    return PrintableText.cut(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
+    return PrintableText.truncate(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);
   }
 }

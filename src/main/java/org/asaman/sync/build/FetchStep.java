@@ -104,7 +104,7 @@ public final class FetchStep {
     List<String> details = new ArrayList<>(reasons);
     if (!unlisted.isEmpty() && !wheelhouses.isEmpty()) {
       details.add(
-          ProblemFormatter.some(unlisted, PlanRestrictions.MOST_NAMED)
+          ProblemFormatter.abbreviateList(unlisted, PlanRestrictions.MOST_NAMED)
               + ": "
               + request.verifiedFile()
               + " has no hash for the present lock and settings");
@@ -165,7 +165,7 @@ public final class FetchStep {
     }
     return subjects.entrySet().stream()
         .map(entry ->
-            ProblemFormatter.some(List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)
+            ProblemFormatter.abbreviateList(List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)
                 + ": "
                 + text(entry.getKey()))
         .toList();

@@ -29,7 +29,7 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -60,7 +60,7 @@ final class Prefetch implements AutoCloseable {
         plan.wheels(PlannedWheel.Action.BUILD).stream()
             .findFirst()
             .filter(_ -> plan.request().kind().hermetic() && !plan.request().upgrade().isUpgrade())
-            .flatMap(first -> ExceptionTranslator.get(() -> new Downloads(plan, first.target(), planner)));
+            .flatMap(first -> ExceptionTranslator.tryGet(() -> new Downloads(plan, first.target(), planner)));
     downloads.ifPresent(Downloads::resolve);
   }
 
@@ -113,7 +113,7 @@ final class Prefetch implements AutoCloseable {
           new SourceFetcher(
               store,
               indexes.sdistIndex(),
-              _ -> Prereleases.IF_NEEDED,
+              _ -> PrereleaseMode.IF_NEEDED,
               Version.parse(target.python().version()));
       channel = planner.condaProvider(request);
       Supplier<PinnedToolchain> solver =
@@ -126,7 +126,7 @@ final class Prefetch implements AutoCloseable {
 
     private static Optional<Version> pin(RequirementLine line) {
       return line.target() instanceof RequirementTarget.Named(Requirement named)
-          ? named.specifier().pin()
+          ? named.specifier().pinnedVersion()
           : Optional.empty();
     }
 

@@ -1,6 +1,6 @@
 package org.asaman.sync.build;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.util.List;
 import java.util.Optional;
@@ -109,7 +109,7 @@ final class PublishedWheelFinder {
     Set<OnlyBinary> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
     added.removeAll(plan.request().layout().storedChoice().onlyBinary());
     for (OnlyBinary name : added) {
-      refuseIf(
+      throwUsageIf(
           !widened(name).equals(name),
           "the published wheel of "
               + name.name()

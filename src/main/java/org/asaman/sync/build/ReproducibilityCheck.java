@@ -45,7 +45,7 @@ final class ReproducibilityCheck {
                         release.name()));
         failures.add(
             new PackageOutcome.Failed(
-                release.subject(), Optional.of(release.name()), problem, Duration.ZERO));
+                release.displayName(), Optional.of(release.name()), problem, Duration.ZERO));
       }
     }
     return failures;

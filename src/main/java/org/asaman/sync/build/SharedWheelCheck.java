@@ -65,12 +65,12 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
         .findFirst()
         .map(path ->
             new PackageOutcome.Failed(
-                wheel.release().subject(),
+                wheel.release().displayName(),
                 Optional.of(wheel.name().name()),
                 new Problem.BadFile(
                     wheel.fileName(),
                     "has the module "
-                        + PrintableText.of(path)
+                        + PrintableText.escape(path)
                         + ", which Python "
                         + python
                         + " cannot find",

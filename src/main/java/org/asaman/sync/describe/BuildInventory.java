@@ -109,13 +109,13 @@ public record BuildInventory(
     List<String> names =
         files.stream()
             .filter(file -> file.toString().endsWith(".whl") && !listed.contains(file))
-            .map(file -> PrintableText.of(String.valueOf(file.getFileName())))
+            .map(file -> PrintableText.escape(String.valueOf(file.getFileName())))
             .sorted()
             .toList();
     if (!names.isEmpty()) {
       listener.warn(
           "not searched, as no verified file lists them: "
-              + ProblemFormatter.some(names, 5)
+              + ProblemFormatter.abbreviateList(names, 5)
               + "; to search them, copy the folder out of the project, and name the copy");
     }
   }

@@ -1,6 +1,6 @@
 package org.asaman.sync.generate;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,12 +197,12 @@ public record VerifiedFileWriter(
             .orElseThrow(() ->
                 AsamanException.usage(
                     "--quorum needs builders that you trust", "name them in [tool.asaman.trust]"));
-    refuseIf(
+    throwUsageIf(
         count < 1 || count > trust.builders().size(),
         "--quorum "
             + count
             + " cannot be met: you trust "
-            + ProblemFormatter.count(trust.builders().size(), "builder"),
+            + ProblemFormatter.pluralize(trust.builders().size(), "builder"),
         "add others to [tool.asaman.trust]; a build here does not count");
     return new Witnesses(
         trust.withQuorum(count),
@@ -216,12 +216,12 @@ public record VerifiedFileWriter(
     Path path = output.orElseGet(() -> format.beside(input.path()));
     String name = String.valueOf(path.getFileName());
     // Installers recognise a pylock.toml by its name alone.
-    refuseIf(
+    throwUsageIf(
         format == OutputFormat.PYLOCK && !OutputFormat.PYLOCK_NAME.matcher(name).matches(),
         "'" + name + "' is not the name of a pylock.toml",
         "name it pylock.toml or pylock.NAME.toml");
     Path absolute = path.toAbsolutePath().normalize();
-    refuseIf(
+    throwUsageIf(
         input.files().stream().anyMatch(file -> file.toAbsolutePath().normalize().equals(absolute)),
         path + " is one of the files to be read",
         "name another with -o");

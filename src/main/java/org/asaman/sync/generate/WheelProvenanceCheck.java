@@ -48,7 +48,7 @@ public final class WheelProvenanceCheck {
     this.installer =
         new Lazy<>(() ->
             new InstallerConfigReader(
-                    input.path(), input.applying(markers.get()), environment, markers.get())
+                    input.path(), input.applicableLines(markers.get()), environment, markers.get())
                 .read(FileOwnership.readConfigBeside(input.path()), input.optionLines(), Set.of()));
     this.listener = listener;
   }

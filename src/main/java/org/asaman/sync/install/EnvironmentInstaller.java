@@ -215,9 +215,9 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
         .flatMap(uv -> Stream.of(uv, uv.tableOrEmpty("pip")))
         .forEach(uv -> {
           Stream.of("find-links", "index-url", "extra-index-url")
-              .map(uv::textOrTexts)
+              .map(uv::stringOrStrings)
               .forEach(locations::addAll);
-          uv.tables("index").forEach(index -> locations.addAll(index.textOrTexts("url")));
+          uv.tables("index").forEach(index -> locations.addAll(index.stringOrStrings("url")));
         });
     UV_INDEX_VARIABLES.forEach(name ->
         locations.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));

@@ -14,8 +14,8 @@ public record EnvironmentReport(
   public String summary() {
     return "; installed and verified in "
         + folder
-        + (packages.isEmpty() ? "" : "; unchecked: " + ProblemFormatter.some(packages, 4))
-        + (startup.isEmpty() ? "" : " (Python starts with " + ProblemFormatter.some(startup, 10) + ")")
-        + (dataFiles.isEmpty() ? "" : "; data of no package: " + ProblemFormatter.some(dataFiles, 3));
+        + (packages.isEmpty() ? "" : "; unchecked: " + ProblemFormatter.abbreviateList(packages, 4))
+        + (startup.isEmpty() ? "" : " (Python starts with " + ProblemFormatter.abbreviateList(startup, 10) + ")")
+        + (dataFiles.isEmpty() ? "" : "; data of no package: " + ProblemFormatter.abbreviateList(dataFiles, 3));
   }
 }

@@ -121,7 +121,7 @@ final class ExtraneousPackages {
       if (!isTool(release)
           && !locked.get().pins(release.name()).isEmpty()
           && !locked.get().has(release)) {
-        outdated.add(release.subject());
+        outdated.add(release.displayName());
       } else {
         for (Requirement needed : requirements(environment, release, Set.of())) {
           for (Release installed : environment.releases()) {
@@ -131,7 +131,7 @@ final class ExtraneousPackages {
                   new ProgressEvent.Warning(
                       "%s needs %s%s, and %s has %s; update or uninstall it"
                           .formatted(
-                              release.subject(),
+                              release.displayName(),
                               needed.name(),
                               needed.specifier(),
                               environment.root(),
@@ -147,7 +147,7 @@ final class ExtraneousPackages {
               "outdated in %s: %s; asaman does not build that part of your lock, so update it with %s"
                   .formatted(
                       environment.root(),
-                      ProblemFormatter.some(outdated, 5),
+                      ProblemFormatter.abbreviateList(outdated, 5),
                       tool.format().updateCommand())));
     }
     return warnings;
@@ -197,7 +197,7 @@ final class ExtraneousPackages {
     List<Requirement> requirements = new ArrayList<>();
     for (String line :
         MetadataHeaders.parse(readMetadata(environment, release, "METADATA").getBytes(UTF_8))
-            .all("Requires-Dist")) {
+            .values("Requires-Dist")) {
       try {
         Optional.of(Requirement.parse(line.strip()))
             .filter(requirement -> requirement.appliesTo(markers, extras))

@@ -44,7 +44,7 @@ final class InstallManifest {
   /// Reads the manifest. A missing or corrupt file counts as empty.
   InstallManifest(Path environment, Path input) {
     this.file = environment.resolve(VirtualEnvironment.MANIFEST);
-    this.input = PortablePath.between(RealPath.of(environment), RealPath.resolveParent(input));
+    this.input = PortablePath.relativize(RealPath.of(environment), RealPath.resolveParent(input));
     this.saved = ProjectFiles.readText(file);
     try {
       JsonNode root = JsonMapper.shared().readTree(saved);

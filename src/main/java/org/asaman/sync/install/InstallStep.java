@@ -206,7 +206,7 @@ public final class InstallStep {
         venv.folder(),
         Stream.concat(packages, links.stream().map(link -> link.name())).distinct().toList(),
         drift.uncheckedAtStart(),
-        data.stream().map(stray -> PrintableText.of(stray.member())).toList());
+        data.stream().map(stray -> PrintableText.escape(stray.member())).toList());
   }
 
   private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalFolder> folders) {
@@ -265,7 +265,7 @@ public final class InstallStep {
     drift
         .changed()
         .forEach((release, findings) -> {
-          String line = release.subject() + ": " + ResultText.worst(findings);
+          String line = release.displayName() + ": " + ResultText.worst(findings);
           if (environment.ownReleases().contains(release)) {
             planner.listener().warn(line);
           } else {
@@ -276,7 +276,7 @@ public final class InstallStep {
         .map(WheelFile::release)
         .filter(release -> !drift.changed().containsKey(release))
         .forEach(
-            release -> errors.add(release.subject() + ": is not installed as its wheel has it"));
+            release -> errors.add(release.displayName() + ": is not installed as its wheel has it"));
     strays.stream().limit(10).map(InstallStep::describe).forEach(errors::add);
     failIfAny(errors);
   }

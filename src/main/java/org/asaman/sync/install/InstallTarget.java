@@ -1,6 +1,6 @@
 package org.asaman.sync.install;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public record InstallTarget(
                   : "unset UV_PYTHON, or add that Python with asaman sync --python");
         });
     List<Platform> platforms = request.kind().platforms();
-    refuseIf(
+    throwUsageIf(
         Platform.BUILD_HOST.isCurrent() && !platforms.contains(Platform.BUILD_HOST),
         "this machine cannot install wheels for " + platforms.getFirst(),
         "add --no-install, or name both with --platform "

@@ -28,7 +28,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
   /// An `.egg-link` file. Line 1 is the source folder, and line 2 the path from it to the project.
   record EggLink(Path file, String sourceFolder, Optional<Path> project) {
     String name() {
-      return PrintableText.of(String.valueOf(file.getFileName()).replace(".egg-link", ""));
+      return PrintableText.escape(String.valueOf(file.getFileName()).replace(".egg-link", ""));
     }
   }
 

@@ -1,6 +1,6 @@
 package org.asaman.sync.install;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
       SyncRequest request, InstallFilter part, List<RequirementLine> lines, boolean editable) {
     List<LocalFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
-      if (line.target() instanceof RequirementTarget.OwnProject project && !part.isExcludedProject(line, request.root())) {
+      if (line.target() instanceof RequirementTarget.WorkspaceProject project && !part.isExcludedProject(line, request.root())) {
         project.folder().ifPresent(folders::add);
       }
     }
@@ -61,7 +61,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
     TomlTableReader settings = ManagerSettingsReader.readToolTable(project, tool);
     return settings.has(key)
         ? settings.isTrue(key)
-        : !settings.textIfAny("package-type").equals(Optional.of("application"));
+        : !settings.optionalString("package-type").equals(Optional.of("application"));
   }
 
   /// Throws if only the package manager can install the root project, and it is not on `PATH`.
@@ -69,7 +69,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
     Path project = RealPath.of(environment.request().root());
     List<LocalFolder> roots =
         folders.stream().filter(folder -> folder.path().equals(project)).toList();
-    refuseIf(
+    throwUsageIf(
         environment.tool().isEmpty()
             && !roots.isEmpty()
             && installer.isRequired().test(project)

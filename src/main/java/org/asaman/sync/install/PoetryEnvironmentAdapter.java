@@ -71,7 +71,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
         ManagerSettingsReader.readTomlIfExists(project.resolve("pyproject.toml"))
             .orElseGet(() -> TomlTableReader.parse("", "", ""));
     return (!file.has("build-system") && !file.has("project"))
-        || file.at("tool.poetry.dependencies").leaves().entrySet().stream()
+        || file.tableAt("tool.poetry.dependencies").flatten().entrySet().stream()
             .anyMatch(entry ->
                 !entry.getKey().getLast().equals("python")
                     && entry.getValue() instanceof String constraint

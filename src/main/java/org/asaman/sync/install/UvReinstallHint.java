@@ -47,7 +47,7 @@ record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToIns
         ? Optional.of(
             new ProgressEvent.Note(
                 "uv sync and uv run can bring back the published "
-                    + ProblemFormatter.some(names, 3)
+                    + ProblemFormatter.abbreviateList(names, 3)
                     + "; to prevent that, set UV_NO_SYNC=1, and run asaman sync in place of uv sync"))
         : Optional.empty();
   }

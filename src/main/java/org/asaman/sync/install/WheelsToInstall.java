@@ -1,6 +1,6 @@
 package org.asaman.sync.install;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
                       byRelease.getOrDefault(release, anyLocal.getOrDefault(release, List.of())),
                       WheelFile::name));
       if (match.isEmpty()) {
-        refuseIf(
+        throwUsageIf(
             lock.interpreter().isCompatibleWith(LockedInterpreter.of(python))
                 && line.project()
                     .filter(name ->
@@ -80,17 +80,17 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       }
       Release release = match.get().release();
       Entry previous = byName.put(release.name(), new Entry(line, match.get(), release));
-      refuseIf(
+      throwUsageIf(
           previous != null && !previous.release().equals(release),
           "these groups and extras need two versions of " + release.name(),
           "name fewer with --locked, or add --no-dev, --package NAME or --no-install");
     }
-    refuseIf(
+    throwUsageIf(
         !missing.isEmpty(),
         "the wheels are for %s, and those of %s do not fit the environment (%s%s)"
             .formatted(
                 lock.interpreter(),
-                ProblemFormatter.some(missing.stream().map(line -> line.target().toString()).toList(), 5),
+                ProblemFormatter.abbreviateList(missing.stream().map(line -> line.target().toString()).toList(), 5),
                 LockedInterpreter.of(python),
                 python.libc().isEmpty() ? "" : " with " + python.libc()),
         python.platform().equals(lock.interpreter().platform())

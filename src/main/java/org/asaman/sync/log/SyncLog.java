@@ -61,7 +61,7 @@ public final class SyncLog implements ProgressListener {
 
   /// Whether this sync built the package, including in an earlier attempt of `--fix`.
   public boolean wasBuilt(Release release) {
-    return built.contains(release.subject()) || built.contains(release.withoutLocal().subject());
+    return built.contains(release.displayName()) || built.contains(release.withoutLocal().displayName());
   }
 
   @Override

@@ -66,9 +66,9 @@ public final class StrayFiles {
         "%s also has %s, which no verified file lists; an installer could take such files, so move or delete them"
             .formatted(
                 files.getFirst().resolveSibling(""),
-                ProblemFormatter.some(
+                ProblemFormatter.abbreviateList(
                     files.stream()
-                        .map(file -> PrintableText.of(String.valueOf(file.getFileName())))
+                        .map(file -> PrintableText.escape(String.valueOf(file.getFileName())))
                         .toList(),
                     3)));
   }

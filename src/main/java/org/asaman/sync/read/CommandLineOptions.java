@@ -1,6 +1,6 @@
 package org.asaman.sync.read;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,7 +199,7 @@ public record CommandLineOptions(
             .findFirst();
     if (requested.isPresent()) {
       PythonRequest python = requested.get();
-      refuseIf(
+      throwUsageIf(
           !python.implementation().equals("cpython"),
           python.file()
               + " asks for "

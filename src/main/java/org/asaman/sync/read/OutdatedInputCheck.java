@@ -53,16 +53,16 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     String manifest = drift.manifestName();
     String problem;
     if (!drift.unmetDependencies().isEmpty()) {
-      problem = "lacks what " + manifest + " requires of " + ProblemFormatter.some(drift.unmetDependencies(), 3);
+      problem = "lacks what " + manifest + " requires of " + ProblemFormatter.abbreviateList(drift.unmetDependencies(), 3);
     } else if (!drift.unneededPackages().isEmpty()) {
       problem =
           "has "
-              + ProblemFormatter.some(drift.unneededPackages(), 3)
+              + ProblemFormatter.abbreviateList(drift.unneededPackages(), 3)
               + ", which "
               + manifest
               + " no longer requires";
     } else if (!drift.changedSettings().isEmpty()) {
-      problem = "was made before " + manifest + " changed " + ProblemFormatter.some(drift.changedSettings(), 3);
+      problem = "was made before " + manifest + " changed " + ProblemFormatter.abbreviateList(drift.changedSettings(), 3);
     } else {
       if (request.locked() && drift.detectableChanges() != OutdatedLockCheck.DetectableChanges.ALL) {
         listener.note(
@@ -140,7 +140,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
             .flatMap(lock -> lock.releases().stream())
             .distinct()
             .filter(omissions::isOmittedByGroupOrExtra)
-            .map(Release::subject)
+            .map(Release::displayName)
             .toList();
     if (!request.layout().hasTable()
         && !recorded.isSynced()
@@ -149,7 +149,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
         && !dropped.isEmpty()) {
       throw AsamanException.badFile(
           request.lockFile(),
-          "pins " + ProblemFormatter.some(dropped, 3) + " for a group or an extra that it does not name",
+          "pins " + ProblemFormatter.abbreviateList(dropped, 3) + " for a group or an extra that it does not name",
           "name it once with --group or --extra, or drop these pins with asaman lock "
               + request.input());
     }

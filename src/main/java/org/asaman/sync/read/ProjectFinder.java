@@ -1,6 +1,6 @@
 package org.asaman.sync.read;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -53,10 +53,10 @@ public final class ProjectFinder {
           known.stream().filter(ProjectLayout::hasTable).map(ProjectLayout::input).toList();
       List<Path> files =
           tables.isEmpty() || (usual.size() == 1 && tables.containsAll(usual)) ? usual : tables;
-      refuseIf(
+      throwUsageIf(
           files.size() > 1,
           "this folder has several requirements files",
-          "name one of " + ProblemFormatter.some(files.stream().map(Path::toString).toList(), 5));
+          "name one of " + ProblemFormatter.abbreviateList(files.stream().map(Path::toString).toList(), 5));
       if (!files.isEmpty()) {
         FileOwnership.requireTrusted(files.getFirst(), start);
         return ProjectLayout.of(files.getFirst());

@@ -48,7 +48,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
   /// Whether a line of this file matched a POSIX regular expression in a commit of any branch, or
   /// of the reflog.
   public boolean hasEverMatched(Path file, String pattern) {
-    return ExceptionTranslator.get(() ->
+    return ExceptionTranslator.tryGet(() ->
             git()
                 .run(
                     "log",
@@ -66,6 +66,6 @@ public record ProjectGit(Path root, Map<String, String> environment) {
   }
 
   private GitRunner git() {
-    return new GitRunner(root.toAbsolutePath(), environment, Duration.ofMinutes(1), TomlTableReader.LOCK_LIMIT);
+    return new GitRunner(root.toAbsolutePath(), environment, Duration.ofMinutes(1), TomlTableReader.MAX_LOCK_BYTES);
   }
 }

@@ -90,7 +90,7 @@ public final class ProjectReader {
   static VerifiedFileIndex verifiedFile(SyncRequest request) {
     Supplier<VerifiedFileIndex> file =
         () -> VerifiedFileIndex.read(request.verifiedFile(), request.input());
-    return request.verifies() ? ExceptionTranslator.get(file).orElse(VerifiedFileIndex.NONE) : file.get();
+    return request.verifies() ? ExceptionTranslator.tryGet(file).orElse(VerifiedFileIndex.NONE) : file.get();
   }
 
   /// Returns a copy of the project that uses an updated lock, which is not written to disk yet.

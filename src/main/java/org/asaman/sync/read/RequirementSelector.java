@@ -113,7 +113,7 @@ record RequirementSelector(
           && line.wheelHashes().isEmpty()
           && folder.isSourceOf(line)) {
         throw line.origin()
-            .refuse(
+            .error(
                 line.target()
                     + " has no hash, and lies among the generated files of "
                     + request.output(),

@@ -88,7 +88,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   List<String> lines() {
-    return edits().stream().flatMap(edit -> edit.lines().stream()).toList();
+    return edits().stream().flatMap(edit -> edit.previewLines().stream()).toList();
   }
 
   private void comparePackages(SyncRequest request, Optional<SyncTable> stored) {
@@ -161,7 +161,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   private static String relative(Path file, Path path) {
-    return PortablePath.between(RealPath.resolveParent(file).resolveSibling(""), RealPath.resolveParent(path));
+    return PortablePath.relativize(RealPath.resolveParent(file).resolveSibling(""), RealPath.resolveParent(path));
   }
 
   /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.
@@ -193,6 +193,6 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   /// The text that a settings file would have after these edits.
   public static String edited(Path file, List<TomlEdit> edits) {
-    return TomlEdit.applyAll(edits, file, Files.exists(file) ? TomlTableReader.text(file, LIMIT, "") : "");
+    return TomlEdit.applyAll(edits, file, Files.exists(file) ? TomlTableReader.readText(file, LIMIT, "") : "");
   }
 }

@@ -104,7 +104,7 @@ public record SyncOutputFolder(
                     .filter(ProjectRoot::hasSettings)
                     // Ignore errors here, as the invalid settings may belong to another project in
                     // the repository.
-                    .flatMap(root -> ExceptionTranslator.find(() -> withTables(folder, root)).stream())
+                    .flatMap(root -> ExceptionTranslator.tryFind(() -> withTables(folder, root)).stream())
                     .findFirst()
                 : Optional.empty());
   }

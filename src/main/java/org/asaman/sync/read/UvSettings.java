@@ -54,7 +54,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     Set<String> noGroups = new HashSet<>(part.excludedGroups());
     text("UV_NO_GROUP").stream()
         .flatMap(names -> Stream.of(names.split("\\s+")))
-        .map(ProjectName::normalise)
+        .map(ProjectName::normalize)
         .forEach(noGroups::add);
     if (isOn("UV_NO_DEV")) {
       noGroups.add("dev");
@@ -119,7 +119,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
         unapplied.warnIfSet(file, "python-preference", ownEnvironment);
       }
       unapplied.warnIfSet(file, "proxy-index", "name the proxy as your index");
-      unapplied.warnIfSet(file.at("audit"), "malware-check", "run uv audit");
+      unapplied.warnIfSet(file.tableAt("audit"), "malware-check", "run uv audit");
       Stream.of("upgrade", "upgrade-package")
           .forEach(key -> unapplied.warnIfSet(file, key, "run uv lock first"));
       if (file.isBoolean("managed") && !file.isTrue("managed")) {
@@ -157,7 +157,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     return files.stream()
         .anyMatch(file ->
             file.isTrue("reinstall")
-                || file.parsedAll("reinstall-package", ProjectName::of).contains(name));
+                || file.parseEach("reinstall-package", ProjectName::of).contains(name));
   }
 
   /// This setting also counts for the locks of other tools.

@@ -43,7 +43,7 @@ public record VerifiedFileIndex(
       return NONE;
     }
     FileOwnership.requireTrusted(file, input);
-    String text = HashPinnedRequirements.text(file, HINT);
+    String text = HashPinnedRequirements.readText(file, HINT);
     OutputFormat format =
         file.toString().endsWith(".toml") ? OutputFormat.PYLOCK : OutputFormat.REQUIREMENTS;
     try {

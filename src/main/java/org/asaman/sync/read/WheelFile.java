@@ -75,7 +75,7 @@ public record WheelFile(
   }
 
   private static WheelFile read(Path file) {
-    Optional<WheelWithBuildRecord> recorded = ExceptionTranslator.get(() -> WheelWithBuildRecord.read(file));
+    Optional<WheelWithBuildRecord> recorded = ExceptionTranslator.tryGet(() -> WheelWithBuildRecord.read(file));
     return new WheelFile(
         file,
         recorded.map(WheelWithBuildRecord::digest).orElseGet(() -> WheelWithBuildRecord.hashWheel(file)),
@@ -127,7 +127,7 @@ public record WheelFile(
   /// for a Python that it was not built for.
   public boolean hasOriginalTags() {
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
-      return Set.copyOf(MetadataHeaders.parse(wheel.info("WHEEL")).all("Tag"))
+      return Set.copyOf(MetadataHeaders.parse(wheel.info("WHEEL")).values("Tag"))
           .equals(name().tags().stream().map(Object::toString).collect(Collectors.toSet()));
     } catch (AsamanException _) {
       return false;

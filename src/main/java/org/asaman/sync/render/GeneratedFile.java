@@ -65,7 +65,7 @@ public record GeneratedFile(
             ? difference(
                 new VerifiedFileCheck(path, format.get(), command).text(),
                 requireSameMeaning(command, listener))
-            : unknownComment(TomlTableReader.text(path, TomlTableReader.LOCK_LIMIT, ""))
+            : unknownComment(TomlTableReader.readText(path, TomlTableReader.MAX_LOCK_BYTES, ""))
                 .map(comment -> "it has the comment " + quote(comment));
     if (difference.isPresent()) {
       throw AsamanException.outdated(
@@ -129,6 +129,6 @@ public record GeneratedFile(
   }
 
   private static String quote(String line) {
-    return "'" + PrintableText.cut(PrintableText.of(line.strip()), LONGEST_QUOTE) + "'";
+    return "'" + PrintableText.truncate(PrintableText.escape(line.strip()), LONGEST_QUOTE) + "'";
   }
 }

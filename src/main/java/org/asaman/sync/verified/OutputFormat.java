@@ -89,13 +89,13 @@ public enum OutputFormat {
       return text.equals(expected)
           || switch (this) {
             case REQUIREMENTS ->
-                HashPinnedRequirements.of(text)
-                    .filter(pins -> HashPinnedRequirements.of(expected).equals(Optional.of(pins)))
+                HashPinnedRequirements.parse(text)
+                    .filter(pins -> HashPinnedRequirements.parse(expected).equals(Optional.of(pins)))
                     .isPresent();
             case PYLOCK ->
                 TomlTableReader.parseLock("", text, "")
-                    .leaves()
-                    .equals(TomlTableReader.parse("", expected, "").leaves());
+                    .flatten()
+                    .equals(TomlTableReader.parse("", expected, "").flatten());
           };
     } catch (AsamanException _) {
       return false;
@@ -109,7 +109,7 @@ public enum OutputFormat {
     return switch (this) {
       case REQUIREMENTS ->
           new RequirementsReader(Map.of(), Path.of(""))
-              .lines(file, text).stream().map(PackageEntry::of).toList();
+              .parseLines(file, text).stream().map(PackageEntry::of).toList();
       case PYLOCK ->
           TomlTableReader.parseLock(file.toString(), text, "").tables("packages").stream()
               .map(PackageEntry::of)
@@ -131,6 +131,6 @@ public enum OutputFormat {
 
   /// Whether the text parses back to the same entries. It may not if a marker contains ` #`.
   private boolean roundTrips(VerifiedFile file, Path target, String text) {
-    return ExceptionTranslator.get(() -> listed(target, text)).equals(Optional.of(PackageEntry.of(file)));
+    return ExceptionTranslator.tryGet(() -> listed(target, text)).equals(Optional.of(PackageEntry.of(file)));
   }
 }

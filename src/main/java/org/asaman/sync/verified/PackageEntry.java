@@ -26,12 +26,12 @@ public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> h
   static PackageEntry of(RequirementLine line) {
     Optional<Version> version =
         line.target() instanceof RequirementTarget.Named named
-            ? named.requirement().specifier().pin()
+            ? named.requirement().specifier().pinnedVersion()
             : Optional.empty();
     Release release =
         new Release(
-            line.target().name().orElseThrow(() -> line.origin().refuse("names no project", "")),
-            version.orElseThrow(() -> line.origin().refuse("is not pinned with ==", "")));
+            line.target().name().orElseThrow(() -> line.origin().error("names no project", "")),
+            version.orElseThrow(() -> line.origin().error("is not pinned with ==", "")));
     return new PackageEntry(release, line.target().marker(), Set.copyOf(line.hashes()));
   }
 
@@ -40,8 +40,8 @@ public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> h
     Set<Hash> hashes = new TreeSet<>();
     table.tables("wheels").stream().map(TomlTableReader::hashes).forEach(hashes::addAll);
     return new PackageEntry(
-        new Release(table.parsed("name", ProjectName::of), table.parsed("version", Version::parse)),
-        table.parsedIfAny("marker", Marker::parse),
+        new Release(table.parseRequired("name", ProjectName::of), table.parseRequired("version", Version::parse)),
+        table.parseOptional("marker", Marker::parse),
         hashes);
   }
 }

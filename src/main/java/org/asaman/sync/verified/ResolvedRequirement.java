@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.formats.requirements.ArchiveExtensions;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -28,7 +28,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
   /// the name has none, to the only version in the folder.
   ///
   /// @throws IllegalArgumentException if the package or its version cannot be determined
-  static ResolvedRequirement of(RequirementLine line, WheelFolder wheels, Prereleases prereleases) {
+  static ResolvedRequirement of(RequirementLine line, WheelFolder wheels, PrereleaseMode prereleases) {
     if (line.target() instanceof RequirementTarget.Git git) {
       return ofCommit(git, wheels);
     }
@@ -48,11 +48,11 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
       return ofArchive(line.target().name(), line.target().fileName().orElseThrow(), wheels);
     }
     List<Version> versions = wheels.versions(requirement.name());
-    Optional<Version> pin = requirement.specifier().pin();
+    Optional<Version> pin = requirement.specifier().pinnedVersion();
     return new ResolvedRequirement(
         requirement.name(),
         pin.filter(versions::contains)
-            .or(() -> requirement.specifier().pick(versions, prereleases)),
+            .or(() -> requirement.specifier().selectNewest(versions, prereleases)),
         requirement.name().value() + requirement.specifier());
   }
 
@@ -93,7 +93,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           name,
           Optional.of(version)
               .filter(versions::contains)
-              .or(() -> SpecifierSet.pinnedTo(version).pick(versions, Prereleases.ALLOW)),
+              .or(() -> SpecifierSet.pinnedTo(version).selectNewest(versions, PrereleaseMode.ALLOW)),
           name + "==" + version);
     }
     if (versions.size() > 1) {

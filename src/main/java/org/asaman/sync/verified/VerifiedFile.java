@@ -1,6 +1,6 @@
 package org.asaman.sync.verified;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.Collection;
@@ -104,7 +104,7 @@ public record VerifiedFile(
         continue;
       }
       List<String> fitting = containing.stream().map(conditions::get).toList();
-      refuseIf(
+      throwUsageIf(
           conditions.stream().filter(fitting::contains).count() > containing.size(),
           "the standard and the free-threaded Python have different versions of "
               + line.release().name()
@@ -199,7 +199,7 @@ public record VerifiedFile(
       line.marker().ifPresent(marker -> text.append("marker = " + TomlLiterals.string(marker) + "\n"));
       List<String> wheels =
           line.wheels().stream().map(wheel -> toTomlTable(wheel, folder)).sorted().toList();
-      text.append("wheels = " + TomlLiterals.lines(wheels) + "\n");
+      text.append("wheels = " + TomlLiterals.multilineArray(wheels) + "\n");
     }
     return text.toString();
   }
@@ -208,9 +208,9 @@ public record VerifiedFile(
     Path path = wheel.file().toAbsolutePath().normalize();
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("name", TomlLiterals.string(String.valueOf(path.getFileName())));
-    fields.put("path", TomlLiterals.string(PortablePath.between(folder, path)));
+    fields.put("path", TomlLiterals.string(PortablePath.relativize(folder, path)));
     fields.put("size", Long.toString(wheel.size()));
     fields.put("hashes", TomlLiterals.hashes(List.of(wheel.hash())));
-    return TomlLiterals.inline(fields);
+    return TomlLiterals.inlineTable(fields);
   }
 }

@@ -92,8 +92,8 @@ public record VerifiedFileCheck(Path file, OutputFormat format, String command) 
   public String text() {
     String hint = "remove it, then run " + command;
     return format == OutputFormat.PYLOCK
-        ? TomlTableReader.text(file, MAX_BYTES, hint)
-        : HashPinnedRequirements.text(file, hint);
+        ? TomlTableReader.readText(file, MAX_BYTES, hint)
+        : HashPinnedRequirements.readText(file, hint);
   }
 
   private AsamanException outdated(List<String> differences) {

@@ -20,7 +20,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -77,7 +77,7 @@ public record VerifiedFileGenerator(
   /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore
   /// the wheels. A local `--find-links` path is made relative to the verified file's folder.
   private static Optional<String> rewriteOption(OptionLine line, Path folder) {
-    for (RequirementsOption.Use use : line.options()) {
+    for (RequirementsOption.Occurrence use : line.options()) {
       Optional<String> relocated =
           use.option() == RequirementsOption.FIND_LINKS
               ? relativize(use.value(), line, folder)
@@ -90,7 +90,7 @@ public record VerifiedFileGenerator(
         return relocated.map(path -> use.option() + " '" + path.replace("'", "'\"'\"'") + "'");
       }
     }
-    return Optional.of(line.text());
+    return Optional.of(line.rawText());
   }
 
   /// Returns `location` relative to `folder`, or empty if the path needs no rewriting.
@@ -100,7 +100,7 @@ public record VerifiedFileGenerator(
       Path resolved = file.resolveSibling(location).normalize();
       return folder.equals(file.getParent()) || !Files.exists(resolved)
           ? Optional.empty()
-          : Optional.of(PortablePath.between(folder, resolved));
+          : Optional.of(PortablePath.relativize(folder, resolved));
     } catch (InvalidPathException _) {
       return Optional.empty(); // The location is a URL.
     }
@@ -108,17 +108,17 @@ public record VerifiedFileGenerator(
 
   private Optional<VerifiedFile.Line> toVerifiedLine(
       RequirementLine original, RequirementsFile file) {
-    if (original.target() instanceof RequirementTarget.NoArchive source) {
-      if (source instanceof RequirementTarget.OwnProject
+    if (original.target() instanceof RequirementTarget.Unbuildable source) {
+      if (source instanceof RequirementTarget.WorkspaceProject
           || source.name().filter(skipped::contains).isPresent()
           || (source.marker().isPresent() && !original.appliesTo(markers.get()))) {
         return Optional.empty();
       }
-      throw new AsamanException(source.refusal(original.origin()));
+      throw new AsamanException(source.toProblem(original.origin()));
     }
     RequirementLine line = applyConstraints(original, file);
-    Prereleases prereleases =
-        line.target().name().map(file.options()::prereleases).orElse(Prereleases.IF_NEEDED);
+    PrereleaseMode prereleases =
+        line.target().name().map(file.options()::prereleaseMode).orElse(PrereleaseMode.IF_NEEDED);
     ResolvedRequirement resolved = ResolvedRequirement.of(line, wheels, prereleases);
     ProjectName name = resolved.name();
     if (skipped.contains(name)) {
@@ -158,7 +158,7 @@ public record VerifiedFileGenerator(
         file.constraints().stream()
             .filter(constraint -> constraint.target().name().equals(line.target().name()))
             .anyMatch(constraint -> constraint.target().marker().isPresent());
-    return file.constrained(line, conditional ? markers.get() : Map.of());
+    return file.applyConstraints(line, conditional ? markers.get() : Map.of());
   }
 
   private Optional<VerifiedFile.Line> handleMissing(

@@ -55,7 +55,7 @@ public final class VerifiedNotes {
   static String of(DependencySelection selection) {
     return selection.toOptions().isEmpty()
         ? ""
-        : OPTIONS + PrintableText.of(String.join(" ", selection.toOptions())) + "\n";
+        : OPTIONS + PrintableText.escape(String.join(" ", selection.toOptions())) + "\n";
   }
 
   /// Renders a package's `# inputs:` line, then its `# wheel:` lines in the same order.

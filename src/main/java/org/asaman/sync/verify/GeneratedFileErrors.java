@@ -21,7 +21,7 @@ final class GeneratedFileErrors {
 
   void add(Path file, String problem) {
     results.add(
-        VerificationResult.notInPlan(Artifact.named(PrintableText.of(file.toString())), problem));
+        VerificationResult.notInPlan(Artifact.named(PrintableText.escape(file.toString())), problem));
   }
 
   void add(Path file, Problem problem) {
@@ -31,7 +31,7 @@ final class GeneratedFileErrors {
                 instanceof
                 Problem.Outdated(_, String summary, List<String> differences, String hint)
             ? summary
-                + (differences.isEmpty() ? "" : " (" + ProblemFormatter.some(differences, 3) + ")")
+                + (differences.isEmpty() ? "" : " (" + ProblemFormatter.abbreviateList(differences, 3) + ")")
                 + "; "
                 + hint
             : ProblemFormatter.oneLine(problem));
@@ -46,7 +46,7 @@ final class GeneratedFileErrors {
   void addOutdated(Path wheel) {
     results.add(
         VerificationResult.of(
-            Artifact.named(PrintableText.of(wheel.toString())),
+            Artifact.named(PrintableText.escape(wheel.toString())),
             WheelOutcome.of(
                 Result.UNKNOWN,
                 "is outdated: git ignores it, and it belongs to an earlier sync; run asaman sync",

@@ -1,6 +1,6 @@
 package org.asaman.sync.verify;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ record TrustedRevision(
     try (ScratchFolder scratch = store.createScratchFolder("since")) {
       Baseline.Earlier copy =
           since.get().atTip(RealPath.resolveParent(input), scratch.path().toAbsolutePath(), listener);
-      refuseIf(
+      throwUsageIf(
           copy.revision().isEmpty(),
           "--since " + since.get() + " is a file, and says nothing of your wheels",
           "name a git revision");
@@ -92,7 +92,7 @@ record TrustedRevision(
       MultiTargetLock lock =
           BuildLockReader.read(
               "",
-              TomlTableReader.text(BuildLockFile.pathFor(input), TomlTableReader.LOCK_LIMIT, ""),
+              TomlTableReader.readText(BuildLockFile.pathFor(input), TomlTableReader.MAX_LOCK_BYTES, ""),
               request.lockFile().toAbsolutePath().resolveSibling(""));
       return LockOptions.of(lock).targets().equals(request.kind().targets())
           ? Optional.of(

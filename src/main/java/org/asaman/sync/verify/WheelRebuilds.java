@@ -120,7 +120,7 @@ final class WheelRebuilds implements BuildPurpose {
   private void addFailure(PackageOutcome.Failed failure, List<PlannedWheel> wheels) {
     failure.project().ifPresent(name -> problems.put(name, failure.problem()));
     for (PlannedWheel planned : wheels) {
-      if (planned.lockedRelease().subject().equals(failure.subject())) {
+      if (planned.lockedRelease().displayName().equals(failure.subject())) {
         fileInFolder(planned)
             .flatMap(WheelRebuilds::withOwnRecord)
             .ifPresent(wheel ->
@@ -168,7 +168,7 @@ final class WheelRebuilds implements BuildPurpose {
   }
 
   private static Optional<WheelWithBuildRecord> withOwnRecord(WheelFile wheel) {
-    return ExceptionTranslator.get(() -> WheelWithBuildRecord.readWithoutHashCheck(wheel.file()));
+    return ExceptionTranslator.tryGet(() -> WheelWithBuildRecord.readWithoutHashCheck(wheel.file()));
   }
 
   /// Whether the verified file has this wheel's hash.

@@ -196,7 +196,7 @@ record WheelFolderUpdate(
   }
 
   private Optional<BuildRecord> existingRecord(WheelFile wheel) {
-    return ExceptionTranslator.get(() -> BuildRecord.read(WheelFolder.recordPath(destination(wheel))));
+    return ExceptionTranslator.tryGet(() -> BuildRecord.read(WheelFolder.recordPath(destination(wheel))));
   }
 
   /// Whether the JSON file beside the existing wheel lists the same hash and build inputs. It is

@@ -154,7 +154,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
           (inGit
                   ? "%s: more than 50 MiB is much for git, and GitHub refuses 100 MiB; keep your wheels elsewhere, and set wheels-from"
                   : "%s: a new wheel has the name of an old one, and a wheelhouse holds only one of them; set build-tag = \"auto\" for the whole project")
-              .formatted(ProblemFormatter.some(names, 8)));
+              .formatted(ProblemFormatter.abbreviateList(names, 8)));
     }
   }
 
@@ -182,7 +182,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
     if (!names.isEmpty()) {
       log.warn(
           "%s lacks %s, which its packages need, so your application may not start; list all dependencies, as uv pip compile does"
-              .formatted(input, ProblemFormatter.some(names, 8)));
+              .formatted(input, ProblemFormatter.abbreviateList(names, 8)));
     }
   }
 }

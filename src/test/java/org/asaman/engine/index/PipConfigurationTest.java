@@ -218,7 +218,7 @@ class PipConfigurationTest {
     assertThatThrownBy(() -> loadWithPipConf("[global\n"))
         .isInstanceOfSatisfying(
             AsamanException.class,
-            e -> assertThat(e.problem()).isInstanceOf(Problem.BadPlace.class))
+            e -> assertThat(e.problem()).isInstanceOf(Problem.InvalidInput.class))
         .hasMessageContaining("pip.conf")
         .hasMessageNotContaining("Traceback");
   }

@@ -17,7 +17,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
@@ -236,7 +236,7 @@ class SdistFinderTest {
     "'>=2.0rc1', IF_NEEDED, foo-2.0rc1.tar.gz",
     "'>=1.95', IF_NEEDED, foo-2.0rc1.tar.gz", // No final release matches.
   })
-  void selectsNewestCompatibleVersionLikePip(String specifier, Prereleases prereleases, String expected) {
+  void selectsNewestCompatibleVersionLikePip(String specifier, PrereleaseMode prereleases, String expected) {
     publish("foo-1.0.tar.gz", "foo-1.9.tar.gz", "foo-2.0rc1.tar.gz", "foo-1.9.5-py3-none-any.whl")
         .publish("foo-3.0.tar.gz", Map.of("yanked", ""))
         .publish("foo-1.9.1.tar.gz", Map.of("requires-python", ">=3.12"))
@@ -253,7 +253,7 @@ class SdistFinderTest {
   void ignoresInvalidRequiresPython() {
     publish("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
 
-    assertThat(createFinder().selectBest(FOO, SpecifierSet.ANY, Prereleases.IF_NEEDED, PYTHON, List.of()))
+    assertThat(createFinder().selectBest(FOO, SpecifierSet.ANY, PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
         .isNotNull();
   }
 
@@ -266,7 +266,7 @@ class SdistFinderTest {
             .selectBest(
                 FOO,
                 SpecifierSet.ANY,
-                Prereleases.IF_NEEDED,
+                PrereleaseMode.IF_NEEDED,
                 PYTHON,
                 List.of(hash("foo-1.0.tar.gz")));
 
@@ -282,7 +282,7 @@ class SdistFinderTest {
             () ->
                 createFinder()
                     .selectBest(
-                        FOO, SpecifierSet.parse(">=2"), Prereleases.IF_NEEDED, PYTHON, List.of()))
+                        FOO, SpecifierSet.parse(">=2"), PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
         .hasMessageContaining("a source distribution of foo >=2")
         .hasMessageContaining("there are 1.9, 1.0");
   }

@@ -62,7 +62,7 @@ final class DependencyFileReaderTest {
     RequirementsFile requirementsFile =
         new DependencyFileReader(Map.of(), () -> markers, selection).read(file, problems);
     AsamanException.throwIfAny(problems);
-    List<RequirementLine> lines = requirementsFile.applying(markers);
+    List<RequirementLine> lines = requirementsFile.applicableLines(markers);
     assertThat(lines).allSatisfy(line -> assertThat(line.hashes()).hasSize(1));
     return lines;
   }

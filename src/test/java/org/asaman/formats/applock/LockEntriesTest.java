@@ -102,7 +102,7 @@ final class LockEntriesTest {
     return new DependencyFileReader(Map.of(), () -> Requirements.LINUX, selection)
         .readWithOmissions(lock, problems)
         .file()
-        .applying(Requirements.LINUX);
+        .applicableLines(Requirements.LINUX);
   }
 
   @ParameterizedTest
@@ -113,8 +113,8 @@ final class LockEntriesTest {
     assertThat(problems).isEmpty();
     assertThat(lines).map(OmittedPackages::displayName).containsExactly("good 1", "odd", "repo 2");
     assertThat(lines).map(line -> line.origin().line()).containsExactly(4, 5, 6);
-    assertThat(lines.get(1).target()).isInstanceOf(RequirementTarget.Odd.class);
-    assertThat(lines.get(2).target()).isInstanceOf(RequirementTarget.Elsewhere.class);
+    assertThat(lines.get(1).target()).isInstanceOf(RequirementTarget.Invalid.class);
+    assertThat(lines.get(2).target()).isInstanceOf(RequirementTarget.NonIndexDependency.class);
     assertThat(LockSelector.distinctDependencies(DependencyFileReader.readAllEntries(lock)))
         .map(OmittedPackages::displayName)
         .containsExactly("good 1", "odd", "repo 2", "win 3");
@@ -127,7 +127,7 @@ final class LockEntriesTest {
         .map(OmittedPackages::displayName)
         // In the Poetry lock, the package `repo` is a local folder, which builds skip.
         .isEqualTo(fileName.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
-    assertThat(problems).singleElement().isInstanceOf(Problem.BadPlace.class);
+    assertThat(problems).singleElement().isInstanceOf(Problem.InvalidInput.class);
   }
 
   @ParameterizedTest

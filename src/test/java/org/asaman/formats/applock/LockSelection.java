@@ -61,14 +61,14 @@ public final class LockSelection {
       return new DependencyFileReader(Map.of(), query::markers, selection)
               .readWithOmissions(Path.of(query.lock()), new ArrayList<>())
               .file()
-              .applying(query.markers())
+              .applicableLines(query.markers())
               .stream()
-              .filter(line -> !(line.target() instanceof RequirementTarget.OwnProject))
+              .filter(line -> !(line.target() instanceof RequirementTarget.WorkspaceProject))
               .map(line ->
                   switch (line.target()) {
                     case RequirementTarget.Named(Requirement requirement) ->
                         requirement.name().value() + requirement.specifier();
-                    case RequirementTarget.Odd invalidEntry -> ProblemFormatter.oneLine(invalidEntry.problem());
+                    case RequirementTarget.Invalid invalidEntry -> ProblemFormatter.oneLine(invalidEntry.problem());
                     default -> line.target().toString().replace(" ", "==");
                   })
               .toList();

@@ -52,7 +52,7 @@ class HostileArchivesTest {
         .isInstanceOfSatisfying(
             Problem.BadArchive.class,
             problem -> {
-              assertThat(problem.what()).contains(archive.expectedMessage());
+              assertThat(problem.message()).contains(archive.expectedMessage());
               assertThat(problem.member()).isEqualTo(archive.expectedMember());
               assertThat(problem.archive()).isEqualTo(file.toString());
             });

@@ -15,8 +15,8 @@ final class PinFileTest {
     "all.toml, BUNDLE, run asaman lock --upgrade a and asaman bundle",
     "a.json, RECORD_OR_RECIPE, make this file again"
   })
-  void theKindDecidesTheAdvice(Path path, PinFile.Kind kind, String advice) {
+  void staleLockHintDependsOnFileKind(Path path, PinFile.Kind kind, String expectedHint) {
     assertThat(ProblemFormatter.oneLine(new Problem.StaleLock(new PinFile(path, kind), "why", "a")))
-        .isEqualTo(path + ": is out of date: why; check what changed, then " + advice);
+        .isEqualTo(path + ": is out of date: why; check what changed, then " + expectedHint);
   }
 }

@@ -22,14 +22,14 @@ final class SecretRedactorTest {
           https://host?id=me@host&sig=secret       | https://LOGIN
           'host/store?sig=secret' is no file       | 'host/store?TOKEN' is no file
           """)
-  void hidesLoginsAndQueries(String text, String hidden) {
-    assertThat(SecretRedactor.hide(text)).isEqualTo(hidden);
+  void redactsCredentialsAndQueryStrings(String text, String expected) {
+    assertThat(SecretRedactor.redact(text)).isEqualTo(expected);
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"what?.txt", "file:///a@b/c", "git+ssh://git@host/repo@main", "https://host/a? b"})
-  void keepsOtherText(String text) {
-    assertThat(SecretRedactor.hide(text)).isEqualTo(text);
+  void leavesTextWithoutSecretsUnchanged(String text) {
+    assertThat(SecretRedactor.redact(text)).isEqualTo(text);
   }
 }

@@ -48,8 +48,8 @@ final class LocalProjectsTest {
     write(".git/packed-refs", HEAD_COMMIT + " refs/heads/main\n");
     Path file = folder.resolve("r.txt");
     RequirementTarget target =
-        RequirementsReader.forInstalled(folder, new LocalProjects(folder, file)::identify)
-            .lines(file, requirement.replace("HEAD", HEAD_COMMIT).replace("ROOT", folder.toUri().toString()))
+        RequirementsReader.forInstallation(folder, new LocalProjects(folder, file)::identify)
+            .parseLines(file, requirement.replace("HEAD", HEAD_COMMIT).replace("ROOT", folder.toUri().toString()))
             .getFirst()
             .target();
     assertThat(target.getClass().getSimpleName() + " " + target).isEqualTo(expected);

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GitSourceTest {
-  private static Optional<GitSource> of(String url) {
-    return GitSource.of(url.replace("ID", "a".repeat(40)), Optional.empty(), Optional.empty());
+  private static Optional<GitSource> parse(String url) {
+    return GitSource.parse(url.replace("ID", "a".repeat(40)), Optional.empty(), Optional.empty());
   }
 
   @ParameterizedTest
@@ -18,10 +18,10 @@ class GitSourceTest {
     "https://host/a?subdirectory=b%2Fc&branch=x#ID, https://host/a, b/c",
     "git+file:///a@ID, file:///a, ''"
   })
-  void readsTheFormsOfPipAndUv(String url, String address, String directory) {
-    assertThat(of(url).orElseThrow())
-        .extracting(GitSource::address, GitSource::commit, GitSource::directory)
-        .containsExactly(address, "a".repeat(40), directory);
+  void parsesPipAndUvUrls(String url, String repositoryUrl, String subdirectory) {
+    assertThat(parse(url).orElseThrow())
+        .extracting(GitSource::repositoryUrl, GitSource::commit, GitSource::subdirectory)
+        .containsExactly(repositoryUrl, "a".repeat(40), subdirectory);
   }
 
   @ParameterizedTest
@@ -33,7 +33,7 @@ class GitSourceTest {
         "https://host/a@ID#subdirectory=../b",
         "https://host/a?lfs=true#ID"
       })
-  void refusesWhatIsNoPlainPinnedCommit(String url) {
-    assertThat(of(url)).isEmpty();
+  void rejectsUnpinnedUnsafeAndLfsUrls(String url) {
+    assertThat(parse(url)).isEmpty();
   }
 }

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class MetadataHeadersTest {
 
-  private static MetadataHeaders block(String text) {
+  private static MetadataHeaders parse(String text) {
     return MetadataHeaders.parse(text.getBytes(UTF_8));
   }
 
   @Test
-  void readsTheFieldsAndNotTheBody() {
-    MetadataHeaders block =
-        block(
+  void parsesHeadersAndIgnoresBody() {
+    MetadataHeaders headers =
+        parse(
             """
             Metadata-Version: 2.4
             Name: Some.Project
@@ -24,43 +24,43 @@ class MetadataHeadersTest {
 
             Name: not-a-field
             """);
-    assertThat(block.required("Name")).isEqualTo("Some.Project");
-    assertThat(block.required("Version")).isEqualTo("1.0");
+    assertThat(headers.requiredValue("Name")).isEqualTo("Some.Project");
+    assertThat(headers.requiredValue("Version")).isEqualTo("1.0");
   }
 
   @Test
-  void takesContinuationLinesAndAnyLineEnd() {
-    MetadataHeaders block =
-        block("NAME:demo\rVersion:\t1.0 \r\nDescription: a\n  Name: b\n\tVersion: 2\n");
-    assertThat(block.required("Name")).isEqualTo("demo");
-    assertThat(block.required("Version")).isEqualTo("1.0");
+  void acceptsContinuationLinesAndMixedLineEndings() {
+    MetadataHeaders headers =
+        parse("NAME:demo\rVersion:\t1.0 \r\nDescription: a\n  Name: b\n\tVersion: 2\n");
+    assertThat(headers.requiredValue("Name")).isEqualTo("demo");
+    assertThat(headers.requiredValue("Version")).isEqualTo("1.0");
   }
 
   @Test
-  void endsTheFieldsAtTheFirstLineThatIsNone() {
-    assertThat(block("Name: demo\nSummary: one\nand two\nName: x\n").required("Name"))
+  void stopsAtFirstNonHeaderLine() {
+    assertThat(parse("Name: demo\nSummary: one\nand two\nName: x\n").requiredValue("Name"))
         .isEqualTo("demo");
   }
 
   @Test
-  void readsADescriptionThatIsNotUtf8() {
+  void toleratesInvalidUtf8InBody() {
     byte[] content = "Name: demo\n\n?".getBytes(UTF_8);
     content[content.length - 1] = (byte) 0xe9;
-    assertThat(MetadataHeaders.parse(content).required("Name")).isEqualTo("demo");
+    assertThat(MetadataHeaders.parse(content).requiredValue("Name")).isEqualTo("demo");
   }
 
   @Test
-  void givesNoNameThatIsNotUtf8() {
+  void rejectsProjectNameWithInvalidUtf8() {
     byte[] content = "Name: dem?\n".getBytes(UTF_8);
     content[new String(content, UTF_8).indexOf('?')] = (byte) 0xe9;
-    String name = MetadataHeaders.parse(content).required("Name");
+    String name = MetadataHeaders.parse(content).requiredValue("Name");
     assertThatIllegalArgumentException().isThrownBy(() -> ProjectName.of(name));
   }
 
   @Test
-  void doesNotTakeAVerticalTabForALineEnd() {
+  void doesNotTreatVerticalTabAsLineBreak() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> block("Summary: a\u000bName: demo\nVersion: 1.0\n").required("Name"))
+        .isThrownBy(() -> parse("Summary: a\u000bName: demo\nVersion: 1.0\n").requiredValue("Name"))
         .withMessage("the field Name is missing");
   }
 }

@@ -12,34 +12,36 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Asks `packaging` and pip what they make of the same text.
+/// Differential fuzz targets that compare asaman's parsers with Python's `packaging` and with pip.
 public final class RequirementsFuzz {
-  private static final PackagingAnswers OWN = new PackagingAnswers();
+  private static final PackagingQueryEvaluator EVALUATOR = new PackagingQueryEvaluator();
 
   private RequirementsFuzz() {}
 
-  /// @param field how `packaging_oracle.py` names the text in a question of this kind
-  public static void ask(String kind, String field, byte[] data) throws IOException {
-    ObjectNode question = JsonMapper.shared().createObjectNode();
-    question.put("op", kind).put(field, new String(data, UTF_8));
-    question
+  /// Asserts that asaman and `packaging` agree on `data`.
+  ///
+  /// @param field the JSON field from which `packaging_oracle.py` reads the input of this operation
+  public static void compareWithPackaging(String operation, String field, byte[] data) throws IOException {
+    ObjectNode query = JsonMapper.shared().createObjectNode();
+    query.put("op", operation).put(field, new String(data, UTF_8));
+    query
         .putObject("env")
         .setAll(JsonMapper.shared().<ObjectNode>valueToTree(Requirements.LINUX))
         .put("extra", "");
-    JsonNode actual = OWN.answer(question);
-    JsonNode expected = Oracle.ask("packaging", question);
-    if (!PackagingAnswers.agree(question, expected, actual)) {
-      throw new AssertionError(question + ": packaging says " + expected + ", asaman " + actual);
+    JsonNode actual = EVALUATOR.evaluate(query);
+    JsonNode expected = Oracle.ask("packaging", query);
+    if (!PackagingQueryEvaluator.matchesPackaging(query, expected, actual)) {
+      throw new AssertionError(query + ": packaging says " + expected + ", asaman " + actual);
     }
   }
 
-  /// What is read is what pip reads.
-  public static void file(byte[] data, Path folder) throws IOException {
+  /// Asserts that any requirements file that asaman accepts is parsed identically by pip.
+  public static void compareWithPip(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("r.txt"), data);
-    JsonNode actual = new PipAnswers(folder).described(Requirements.read(file, Map.of(), folder));
+    JsonNode actual = new RequirementsJsonConverter(folder).toJson(Requirements.read(file, Map.of(), folder));
     JsonNode expected =
         Oracle.ask("pip", JsonMapper.shared().createObjectNode().put("folder", folder.toString()));
-    if (!expected.has("ok") || !PipAnswers.constraintsLast(expected.get("ok")).equals(actual)) {
+    if (!expected.has("ok") || !RequirementsJsonConverter.moveConstraintsLast(expected.get("ok")).equals(actual)) {
       throw new AssertionError("pip reads " + expected + ", asaman " + actual);
     }
   }

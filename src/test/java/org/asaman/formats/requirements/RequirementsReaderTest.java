@@ -22,16 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The details; that all is as in pip, [PipParserTest] judges.
+/// Tests edge cases and error messages. [PipParserCompatibilityTest] checks compatibility with pip.
 class RequirementsReaderTest {
-  private static final String A = "a".repeat(64);
-  private static final String B = "b".repeat(64);
+  private static final String HASH_A = "a".repeat(64);
+  private static final String HASH_B = "b".repeat(64);
   private static final Map<String, String> POSIX = Map.of("os_name", "posix");
 
   @TempDir private Path folder;
 
   @Test
-  void reportsAllBadLinesOfAllFilesAtOnce() throws IOException {
+  void reportsAllInvalidLinesAcrossIncludes() throws IOException {
     write("other.txt", "ok==1\n-e .\n");
     write(
         "r.txt",
@@ -44,7 +44,7 @@ class RequirementsReaderTest {
         -r missing.txt
         --nonsense
         """);
-    assertThat(problems())
+    assertThat(readErrorMessages())
         .containsExactly(
             "r.txt:2: 'foo=1.0': expected '==' rather than '=' at '=1.0'",
             "other.txt:2: an editable requirement cannot be built reproducibly; name a release"
@@ -57,36 +57,36 @@ class RequirementsReaderTest {
             "r.txt:7: '--nonsense' is not an option that a requirements file may have");
   }
 
-  /// pip's own way with backslashes: they are kept between quotes only.
+  /// As in pip, a backslash in an option's value is preserved only inside quotes.
   @ParameterizedTest
   @EnumSource
-  void findsFilesWithThePathsOfEverySystem(PathStyle style) throws IOException {
-    Path other = style.newFolder();
-    String separator = other.getFileSystem().getSeparator();
-    Path sub = Files.createDirectory(other.resolve("sub"));
-    Files.writeString(sub.resolve("one.txt"), "-r two.txt\n--find-links links\n");
-    Files.writeString(sub.resolve("two.txt"), "two==2\n");
-    Files.writeString(sub.resolve("three.txt"), "three==3\n");
-    Files.createDirectory(sub.resolve("links"));
-    Path archive = Files.createFile(sub.resolve("four-4.tar.gz"));
-    Path file = other.resolve("r.txt");
+  void resolvesPathsOnEveryOperatingSystem(PathStyle style) throws IOException {
+    Path root = style.newFolder();
+    String separator = root.getFileSystem().getSeparator();
+    Path subfolder = Files.createDirectory(root.resolve("sub"));
+    Files.writeString(subfolder.resolve("one.txt"), "-r two.txt\n--find-links links\n");
+    Files.writeString(subfolder.resolve("two.txt"), "two==2\n");
+    Files.writeString(subfolder.resolve("three.txt"), "three==3\n");
+    Files.createDirectory(subfolder.resolve("links"));
+    Path archive = Files.createFile(subfolder.resolve("four-4.tar.gz"));
+    Path file = root.resolve("r.txt");
     Files.writeString(
         file,
         "-r 'sub%1$sone.txt'\n-r sub/three.txt\nsub%1$sfour-4.tar.gz\nfile://%2$s\n"
             .formatted(separator, archive.toUri().getRawPath()));
-    RequirementsFile read = Requirements.read(file, POSIX, other);
-    assertThat(read.lines().stream().map(line -> line.target().toString()))
+    RequirementsFile requirements = Requirements.read(file, POSIX, root);
+    assertThat(requirements.lines().stream().map(line -> line.target().toString()))
         .containsExactly("two==2", "three==3", archive.toString(), archive.toString());
-    assertThat(read.options().findLinks()).containsExactly(sub.resolve("links").toString());
+    assertThat(requirements.options().findLinks()).containsExactly(subfolder.resolve("links").toString());
   }
 
   @Test
-  void namesTheFileThatIsMissing() {
-    assertThat(problems()).containsExactly("r.txt: not found");
+  void reportsMissingFile() {
+    assertThat(readErrorMessages()).containsExactly("r.txt: not found");
   }
 
   @Test
-  void bracketsThatDoNotEndDelayNothing() throws IOException {
+  void rejectsUnclosedBracketsWithoutHanging() throws IOException {
     Path file = Files.writeString(folder.resolve("r.txt"), "[".repeat(500_000));
     assertTimeoutPreemptively(
         Duration.ofMinutes(1),
@@ -96,26 +96,26 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void refusesAFileThatIncludesItself() throws IOException {
+  void rejectsCircularInclude() throws IOException {
     write("r.txt", "-r sub/x.txt\n");
     write("sub/x.txt", "\n-r ../r.txt\n");
-    assertThat(problems())
+    assertThat(readErrorMessages())
         .containsExactly("sub/x.txt:2: 'sub/../r.txt' includes itself; remove the line");
   }
 
   @Test
-  void refusesFilesThatMultiply() throws IOException {
+  void limitsNumberOfIncludedFiles() throws IOException {
     for (int i = 0; i < 20; i++) {
       write(i == 0 ? "r.txt" : i + ".txt", "-r %1$d.txt\n-r ./%1$d.txt\n".formatted(i + 1));
     }
     write("20.txt", "");
-    assertThat(problems())
-        .anySatisfy(p -> assertThat(p).endsWith("more than 1000 files are included"));
-    assertThat(problems()).hasSizeLessThan(50);
+    assertThat(readErrorMessages())
+        .anySatisfy(problem -> assertThat(problem).endsWith("more than 1000 files are included"));
+    assertThat(readErrorMessages()).hasSizeLessThan(50);
   }
 
   @Test
-  void cannotReadTheSecretsOfAsaman() throws IOException {
+  void doesNotExpandSecretEnvironmentVariables() throws IOException {
     write("r.txt", "--index-url https://h.example/${ASAMAN_GIT_TOKENS}\n");
     assertThat(
             Requirements.read(
@@ -127,7 +127,7 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void neverShowsOrKeepsWhatEnvironmentVariablesHold() throws IOException {
+  void keepsVariableValuesOutOfRawTextAndErrors() throws IOException {
     write(
         "r.txt",
         """
@@ -137,33 +137,33 @@ class RequirementsReaderTest {
     RequirementsFile file =
         Requirements.read(folder.resolve("r.txt"), Map.of("USER", "me", "PASS", "secret"), folder);
     assertThat(file.options().indexUrl()).contains("https://me:secret@h.example/simple");
-    assertThat(file.optionLines().getFirst().text())
+    assertThat(file.optionLines().getFirst().rawText())
         .isEqualTo("--index-url https://${USER}:${PASS}@h.example/simple");
     assertThat(file.lines().getFirst().target()).hasToString("foo-1.0.tar.gz");
-    assertThat(ProblemFormatter.oneLine(unbuildable(file.lines(), /* hashesRequired= */ true).getFirst()))
+    assertThat(ProblemFormatter.oneLine(validateForBuild(file.lines(), /* hashesRequired= */ true).getFirst()))
         .doesNotContain("secret");
   }
 
   @Test
-  void constraintsPinAndHashTheLinesOfTheirProject() throws IOException {
-    write("r.txt", "-c c.txt\nFoo_Bar>=1\nother==2 --hash=sha256:" + A + "\n");
+  void appliesVersionsAndHashesFromConstraints() throws IOException {
+    write("r.txt", "-c c.txt\nFoo_Bar>=1\nother==2 --hash=sha256:" + HASH_A + "\n");
     write(
-        "c.txt", "foo.bar==1.5 --hash=sha256:" + B + "\nfoo-bar==9 ; os_name == 'nt'\nnever==1\n");
-    List<RequirementLine> lines = read().applying(POSIX);
+        "c.txt", "foo.bar==1.5 --hash=sha256:" + HASH_B + "\nfoo-bar==9 ; os_name == 'nt'\nnever==1\n");
+    List<RequirementLine> lines = read().applicableLines(POSIX);
     assertThat(lines)
-        .extracting(l -> l.target().toString())
+        .extracting(line -> line.target().toString())
         .containsExactly("foo-bar==1.5,>=1", "other==2");
-    assertThat(lines.getFirst().hashes()).containsExactly(Hash.parse("sha256:" + B));
+    assertThat(lines.getFirst().hashes()).containsExactly(Hash.parse("sha256:" + HASH_B));
   }
 
   @Test
-  void aConstraintLeavesOnlyTheHashesThatBothList() throws IOException {
-    write("r.txt", "-c c.txt\nfoo==1 --hash=sha256:" + A + " --hash=sha256:" + B + "\n");
-    write("c.txt", "foo --hash=sha256:" + B + "\n");
-    assertThat(read().applying(POSIX).getFirst().hashes())
-        .containsExactly(Hash.parse("sha256:" + B));
-    write("r.txt", "-c c.txt\nfoo==1 --hash=sha256:" + A + "\n");
-    assertThat(catchThrowableOfType(AsamanException.class, () -> read().applying(POSIX)))
+  void intersectsRequirementAndConstraintHashes() throws IOException {
+    write("r.txt", "-c c.txt\nfoo==1 --hash=sha256:" + HASH_A + " --hash=sha256:" + HASH_B + "\n");
+    write("c.txt", "foo --hash=sha256:" + HASH_B + "\n");
+    assertThat(read().applicableLines(POSIX).getFirst().hashes())
+        .containsExactly(Hash.parse("sha256:" + HASH_B));
+    write("r.txt", "-c c.txt\nfoo==1 --hash=sha256:" + HASH_A + "\n");
+    assertThat(catchThrowableOfType(AsamanException.class, () -> read().applicableLines(POSIX)))
         .hasMessageEndingWith(
             "r.txt:2: none of the hashes of 'foo==1' is among those of its constraint; see "
                 + folder
@@ -171,24 +171,24 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void linesThatDoNotApplyAreKeptButNotBuilt() throws IOException {
+  void parsesButSkipsRequirementWithFalseMarker() throws IOException {
     write("r.txt", "foo ; os_name == 'nt'\nbar==1\n");
     RequirementsFile file = read();
     assertThat(file.lines()).hasSize(2);
-    assertThat(file.applying(POSIX)).hasSize(1);
+    assertThat(file.applicableLines(POSIX)).hasSize(1);
   }
 
   @Test
-  void aMarkerThatCannotBeEvaluatedIsABadLine() throws IOException {
+  void reportsLineNumberOfInvalidMarker() throws IOException {
     write("r.txt", "foo ; python_version ~= 'x'\n");
     assertThat(
             catchThrowableOfType(
-                AsamanException.class, () -> read().applying(Map.of("python_version", "3.11"))))
+                AsamanException.class, () -> read().applicableLines(Map.of("python_version", "3.11"))))
         .hasMessageContaining("r.txt:1: ");
   }
 
   @Test
-  void policyAsksForOneVersionAHashAndAnArchiveThatCanBeBuilt() throws IOException {
+  void requiresPinnedVersionHashAndSupportedArchive() throws IOException {
     write("foo-1.0.tar.gz", "");
     write("foo-1.0-py3-none-any.whl", "");
     write(
@@ -204,17 +204,17 @@ class RequirementsReaderTest {
         https://h.example/foo.tar.lz#sha256=%1$s
         https://h.example/foo.zip#sha256=%1$s
         """
-            .formatted(A));
+            .formatted(HASH_A));
     List<RequirementLine> lines = read().lines();
-    assertThat(unbuildable(lines, /* hashesRequired= */ true))
-        .extracting(p -> ProblemFormatter.oneLine(p).replaceFirst(";.*", "").replace(folder + "/", ""))
+    assertThat(validateForBuild(lines, /* hashesRequired= */ true))
+        .extracting(problem -> ProblemFormatter.oneLine(problem).replaceFirst(";.*", "").replace(folder + "/", ""))
         .containsExactly(
             "r.txt:2: 'foo==1.0' has no hash",
             "r.txt:3: 'foo' has no single version",
             "r.txt:4: 'foo' has no single version",
             "r.txt:5: 'foo-1.0.tar.gz' has no hash",
             "r.txt:8: 'foo.tar.lz' is not an archive that can be read");
-    assertThat(unbuildable(lines, /* hashesRequired= */ false)).hasSize(1);
+    assertThat(validateForBuild(lines, /* hashesRequired= */ false)).hasSize(1);
   }
 
   @Test
@@ -224,21 +224,21 @@ class RequirementsReaderTest {
     RequirementsFileOptions options = read().options();
     assertThat(options.indexUrl()).contains("https://one.example");
     assertThat(options.extraIndexUrls()).containsExactly("https://two.example");
-    assertThat(options.prereleases(ProjectName.of("bar"))).isEqualTo(Prereleases.ALLOW);
-    assertThat(options.prereleases(ProjectName.of("Foo"))).isEqualTo(Prereleases.IF_NEEDED);
+    assertThat(options.prereleaseMode(ProjectName.of("bar"))).isEqualTo(PrereleaseMode.ALLOW);
+    assertThat(options.prereleaseMode(ProjectName.of("Foo"))).isEqualTo(PrereleaseMode.IF_NEEDED);
   }
 
-  private static List<Problem> unbuildable(List<RequirementLine> lines, boolean hashesRequired) {
-    return lines.stream().flatMap(line -> line.unbuildable(hashesRequired).stream()).toList();
+  private static List<Problem> validateForBuild(List<RequirementLine> lines, boolean hashesRequired) {
+    return lines.stream().flatMap(line -> line.validateForBuild(hashesRequired).stream()).toList();
   }
 
   private RequirementsFile read() {
     return Requirements.read(folder.resolve("r.txt"), Map.of(), folder);
   }
 
-  private List<String> problems() {
-    AsamanException thrown = catchThrowableOfType(AsamanException.class, this::read);
-    return ProblemFormatter.lines(thrown.problem()).stream().map(l -> l.replace(folder + "/", "")).toList();
+  private List<String> readErrorMessages() {
+    AsamanException exception = catchThrowableOfType(AsamanException.class, this::read);
+    return ProblemFormatter.lines(exception.problem()).stream().map(line -> line.replace(folder + "/", "")).toList();
   }
 
   private void write(String name, String content) throws IOException {
@@ -248,14 +248,14 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void aFileOfAnotherKindGetsOneLine() throws IOException {
+  void reportsSingleErrorForTomlJsonOrYamlFile() throws IOException {
     for (String text :
         List.of(
             "[project]\nname = 'a'\nversion = '1'\n",
             "{\"a\": 1}",
             "name: a\ndependencies:\n  - six\n  - idna\n")) {
       write("r.txt", text);
-      assertThat(problems())
+      assertThat(readErrorMessages())
           .singleElement()
           .asString()
           .startsWith("r.txt: is not a requirements file");
@@ -263,8 +263,8 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void anAccentOutsideACommentMustBeUtf8() throws IOException {
+  void rejectsInvalidUtf8OutsideComments() throws IOException {
     Files.writeString(folder.resolve("r.txt"), "-f caf\u00e9\n", ISO_8859_1);
-    assertThat(problems()).containsExactly("r.txt: not UTF-8 text; save it as UTF-8");
+    assertThat(readErrorMessages()).containsExactly("r.txt: not UTF-8 text; save it as UTF-8");
   }
 }

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 
-/// The details; that all is as in `packaging`, `PackagingTest` judges.
+/// Tests edge cases of versions. [PackagingCompatibilityTest] checks compatibility with Python's
+/// `packaging`.
 class VersionTest {
 
   @Test
-  void equalVersionsHaveEqualHashes() {
-    for (String same : new String[] {"1.0.0", "v1", "1.0.0.0", "0!1"}) {
-      assertThat(Version.parse(same))
+  void equalVersionsHaveEqualHashCodes() {
+    for (String equivalentVersion : new String[] {"1.0.0", "v1", "1.0.0.0", "0!1"}) {
+      assertThat(Version.parse(equivalentVersion))
           .isEqualTo(Version.parse("1"))
           .hasSameHashCodeAs(Version.parse("1"));
     }
@@ -19,14 +20,14 @@ class VersionTest {
   }
 
   @Test
-  void aPrefixIsNotTheVersion() {
+  void distinguishesVersionsWithCommonPrefix() {
     assertThat(Version.parse("1.1")).isNotEqualTo(Version.parse("1.10"));
     assertThat(Version.parse("1.0")).isNotEqualTo(Version.parse("1.0.post1"));
     assertThat(Version.parse("1.0")).isNotEqualTo(Version.parse("1.0+local"));
   }
 
   @Test
-  void knowsItsParts() {
+  void parsesAllVersionSegments() {
     Version version = Version.parse("1!2.3rc4.post5.dev6+Ubuntu_1");
     assertThat(version.release()).hasToString("[2, 3]");
     assertThat(version.local()).contains("ubuntu.1");
@@ -37,11 +38,11 @@ class VersionTest {
   }
 
   @Test
-  void readsVeryLongTextsWithoutOverflowing() {
-    String many = "1" + ".1".repeat(100_000);
-    assertThat(Version.parse(many).release()).hasSize(100_001);
+  void handlesVeryLongVersionsWithoutStackOverflow() {
+    String longVersion = "1" + ".1".repeat(100_000);
+    assertThat(Version.parse(longVersion).release()).hasSize(100_001);
     assertThat(Version.parse("1+a" + ".b".repeat(100_000)).local()).isPresent();
     assertThatIllegalArgumentException().isThrownBy(() -> Version.parse("1".repeat(5000)));
-    assertThatIllegalArgumentException().isThrownBy(() -> Version.parse(many + "!"));
+    assertThatIllegalArgumentException().isThrownBy(() -> Version.parse(longVersion + "!"));
   }
 }

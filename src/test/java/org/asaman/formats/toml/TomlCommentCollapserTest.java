@@ -15,50 +15,50 @@ import org.tomlj.TomlParseResult;
 import org.tomlj.TomlVersion;
 
 final class TomlCommentCollapserTest {
-  private static final String RUN = "# comment\n".repeat(20);
+  private static final String COMMENT_BLOCK = "# comment\n".repeat(20);
 
   @Test
-  void aPlaceCountsTheLinesOfEveryRunAboveIt() {
-    TomlTableReader root = TomlTableReader.parse("file", RUN + "[a]\n" + RUN + "  b = [\n" + RUN + " 1]\n", "");
+  void reportsOriginalLineNumbers() {
+    TomlTableReader root = TomlTableReader.parse("file", COMMENT_BLOCK + "[a]\n" + COMMENT_BLOCK + "  b = [\n" + COMMENT_BLOCK + " 1]\n", "");
     assertThat(root.table("a").line()).isEqualTo(21);
-    assertThatThrownBy(() -> root.table("a").text("b")).hasMessageStartingWith("file:42:3:");
-    assertThatThrownBy(() -> root.table("a").texts("b")).hasMessageStartingWith("file:63:2:");
+    assertThatThrownBy(() -> root.table("a").string("b")).hasMessageStartingWith("file:42:3:");
+    assertThatThrownBy(() -> root.table("a").strings("b")).hasMessageStartingWith("file:63:2:");
   }
 
   @Test
-  void soDoesAPlaceInsideAMessage() {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", RUN + "a = 1\n" + RUN + "a = 2\n", ""))
+  void restoresLineNumbersInsideErrorMessages() {
+    assertThatThrownBy(() -> TomlTableReader.parse("file", COMMENT_BLOCK + "a = 1\n" + COMMENT_BLOCK + "a = 2\n", ""))
         .hasMessageStartingWith("file:42:1: a previously defined at line 21, column 1");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"'''", "\"\"\""})
-  void aStringMayLookLikeComments(String quotes) {
-    String text = "a = " + quotes + "\n" + RUN + "# " + quotes + "\n" + RUN + "b = 'c'\n";
-    assertThat(TomlTableReader.parse("file", text, "").pairs().values()).containsExactly(RUN + "# ", "c");
+  void preservesCommentLikeLinesInMultilineStrings(String quotes) {
+    String text = "a = " + quotes + "\n" + COMMENT_BLOCK + "# " + quotes + "\n" + COMMENT_BLOCK + "b = 'c'\n";
+    assertThat(TomlTableReader.parse("file", text, "").toStringMap().values()).containsExactly(COMMENT_BLOCK + "# ", "c");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"#\0", "#\177", "#\ra = 1", "\f", "#\ud800"})
-  void aCharacterThatIsNotAllowedIsRefusedInsideARun(String line) {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", RUN + line + "\n" + RUN, ""))
+  void rejectsIllegalCharacterInLongCommentBlock(String line) {
+    assertThatThrownBy(() -> TomlTableReader.parse("file", COMMENT_BLOCK + line + "\n" + COMMENT_BLOCK, ""))
         .hasMessageStartingWith("file:21:");
   }
 
   @Test
-  void theTextOfSomeKeysHoldsNoPlaceholder() {
-    String text = TomlTableReader.parse("", "a = [\n" + RUN + "1]", "").textOf(Set.of("a"), Set.of());
-    assertThat(TomlCommentCollapser.placeholders(text)).isEmpty();
+  void serializedTomlContainsNoPlaceholders() {
+    String text = TomlTableReader.parse("", "a = [\n" + COMMENT_BLOCK + "1]", "").toToml(Set.of("a"), Set.of());
+    assertThat(TomlCommentCollapser.findPlaceholders(text)).isEmpty();
     assertThat(TomlTableReader.parse("", text, "").numbers("a")).containsExactly(1L);
   }
 
   @Test
-  void foldingChangesNoValueAndNoError() {
+  void preservesValuesAndErrorsInRandomDocuments() {
     List<String> lines =
         List.of("k@ = '''", "k@ = \"\"\"", "k@ = [", "]", "k@ = {", "}", "[k@]", "k@ = 1", "1,");
     List<String> fillers = List.of("", " \t", "\r", "#", " # é\r", "# '''", "# \"\"\"", "#\\");
-    long first = Long.getLong("seed", 1);
-    for (long seed = first; seed < first + Integer.getInteger("cases", 500); seed++) {
+    long firstSeed = Long.getLong("seed", 1);
+    for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("cases", 500); seed++) {
       Random random = new Random(seed);
       StringBuilder builder = new StringBuilder();
       for (int i = 0; i < 3; i++) {
@@ -70,14 +70,14 @@ final class TomlCommentCollapserTest {
                 .collect(Collectors.joining()));
       }
       String text = builder.toString();
-      TomlCommentCollapser folded = TomlCommentCollapser.forReading(text);
+      TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
       TomlParseResult expected = Toml.parse(text, TomlVersion.V1_1_0);
-      TomlParseResult actual = Toml.parse(folded.text(), TomlVersion.V1_1_0);
+      TomlParseResult actual = Toml.parse(collapser.text(), TomlVersion.V1_1_0);
 
-      assertThat(folded.unfold(folded.text())).as("seed %d", seed).isEqualTo(text);
+      assertThat(collapser.expand(collapser.text())).as("seed %d", seed).isEqualTo(text);
       assertThat(actual.toJson()).as("seed %d", seed).isEqualTo(expected.toJson());
       assertThat(
-              actual.errors().stream().limit(1).map(e -> folded.originalLine(e.position().line())))
+              actual.errors().stream().limit(1).map(e -> collapser.originalLine(e.position().line())))
           .as("seed %d", seed)
           .isEqualTo(expected.errors().stream().limit(1).map(e -> e.position().line()).toList());
     }

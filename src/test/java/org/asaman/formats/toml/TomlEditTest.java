@@ -35,7 +35,7 @@ final class TomlEditTest {
         "[tool.other]\nx = [\n\t1, # one\n]\n",
         "x = { a = 1, }\n"
       })
-  void aNewTableChangesNoOtherByte(String before) {
+  void appendsTableWithoutChangingExistingText(String before) {
     String after = EDIT.applyTo(Path.of("file"), before);
     assertThat(after).startsWith(before);
     assertThat(after.substring(before.length()).strip().lines())
@@ -43,7 +43,7 @@ final class TomlEditTest {
   }
 
   @Test
-  void aNewValueKeepsTheCommentsAroundIt() {
+  void preservesCommentsAroundReplacedValue() {
     String text = "[tool.'a.b'] # a\n# why\npython   = %s # b\n\n[z]\n";
     assertThat(EDIT.applyTo(Path.of("file"), text.formatted("'3.9'")))
         .isEqualTo(text.formatted("[\"3.12\"]"));
@@ -51,12 +51,12 @@ final class TomlEditTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"tool = 1", "[project", "\n\ufeff# This mark is not at the start.\n"})
-  void aFileThatCannotTakeTheTableIsRefused(String text) {
+  void rejectsInvalidTomlOrNonTableParent(String text) {
     assertThatThrownBy(() -> EDIT.applyTo(Path.of("file"), text))
         .isInstanceOf(AsamanException.class);
   }
 
-  private static final String LIST =
+  private static final String COMMENTED_ARRAY =
       """
       [t]
       key = [
@@ -67,76 +67,76 @@ final class TomlEditTest {
       ] # after
       """;
 
-  private static String with(Object value, String text) {
+  private static String setKey(Object value, String text) {
     return new TomlEdit(List.of("t"), Map.of("key", value)).applyTo(Path.of("file"), text);
   }
 
   @Test
-  void anAddedElementChangesNoOtherLine() {
-    assertThat(with(List.of("demo", "Other_Name", "b#c"), LIST))
-        .isEqualTo(LIST.replace("[\n", "[\n  \"demo\",\n"));
+  void addsArrayElementWithoutChangingOtherLines() {
+    assertThat(setKey(List.of("demo", "Other_Name", "b#c"), COMMENTED_ARRAY))
+        .isEqualTo(COMMENTED_ARRAY.replace("[\n", "[\n  \"demo\",\n"));
   }
 
   @Test
-  void anElementKeepsItsCommentsWhenItMovesOrIsSpelledDifferently() {
-    assertThat(with(List.of("b#c", "other-name"), LIST))
+  void preservesCommentsOfMovedAndNormalizedElement() {
+    assertThat(setKey(List.of("b#c", "other-name"), COMMENTED_ARRAY))
         .containsPattern(
             "b#c\",\n  ## approved in ticket 12\n  \"other-name\",? +#needs Fortran\n");
   }
 
   @Test
-  void theCommentsOfARemovedElementStandApartFromTheNext() {
-    assertThat(with(List.of("b#c"), LIST))
-        .isEqualTo(LIST.replace("'Other_Name',  #needs Fortran\n", "#needs Fortran\n\n"));
+  void leavesBlankLineAfterCommentsOfRemovedElement() {
+    assertThat(setKey(List.of("b#c"), COMMENTED_ARRAY))
+        .isEqualTo(COMMENTED_ARRAY.replace("'Other_Name',  #needs Fortran\n", "#needs Fortran\n\n"));
   }
 
   @Test
-  void theCommentsOfAReplacedListMoveAboveItsKey() {
-    assertThat(with(true, LIST))
+  void movesCommentsOfReplacedArrayAboveKey() {
+    assertThat(setKey(true, COMMENTED_ARRAY))
         .isEqualTo(
             "[t]\n## approved in ticket 12\n#needs Fortran\n# the end\nkey = true # after\n");
   }
 
   @Test
-  void aListInAnInlineTableKeepsItsCommentsInToml10() {
+  void preservesArrayCommentsInInlineTable() {
     String text = "t = { key = [\n  'a', # why\n%s], other = 1 }\n";
-    assertThat(with(List.of("a", "b"), text.formatted("")))
+    assertThat(setKey(List.of("a", "b"), text.formatted("")))
         .isEqualToIgnoringWhitespace(text.formatted("\"b\","))
         .startsWith("t = { key = [\n  'a', # why\n")
         .endsWith("], other = 1 }\n");
   }
 
   @Test
-  void aChangeWritesItsCommentOnceBelowThoseOfTheUser() {
-    TomlEdit.Change change = new TomlEdit.Change.Elements(List.of("a"), "why");
-    assertThat(with(change, with(change, "[t]\n##mine\nkey = []\n")))
+  void addsCommentOnlyOnceBelowExistingComments() {
+    TomlEdit.Change change = new TomlEdit.Change.AppendElements(List.of("a"), "why");
+    assertThat(setKey(change, setKey(change, "[t]\n##mine\nkey = []\n")))
         .isEqualTo("[t]\n##mine\n# why\nkey = [\"a\", \"a\"]\n");
   }
 
   @Test
   @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
-  void longRunsOfCommentsAndBlankLinesStay() {
-    String run = "# rule\n".repeat(10_000) + "\n".repeat(10_000);
-    String text = run + "[t]\n" + run + "key = %d\n" + run;
-    assertThat(with(2L, text.formatted(1))).isEqualTo(text.formatted(2));
+  void preservesLongRunsOfCommentsAndBlankLines() {
+    String commentBlock = "# rule\n".repeat(10_000) + "\n".repeat(10_000);
+    String text = commentBlock + "[t]\n" + commentBlock + "key = %d\n" + commentBlock;
+    assertThat(setKey(2L, text.formatted(1))).isEqualTo(text.formatted(2));
   }
 
   @Test
-  void aRandomEditSetsItsValueAndKeepsAllElse() {
-    long first = Long.getLong("seed", 1);
-    for (long seed = first; seed < first + Integer.getInteger("cases", 500); seed++) {
-      RandomSettings settings = new RandomSettings(new Random(seed));
+  void randomEditsChangeOnlyTheTargetKey() {
+    long firstSeed = Long.getLong("seed", 1);
+    for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("cases", 500); seed++) {
+      RandomTomlDocument document = new RandomTomlDocument(new Random(seed));
       try {
-        settings.checkEdit();
+        document.checkRandomEdit();
       } catch (AssertionError | RuntimeException e) {
-        throw new AssertionError("seed " + seed + ":\n" + settings.text, e);
+        throw new AssertionError("seed " + seed + ":\n" + document.text, e);
       }
     }
   }
 
-  /// A file with comments wherever they may stand. Each comment has a number of its own.
-  private static final class RandomSettings {
-    private static final Pattern COMMENT = Pattern.compile("#+ *note\\d+[^\r\n]*");
+  /// A random TOML document with uniquely numbered comments wherever the syntax allows them.
+  private static final class RandomTomlDocument {
+    private static final Pattern COMMENT_PATTERN = Pattern.compile("#+ *note\\d+[^\r\n]*");
 
     private final Random random;
     private final Map<String, String> commentAbove = new HashMap<>();
@@ -144,98 +144,98 @@ final class TomlEditTest {
     private final List<String> elements;
     private final boolean isList;
     private final String text;
-    private int comments;
+    private int commentCount;
 
-    RandomSettings(Random random) {
+    RandomTomlDocument(Random random) {
       this.random = random;
-      elements = names();
+      elements = randomNames();
       isList = random.nextInt(4) > 0;
       String value =
-          isList ? list() : pick("1", "'#'", "[[" + gap() + "1]]", "{ x = [" + gap() + "] }");
-      String other = "other = [" + gap() + "'#'" + gap() + "]";
+          isList ? randomArray() : pick("1", "'#'", "[[" + randomGap() + "1]]", "{ x = [" + randomGap() + "] }");
+      String otherEntry = "other = [" + randomGap() + "'#'" + randomGap() + "]";
       String body =
           pick(
-              "[t]" + lineEnd() + "key = " + value + lineEnd() + other,
-              "t.key = " + value + lineEnd() + "t." + other,
-              "t = { key = " + value + ", " + other + " }",
-              "t = {" + gap() + other + "," + gap() + "key = " + value + gap() + "}",
-              "[t]" + lineEnd() + other,
-              "t = { " + other + " }",
-              "[t.key]" + lineEnd() + other,
-              "[t]" + lineEnd() + "key.x = 1" + lineEnd() + "key." + other,
-              "[[t.key]]" + lineEnd() + "[[t.key]]" + lineEnd() + other,
-              other);
-      String end = pick("", lineEnd(), lineEnd() + "[z]" + lineEnd(), " " + comment());
-      text = (gap() + body + end).replace("\n", pick("\n", "\r\n"));
+              "[t]" + randomLineEnd() + "key = " + value + randomLineEnd() + otherEntry,
+              "t.key = " + value + randomLineEnd() + "t." + otherEntry,
+              "t = { key = " + value + ", " + otherEntry + " }",
+              "t = {" + randomGap() + otherEntry + "," + randomGap() + "key = " + value + randomGap() + "}",
+              "[t]" + randomLineEnd() + otherEntry,
+              "t = { " + otherEntry + " }",
+              "[t.key]" + randomLineEnd() + otherEntry,
+              "[t]" + randomLineEnd() + "key.x = 1" + randomLineEnd() + "key." + otherEntry,
+              "[[t.key]]" + randomLineEnd() + "[[t.key]]" + randomLineEnd() + otherEntry,
+              otherEntry);
+      String end = pick("", randomLineEnd(), randomLineEnd() + "[z]" + randomLineEnd(), " " + nextComment());
+      text = (randomGap() + body + end).replace("\n", pick("\n", "\r\n"));
     }
 
     private String pick(String... choices) {
       return choices[random.nextInt(choices.length)];
     }
 
-    private List<String> names() {
+    private List<String> randomNames() {
       List<String> names = new ArrayList<>(List.of("a", "b", "c#d", "e]", "f"));
       Collections.shuffle(names, random);
       return List.copyOf(names.subList(0, random.nextInt(6)));
     }
 
-    private String comment() {
-      return pick("# ", "#", "##  ") + "note" + comments++ + pick(";", "; ", "; \"é😀 ]", "; $1\\");
+    private String nextComment() {
+      return pick("# ", "#", "##  ") + "note" + commentCount++ + pick(";", "; ", "; \"é😀 ]", "; $1\\");
     }
 
-    private String lineEnd() {
-      StringBuilder lines = new StringBuilder(pick("", "  " + comment())).append('\n');
+    private String randomLineEnd() {
+      StringBuilder lines = new StringBuilder(pick("", "  " + nextComment())).append('\n');
       for (int count = random.nextInt(8) == 0 ? 10 : random.nextInt(3); count > 0; count--) {
-        lines.append(pick("", comment(), "  " + comment())).append('\n');
+        lines.append(pick("", nextComment(), "  " + nextComment())).append('\n');
       }
       return lines.toString();
     }
 
-    private String gap() {
-      return pick("", " ", lineEnd());
+    private String randomGap() {
+      return pick("", " ", randomLineEnd());
     }
 
-    private String list() {
-      StringBuilder list = new StringBuilder("[").append(gap());
+    private String randomArray() {
+      StringBuilder list = new StringBuilder("[").append(randomGap());
       for (String name : elements) {
         String element = pick("'%s'", "\"%s\"").formatted(name);
         String comma = name.equals(elements.getLast()) ? pick("", ",") : ",";
         if (random.nextBoolean()) {
-          commentAbove.put(name, comment());
-          commentAfter.put(name, comment());
+          commentAbove.put(name, nextComment());
+          commentAfter.put(name, nextComment());
           list.append(
               "\n  %s\n  %s%s %s\n"
                   .formatted(commentAbove.get(name), element, comma, commentAfter.get(name)));
         } else {
-          list.append(element).append(gap()).append(comma);
+          list.append(element).append(randomGap()).append(comma);
         }
-        list.append(gap());
+        list.append(randomGap());
       }
       return list.append(']').toString();
     }
 
-    void checkEdit() {
-      Map<List<String>, Object> expected = new HashMap<>(TomlTableReader.parse("", text, "").leaves());
+    void checkRandomEdit() {
+      Map<List<String>, Object> expected = new HashMap<>(TomlTableReader.parse("", text, "").flatten());
       List<String> key = new ArrayList<>(List.of("t", "key"));
-      List<String> names = names();
+      List<String> names = randomNames();
       Object value = random.nextInt(4) == 0 ? "# no comment" : names;
-      Object wanted = value;
+      Object expectedValue = value;
       if (elements.equals(expected.get(key)) && random.nextInt(4) == 0) {
-        value = new TomlEdit.Change.Elements(List.of("new"), "why");
-        wanted = Stream.concat(elements.stream(), Stream.of("new")).toList();
+        value = new TomlEdit.Change.AppendElements(List.of("new"), "why");
+        expectedValue = Stream.concat(elements.stream(), Stream.of("new")).toList();
       }
       if (!expected.containsKey(key) && random.nextBoolean()) {
-        value = new TomlEdit.Change.Keys(Map.of("x", "new"), "why");
-        wanted = "new";
+        value = new TomlEdit.Change.SetKeys(Map.of("x", "new"), "why");
+        expectedValue = "new";
         key.add("x");
       }
       expected.keySet().removeIf(path -> Collections.indexOfSubList(path, key) == 0);
-      expected.put(key, wanted);
+      expected.put(key, expectedValue);
 
-      String after = with(value, text);
+      String after = setKey(value, text);
 
-      assertThat(TomlTableReader.parse("", after, "").leaves()).as(after).isEqualTo(expected);
-      assertThat(comments(after)).as(after).containsExactlyInAnyOrderElementsOf(comments(text));
+      assertThat(TomlTableReader.parse("", after, "").flatten()).as(after).isEqualTo(expected);
+      assertThat(findComments(after)).as(after).containsExactlyInAnyOrderElementsOf(findComments(text));
       if (!Toml.parse(text, TomlVersion.V1_0_0).hasErrors()) {
         assertThat(Toml.parse(after, TomlVersion.V1_0_0).errors()).as(after).isEmpty();
       }
@@ -243,7 +243,7 @@ final class TomlEditTest {
         assertThat(after).doesNotContainPattern("(?<!\r)\n");
       }
       for (String name : elements) {
-        if (wanted instanceof List<?> list
+        if (expectedValue instanceof List<?> list
             && list.contains(name)
             && commentAbove.containsKey(name)
             && text.contains(commentAbove.get(name))) {
@@ -255,8 +255,8 @@ final class TomlEditTest {
       }
     }
 
-    private static List<String> comments(String text) {
-      return COMMENT.matcher(text).results().map(MatchResult::group).toList();
+    private static List<String> findComments(String text) {
+      return COMMENT_PATTERN.matcher(text).results().map(MatchResult::group).toList();
     }
   }
 }

@@ -17,13 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 120, threadMode = ThreadMode.SEPARATE_THREAD)
 class TomlTableReaderTest {
-  private static final int MANY = 20_000;
+  private static final int REPETITIONS = 20_000;
 
-  private static String repeated(int count, IntFunction<String> part) {
+  private static String repeat(int count, IntFunction<String> part) {
     return IntStream.range(0, count).mapToObj(part).collect(Collectors.joining());
   }
 
-  /// The part between the bars is repeated, with its number in place of `@`.
+  /// In each template, the text between the two `|` characters is repeated, with `@` replaced by
+  /// the repetition index.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -41,47 +42,47 @@ class TomlTableReaderTest {
         "a = {|k@ = 1,|}",
         "a = '''|# rule\n|'''"
       })
-  void readsALongRun(String shape) {
-    List<String> parts = List.of(shape.split("\\|", -1));
-    String run = repeated(MANY, i -> parts.get(1).replace("@", Integer.toString(i)));
-    String text = parts.getFirst() + run + parts.getLast() + "\n[last]\nkey = 'value'";
+  void parsesLargeRepetitiveDocumentsWithinTimeout(String template) {
+    List<String> parts = List.of(template.split("\\|", -1));
+    String repeatedText = repeat(REPETITIONS, i -> parts.get(1).replace("@", Integer.toString(i)));
+    String text = parts.getFirst() + repeatedText + parts.getLast() + "\n[last]\nkey = 'value'";
 
     TomlTableReader root = TomlTableReader.parse("file", text, "");
 
     assertThat(root.keys()).endsWith("last");
-    assertThat(root.leaves().get(List.of("last", "key"))).isEqualTo("value");
+    assertThat(root.flatten().get(List.of("last", "key"))).isEqualTo("value");
     assertThat(root.table("last").line()).isEqualTo(text.lines().count() - 1);
   }
 
   @Test
-  void readsKeysWithEqualHashes() {
+  void parsesKeysWithCollidingHashCodes() {
     String text =
-        repeated(1 << 17, i -> repeated(17, bit -> (i >> bit) % 2 == 0 ? "Aa" : "BB") + "=1\n");
-    assertThat(TomlTableReader.parse("file", text, "").leaves().size()).isEqualTo(1 << 17);
+        repeat(1 << 17, i -> repeat(17, bit -> (i >> bit) % 2 == 0 ? "Aa" : "BB") + "=1\n");
+    assertThat(TomlTableReader.parse("file", text, "").flatten().size()).isEqualTo(1 << 17);
   }
 
   @Test
-  void reportsTheFirstOfManyErrors() {
+  void reportsFirstOfManySyntaxErrors() {
     assertThatThrownBy(() -> TomlTableReader.parse("file", "a = 1\n" + "b = [\n".repeat(1_000_000), ""))
         .hasMessageStartingWith("file:2:6: Unexpected end of line");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"[", "[\n", "{a=\n", "{\na="})
-  void refusesDeepNesting(String level) {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = " + level.repeat(200_000), ""))
+  void rejectsDeepNesting(String opener) {
+    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = " + opener.repeat(200_000), ""))
         .isInstanceOf(AsamanException.class);
   }
 
   @Test
-  void aBraceThatIsNotClosedIsAProblem() {
+  void reportsUnclosedBraceAsInvalidToml() {
     assertThatThrownBy(() -> TomlTableReader.parse("asaman.toml", "allow = [{ a = 1,]\n[next]\n", "mend it"))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("asaman.toml: is not TOML");
   }
 
   @Test
-  void theTextOfSomeKeysHoldsTheseAndNoOthers() {
+  void serializesOnlySelectedKeys() {
     TomlTableReader table =
         TomlTableReader.parse(
             "config.toml",
@@ -104,13 +105,13 @@ class TomlTableReaderTest {
             """,
             "");
 
-    TomlTableReader text =
-        TomlTableReader.parse("again", table.textOf(Set.of("source", "net", "http"), Set.of("token")), "");
+    TomlTableReader filteredTable =
+        TomlTableReader.parse("again", table.toToml(Set.of("source", "net", "http"), Set.of("token")), "");
 
-    assertThat(text.keys()).containsExactlyInAnyOrder("source", "net");
-    assertThat(text.table("source").table("mirror").text("registry"))
+    assertThat(filteredTable.keys()).containsExactlyInAnyOrder("source", "net");
+    assertThat(filteredTable.table("source").table("mirror").string("registry"))
         .isEqualTo("sparse+https://mirror.invalid/\"x\"/");
-    assertThat(text.table("source").table("mirror").table("more").keys()).isEmpty();
-    assertThat(text.table("net").numberIfAny("retry")).hasValue(5);
+    assertThat(filteredTable.table("source").table("mirror").table("more").keys()).isEmpty();
+    assertThat(filteredTable.table("net").optionalNumber("retry")).hasValue(5);
   }
 }

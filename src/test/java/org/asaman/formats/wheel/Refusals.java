@@ -23,7 +23,7 @@ final class Refusals {
   }
 
   private static List<Problem> each(Problem problem) {
-    return problem instanceof Problem.Several(List<Problem> problems) ? problems : List.of(problem);
+    return problem instanceof Problem.Multiple(List<Problem> problems) ? problems : List.of(problem);
   }
 
   private static String words(Path wheel, Problem problem) {

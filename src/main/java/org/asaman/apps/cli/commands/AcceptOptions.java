@@ -1,7 +1,7 @@
 package org.asaman.apps.cli.commands;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -38,12 +38,12 @@ final class AcceptOptions {
   Optional<String> reason = Optional.empty();
 
   void checkUsage(List<String> targets) {
-    refuseIf(reason.isPresent() && !enabled, "--reason needs --accept", "add it");
-    refuseIf(
+    throwUsageIf(reason.isPresent() && !enabled, "--reason needs --accept", "add it");
+    throwUsageIf(
         reason.filter(text -> !VerifyConfig.isValidReason(text)).isPresent(),
         "--reason is empty",
         "say why you accept the findings");
-    refuseIf(
+    throwUsageIf(
         enabled && reason.isEmpty() && (targets.contains("-") || !Console.hasKeyboard()),
         "--accept asks about each package, and there is no terminal",
         "pass --reason TEXT to accept everything");
@@ -97,6 +97,6 @@ final class AcceptOptions {
             ? "no decision was added or dropped"
             : "wrote %s: added %s, dropped %s; commit it"
                 .formatted(
-                    project.file(), ProblemFormatter.count(added.size(), "decision"), dropped.size()));
+                    project.file(), ProblemFormatter.pluralize(added.size(), "decision"), dropped.size()));
   }
 }

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -51,13 +51,13 @@ public final class AffectedCommand extends ProgramCommand {
         ExceptionTranslator.parseArgument(
             () -> Requirement.parse(requirement), "", "write it like setuptools==80.9.0");
     List<Path> places = folders.isEmpty() ? BuildInventory.defaultFolders() : folders;
-    refuseIf(
+    throwUsageIf(
         places.isEmpty(), "there is neither a folder wheels nor evidence here", "name a folder");
     BuildInventory inventory =
         BuildInventory.read(
             places, console.environment(), event -> console.note(Progress.line(event, false)));
     List<BuildTools> builds = inventory.all();
-    refuseIf(
+    throwUsageIf(
         builds.isEmpty() && inventory.outdated().isEmpty(),
         "there is neither a build record nor a signed result",
         "name the folder of your wheels or of signed results");

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -103,18 +103,18 @@ public final class BuildCommand extends ProgramCommand {
     files.json = json;
     files.prepare(console);
     what.resolve(release);
-    refuseIf(
+    throwUsageIf(
         release && !what.isOneProject(),
         "--release takes one project folder",
         "run asaman build . --release in your project");
-    refuseIf(
+    throwUsageIf(
         release && (raw || what.noIsolation),
         "--release cannot be combined with --raw or --no-isolation",
         "leave these out, so that others get the same bytes");
     repair.checkUsage(raw);
     BuildRequest request = request();
     Optional<SigningKey> key = evidence.key(console);
-    refuseIf(
+    throwUsageIf(
         check && key.isPresent(),
         "--check and --sign cannot be combined",
         "run asaman stress --sign");

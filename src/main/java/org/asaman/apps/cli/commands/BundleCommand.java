@@ -71,7 +71,7 @@ public final class BundleCommand extends ProgramCommand {
               Locale.ROOT,
               "%s: %s, %.1f MB",
               output,
-              ProblemFormatter.count(files.size(), "file"),
+              ProblemFormatter.pluralize(files.size(), "file"),
               megabytes));
     }
     return ExitCode.OK;

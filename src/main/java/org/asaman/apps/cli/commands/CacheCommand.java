@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +85,7 @@ public final class CacheCommand extends ProgramCommand {
 
   @Override
   public Integer call() {
-    refuseIf(
+    throwUsageIf(
         unused.filter(days -> days < 0).isPresent(),
         "--unused " + unused.orElse(0) + " is not a number of days",
         "use 0 or more");

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,10 +77,10 @@ public final class CanonicaliseCommand extends ProgramCommand {
 
   @Override
   public Integer call() {
-    refuseIf(check && output.isPresent(), "--check writes nothing", "leave -o out");
+    throwUsageIf(check && output.isPresent(), "--check writes nothing", "leave -o out");
     Set<String> names = new HashSet<>();
     for (Path file : files) {
-      refuseIf(
+      throwUsageIf(
           output.isPresent() && !names.add(String.valueOf(file.getFileName())),
           "two files are named " + file.getFileName(),
           "write them into different folders");
@@ -105,7 +105,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
     if (text.isEmpty()) {
       return BuildSettings.DEFAULT_EPOCH;
     }
-    refuseIf(
+    throwUsageIf(
         !text.matches("[0-9]{1,10}"),
         "SOURCE_DATE_EPOCH '" + text + "' is not a number of seconds",
         "unset it or pass --source-date-epoch");
@@ -185,8 +185,8 @@ public final class CanonicaliseCommand extends ProgramCommand {
   /// What is wrong with the copy is wrong with the file.
   private static Problem ofFile(Problem problem, String copy, String file) {
     return switch (problem) {
-      case Problem.Several(List<Problem> all) ->
-          new Problem.Several(all.stream().map(each -> ofFile(each, copy, file)).toList());
+      case Problem.Multiple(List<Problem> all) ->
+          new Problem.Multiple(all.stream().map(each -> ofFile(each, copy, file)).toList());
       case Problem.BadWheel(String path, String member, String what) when path.equals(copy) ->
           new Problem.BadWheel(file, member, what);
       case Problem.BadArchive(String path, String member, String what) when path.equals(copy) ->

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -175,22 +175,22 @@ public final class CommonOptions {
   void checkUsage() {
     OperatingSystem system = OperatingSystem.current();
 
-    refuseIf(
+    throwUsageIf(
         root.isPresent() && system != OperatingSystem.LINUX,
         "builds run in a root on Linux only",
         "leave --root out on " + system);
-    refuseIf(jobs < 1, "--jobs " + jobs + " is too few", "use 1 or more");
+    throwUsageIf(jobs < 1, "--jobs " + jobs + " is too few", "use 1 or more");
     long seconds = timeout.orElse(1L);
-    refuseIf(seconds < 1, "--timeout " + seconds + " is too short", "use 1 second or more");
-    refuseIf(
+    throwUsageIf(seconds < 1, "--timeout " + seconds + " is too short", "use 1 second or more");
+    throwUsageIf(
         seconds > LONGEST_TIMEOUT,
         "--timeout " + seconds + " is too long",
         "use " + LONGEST_TIMEOUT + " or less");
-    refuseIf(
+    throwUsageIf(
         root.isPresent() && sandbox == SandboxKind.NONE,
         "--root and --sandbox none cannot be combined",
         "use one");
-    refuseIf(verbose && quiet, "--verbose and --quiet cannot be combined", "use one");
+    throwUsageIf(verbose && quiet, "--verbose and --quiet cannot be combined", "use one");
   }
 
   /// Parses an option's value in a converter. picocli adds the option's name to the error.

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ final class EvidenceOptions {
 
   /// The key is read, and its passphrase asked for, before the work begins.
   Optional<SigningKey> key(Console console) {
-    refuseIf(
+    throwUsageIf(
         folder.isPresent() && key.isEmpty(),
         "--evidence is for signed results",
         "name your key with --sign KEY");
@@ -45,7 +45,7 @@ final class EvidenceOptions {
 
   /// A folder that came with a project may be a link to anywhere.
   Path folder() {
-    refuseIf(
+    throwUsageIf(
         folder.isEmpty() && Files.isSymbolicLink(USUAL),
         USUAL + " is a link to another place",
         "remove the link, or name another folder");

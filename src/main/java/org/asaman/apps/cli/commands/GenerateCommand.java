@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,7 +122,7 @@ public final class GenerateCommand extends ProgramCommand {
       checkAll();
       return ExitCode.OK;
     }
-    refuseIf(
+    throwUsageIf(
         requirements.size() > 1,
         "asaman-generate takes one requirements file, except with --check",
         "name one of them");
@@ -136,7 +136,7 @@ public final class GenerateCommand extends ProgramCommand {
   /// Checks every file, and reports the problems of all at once.
   private void checkAll() throws InterruptedException {
     List<Path> inputs = requirements.stream().map(OutputFormat::inputOf).distinct().toList();
-    refuseIf(
+    throwUsageIf(
         inputs.size() > 1 && output.isPresent(),
         "-o names one file, and several are checked",
         "leave it out");
@@ -144,7 +144,7 @@ public final class GenerateCommand extends ProgramCommand {
     // A pylock.toml is of no use without the wheels that it names by their paths.
     boolean withoutWheels =
         wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);
-    refuseIf(
+    throwUsageIf(
         withoutWheels && quorum.isPresent(),
         "--quorum needs the wheels, and there are none in " + usual,
         "name their folder with -w");
@@ -199,7 +199,7 @@ public final class GenerateCommand extends ProgramCommand {
                 ? ""
                 : "; not built from source: "
                     + file.published().stream()
-                        .map(Release::subject)
+                        .map(Release::displayName)
                         .collect(Collectors.joining(", "))));
   }
 

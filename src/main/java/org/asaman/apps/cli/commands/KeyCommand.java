@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +67,7 @@ public final class KeyCommand extends ProgramCommand {
   }
 
   private VerifyingKey make() {
-    refuseIf(Files.exists(file), file + " is there already", "name a new file");
+    throwUsageIf(Files.exists(file), file + " is there already", "name a new file");
     SigningKey key = SigningKey.generate();
     write(file, key, newPassphrase());
     console.note("wrote " + file + "; keep it secret. Others need only this line:");
@@ -98,7 +98,7 @@ public final class KeyCommand extends ProgramCommand {
       return given.toCharArray();
     }
     char[] first = ask("Passphrase for " + file + " (empty for none): ");
-    refuseIf(
+    throwUsageIf(
         !Arrays.equals(first, ask("The same again: ")),
         "the two passphrases differ",
         "run it again");

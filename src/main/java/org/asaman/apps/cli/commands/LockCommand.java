@@ -180,12 +180,12 @@ public final class LockCommand extends ProgramCommand {
     int requested = lock.requestedPackages().size();
     int more = lock.packages().size() - requested;
     String chain = " (" + more + " built from source)";
-    return (named.project().isPresent() ? "" : ProblemFormatter.count(requested, "package") + ", ")
-        + ProblemFormatter.count(lock.requirements().size(), "build tool")
+    return (named.project().isPresent() ? "" : ProblemFormatter.pluralize(requested, "package") + ", ")
+        + ProblemFormatter.pluralize(lock.requirements().size(), "build tool")
         + (lock.fromSource() || more > 0 ? chain : "")
         + (lock.publishedWheels().isEmpty()
             ? ""
-            : ", " + ProblemFormatter.count(lock.publishedWheels().size(), "published wheel"));
+            : ", " + ProblemFormatter.pluralize(lock.publishedWheels().size(), "published wheel"));
   }
 
   private Integer print(Path requirement, Path file) {

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import org.asaman.proof.model.Result;
 import org.asaman.proof.policy.Policy;
@@ -15,7 +15,7 @@ final class MachineCodeOption {
   boolean enabled;
 
   void check(Policy policy) {
-    refuseIf(
+    throwUsageIf(
         !enabled && policy.require() == Result.EQUIVALENT,
         "the required result, equivalent, needs a proof of machine code",
         "add --machine-code");

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ final class OneRequirement {
   }
 
   Path file() {
-    refuseIf(all().size() > 1, "this takes one requirements file", "name one of them");
+    throwUsageIf(all().size() > 1, "this takes one requirements file", "name one of them");
     return all().stream()
         .findFirst()
         .or(OneRequirement::usual)
@@ -70,7 +70,7 @@ final class OneRequirement {
     if (Files.isDirectory(given)) {
       return ProjectFinder.find(given);
     }
-    refuseIf(
+    throwUsageIf(
         !Files.isRegularFile(given) || given.endsWith("pyproject.toml"),
         "'" + given + "' is no lock or requirements file",
         "name one");

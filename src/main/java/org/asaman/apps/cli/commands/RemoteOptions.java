@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -107,7 +107,7 @@ final class RemoteOptions {
                     .filter(line -> !line.isBlank())
                     .toList());
     Optional<String> number = variable.apply("_JOBS");
-    refuseIf(!number.orElse("0").matches("[0-9]{1,9}"), VARIABLE + "_JOBS is not a number", "");
+    throwUsageIf(!number.orElse("0").matches("[0-9]{1,9}"), VARIABLE + "_JOBS is not a number", "");
     return new RemoteConfig(
         "the environment",
         variable.apply(""),
@@ -124,7 +124,7 @@ final class RemoteOptions {
     SortedMap<String, String> pairs = new TreeMap<>();
     for (String text : texts) {
       int equals = text.indexOf('=');
-      refuseIf(equals < 1, what + " holds no NAME=VALUE", ""); // it may be a secret
+      throwUsageIf(equals < 1, what + " holds no NAME=VALUE", ""); // it may be a secret
       pairs.put(text.substring(0, equals), text.substring(equals + 1));
     }
     return pairs;

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Help;
@@ -40,16 +40,16 @@ final class RepairOptions {
     String tag = platform.orElse("");
     OperatingSystem system = OperatingSystem.current();
     boolean none = repair().equals(WheelRepairSettings.NONE);
-    refuseIf(platform.isPresent() && !repair, "--plat is for --repair", "add --repair");
-    refuseIf(
+    throwUsageIf(platform.isPresent() && !repair, "--plat is for --repair", "add --repair");
+    throwUsageIf(
         platform.isPresent() && !tag.matches("(many|musl)linux[a-z0-9_]+"),
         "--plat " + tag + " is not a tag of manylinux or musllinux",
         "name one such as manylinux_2_28");
-    refuseIf(
+    throwUsageIf(
         !none && system != OperatingSystem.LINUX,
         "--repair and --strip are for wheels of Linux",
         "leave them out on " + system);
-    refuseIf(
+    throwUsageIf(
         !none && raw,
         "--raw and " + (repair ? "--repair" : "--strip") + " cannot be combined",
         "--raw keeps the backend's own bytes");

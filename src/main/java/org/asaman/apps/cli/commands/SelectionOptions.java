@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +30,7 @@ final class SelectionOptions {
   /// @param files the locks and requirements files of the run
   DependencySelection of(List<Path> files, boolean installed) {
     DependencySelection selection = scope.selection(installed, names(groups), names(extras));
-    refuseIf(
+    throwUsageIf(
         files.isEmpty() && selection.hasNamedGroupsOrExtras(),
         "--group and --extra are for lock files, and none is named",
         "name one");

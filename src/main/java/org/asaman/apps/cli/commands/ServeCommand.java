@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -148,12 +148,12 @@ public final class ServeCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     requirements = PipedInput.captureAll(requirements, System.in);
-    refuseIf(port < 0 || port > 65_535, "--port " + port + " is no port", "use one up to 65535");
-    refuseIf(
+    throwUsageIf(port < 0 || port > 65_535, "--port " + port + " is no port", "use one up to 65535");
+    throwUsageIf(
         certificateKey.isPresent() && certificate.isEmpty(),
         "--tls-key is without --tls-cert",
         "name both");
-    refuseIf(
+    throwUsageIf(
         database.filter(url -> !url.startsWith("jdbc:postgresql:")).isPresent(),
         "--database is no address of a PostgreSQL database",
         "write jdbc:postgresql://HOST/NAME?user=USER");

@@ -254,7 +254,7 @@ final class ServeRun implements Jobs {
       WheelSelector.Selected selected = selector.select(dependency);
       selected
           .missing()
-          .forEach(file -> shown.warn(dependency.release().subject() + ": " + file.describe()));
+          .forEach(file -> shown.warn(dependency.release().displayName() + ": " + file.describe()));
       return selected.leftOut().stream();
     } catch (AsamanException _) {
       return Stream.empty(); // asking the server for it has reported this
@@ -270,9 +270,9 @@ final class ServeRun implements Jobs {
 
   /// Nothing is asked of what no index has.
   private List<String> ask(IndexServer server, RequirementLine line) {
-    if (line.target() instanceof RequirementTarget.NoArchive other) {
+    if (line.target() instanceof RequirementTarget.Unbuildable other) {
       shown.warn(
-          other instanceof RequirementTarget.Odd odd
+          other instanceof RequirementTarget.Invalid odd
               ? ProblemFormatter.oneLine(odd.problem())
               : line.origin() + ": " + other + " does not come from an index, and is not served");
     }

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +17,11 @@ final class SinceOption {
   Optional<String> reference = Optional.empty();
 
   Optional<Baseline> baseline(boolean applies, Map<String, String> environment) {
-    refuseIf(
+    throwUsageIf(
         reference.isPresent() && !applies,
         "--since is for lock and requirements files or synced wheels, and none is named",
         "name one");
-    refuseIf(
+    throwUsageIf(
         reference.filter(String::isBlank).isPresent(),
         "--since is empty",
         "name a git revision or an older lock file");

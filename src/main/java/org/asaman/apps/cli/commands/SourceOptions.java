@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,11 +190,11 @@ public final class SourceOptions {
     } else if (SDIST.matcher(target.toString()).matches()) {
       sources.add(target);
     } else {
-      refuseIf(
+      throwUsageIf(
           target.toString().endsWith(".whl"),
           target + " is already built",
           "to check it, run asaman verify " + target);
-      refuseIf(
+      throwUsageIf(
           !Files.exists(target) && !PipedInput.isPipe(target),
           "'" + target + "' not found",
           "name a requirements file, a project folder or a source distribution");
@@ -205,23 +205,23 @@ public final class SourceOptions {
   private void checkUsage() {
     boolean needsLock = lockOption().isPresent();
     String option = lockOption().orElse("");
-    refuseIf(
+    throwUsageIf(
         needsLock && !(sources.isEmpty() && directories.isEmpty()),
         option + " needs a lock file, and a source distribution has none",
         "name a requirements file");
-    refuseIf(
+    throwUsageIf(
         !projects.isEmpty() && (bundle.isPresent() || buildDeps == BuildDepsMode.SOURCE),
         "--bundle and --build-deps=source are not for project folders",
         "name a requirements file");
-    refuseIf(
+    throwUsageIf(
         needsLock && noIsolation,
         option + " and --no-isolation cannot be combined",
         "use one of them");
-    refuseIf(
+    throwUsageIf(
         buildDeps == BuildDepsMode.SOURCE && skipBuildDeps,
         "--build-deps=source and --skip-build-deps cannot be combined",
         "use one of them");
-    refuseIf(
+    throwUsageIf(
         bundle.isPresent() && requirements.size() > 1,
         "a bundle belongs to one requirements file",
         "name only that file");

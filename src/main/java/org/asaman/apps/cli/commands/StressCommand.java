@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,11 +91,11 @@ public final class StressCommand extends ProgramCommand {
     naked |=
         here && vary.isEmpty() && !what.projects.stream().allMatch(StressCommand::isBuiltByAsaman);
     repair.checkUsage(false);
-    refuseIf(
+    throwUsageIf(
         naked && common.sandbox == SandboxKind.NONE,
         "--without-asaman needs a sandbox",
         "leave out --sandbox none");
-    refuseIf(
+    throwUsageIf(
         !remote.addresses.isEmpty() && (naked || !vary.isEmpty()),
         "--vary and --without-asaman are for rebuilds here",
         "leave out these or --remote");
@@ -142,7 +142,7 @@ public final class StressCommand extends ProgramCommand {
     return Files.isRegularFile(file)
         && TomlTableReader.read(file, 1L << 20, "")
             .tableOrEmpty("build-system")
-            .textIfAny("build-backend")
+            .optionalString("build-backend")
             .filter(BuildSystemTable.OWN_BACKEND::equals)
             .isPresent();
   }
@@ -162,7 +162,7 @@ public final class StressCommand extends ProgramCommand {
             .orElseThrow(() ->
                 AsamanException.usage(
                     "--vary " + name + " is unknown", "see asaman stress --help"));
-    refuseIf(
+    throwUsageIf(
         !naked && !Variation.DECIDING.contains(variation),
         "--vary " + name + " changes what asaman always sets to one value",
         "add --without-asaman");

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.net.URI;
 import java.nio.file.Files;
@@ -144,14 +144,14 @@ public final class SyncCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
     upgrade.moveFilesTo(named);
     repair.checkUsage(false);
-    refuseIf(
+    throwUsageIf(
         locked && !upgrade.names.isEmpty(), "--locked and --upgrade cannot be combined", "use one");
-    refuseIf(locked && fix, "--locked and --fix cannot be combined", "use one");
-    refuseIf(
+    throwUsageIf(locked && fix, "--locked and --fix cannot be combined", "use one");
+    throwUsageIf(
         noBuild && (fix || !upgrade.names.isEmpty()),
         "--no-build cannot be combined with --fix or --upgrade",
         "leave it out");
-    refuseIf(
+    throwUsageIf(
         noInstall && !part().equals(InstallFilter.ALL),
         "--no-dev, --no-install-project and --package choose what is installed, not what is built",
         "leave them out, or --no-install");
@@ -244,7 +244,7 @@ public final class SyncCommand extends ProgramCommand {
             Stream.of("asaman"),
             spec.commandLine().getParseResult().originalArgs().stream()
                 .filter(word -> !defaults().contains(word))
-                .map(word -> ShellTokenizer.quote(SecretRedactor.hide(word))))
+                .map(word -> ShellTokenizer.quote(SecretRedactor.redact(word))))
         .toList();
   }
 
@@ -255,13 +255,13 @@ public final class SyncCommand extends ProgramCommand {
             "--wheels-from: ",
             "name an index, a folder or an address");
     // Messages show the whole path of a folder, so it must not be a mistyped address with a secret.
-    refuseIf(
+    throwUsageIf(
         IndexOptions.localPath(address)
             .filter(path ->
-                !SecretRedactor.hide(text).equals(text) || (text.contains("?") && Files.notExists(path)))
+                !SecretRedactor.redact(text).equals(text) || (text.contains("?") && Files.notExists(path)))
             .isPresent(),
         "--wheels-from: '"
-            + SecretRedactor.hide(text).replaceFirst("\\?.*", "?TOKEN")
+            + SecretRedactor.redact(text).replaceFirst("\\?.*", "?TOKEN")
             + "' has a login or a query, but is no web address",
         "start it with https://");
     return address;

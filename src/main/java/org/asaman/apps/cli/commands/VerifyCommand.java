@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -264,37 +264,37 @@ public class VerifyCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     common.checkUsage();
-    refuseIf(
+    throwUsageIf(
         quick && evidence.key.isPresent(),
         "--quick builds nothing, so there is no rebuild to sign",
         "leave out --sign or --quick");
-    refuseIf(
+    throwUsageIf(
         quick && (rebuild || noRebuild || recipes.isPresent()),
         "--quick cannot be combined with --rebuild, --no-rebuild or --recipes",
         "use one");
-    refuseIf(
+    throwUsageIf(
         allPlatforms && (noRebuild || evidence.key.isPresent()),
         "--all-platforms cannot be combined with --no-rebuild or --sign",
         "run it separately, with --quick");
-    refuseIf(
+    throwUsageIf(
         quick && machineCode.enabled,
         "--machine-code needs a rebuild, and --quick builds nothing",
         "use one");
     report.checkUsage(files);
     files.prepare(console);
-    refuseIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
+    throwUsageIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
     Optional<ResultLabel> required =
         ResultLabel.validForRequire().stream()
             .filter(word -> require.equals(Optional.of(word.toString())))
             .findFirst();
-    refuseIf(
+    throwUsageIf(
         require.isPresent() && required.isEmpty(),
         "--require " + require.orElse("") + " is not a result",
         ResultLabel.validForRequire().stream()
             .map(ResultLabel::toString)
             .collect(Collectors.joining(", ", "use ", "")));
     for (String file : requirements) {
-      refuseIf(
+      throwUsageIf(
           !file.equals("-") && !file.contains("==") && Files.notExists(Path.of(file)),
           "'" + file + "' not found",
           "name a lock or requirements file");
@@ -319,14 +319,14 @@ public class VerifyCommand extends ProgramCommand {
     }
     Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
     Config config = FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(project));
-    refuseIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
-    refuseIf(
+    throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
+    throwUsageIf(
         noRebuild && config.trust().isEmpty(),
         "--no-rebuild needs builders that you trust",
         "name them in [tool.asaman.trust]");
     Optional<SigningKey> key = evidence.key(console);
 
-    refuseIf(
+    throwUsageIf(
         Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
             .map(ProjectFiles::settingsLookupPath)
             .map(FileOwnership::readVerifyConfig)
@@ -418,15 +418,15 @@ public class VerifyCommand extends ProgramCommand {
   }
 
   private WheelFolder ownWheels(VerifyTargets named) {
-    refuseIf(
+    throwUsageIf(
         !Files.isDirectory(Path.of(wheels)),
         "--wheels " + wheels + " is neither a folder nor best, pure or native",
         "name the folder of your wheels");
-    refuseIf(
+    throwUsageIf(
         targets.size() != 1 || named.environments.size() != 1,
         "--wheels DIR is for one virtual environment",
         "run asaman verify .venv --wheels " + wheels);
-    refuseIf(
+    throwUsageIf(
         rebuild
             || noRebuild
             || repository

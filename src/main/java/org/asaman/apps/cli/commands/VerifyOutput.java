@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.Locale;
@@ -35,7 +35,7 @@ final class VerifyOutput {
   Format format = Format.TEXT;
 
   void checkUsage(ResultFiles files) {
-    refuseIf(
+    throwUsageIf(
         format != Format.TEXT && format != Format.JSON && files.printsJson(),
         "--json - and --format " + format + " both write to standard output",
         "name a file for --json");

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -51,7 +51,7 @@ public final class LegacyPep440 {
       }
       case "marker" -> json.valueToTree(evaluate(question));
       case "requirement" -> requirement(Requirement.parse(text(question, "r")));
-      case "name" -> json.valueToTree(ProjectName.normalise(text(question, "n")));
+      case "name" -> json.valueToTree(ProjectName.normalize(text(question, "n")));
       case "wheel" -> wheel(WheelName.parse(text(question, "f")));
       default -> throw new IllegalArgumentException("unknown op " + question.path("op"));
     };
@@ -71,7 +71,7 @@ public final class LegacyPep440 {
 
   private static Optional<String> pick(JsonNode question) {
     List<String> versions = question.path("vs").valueStream().map(JsonNode::asString).toList();
-    return SpecifierSet.parse(text(question, "spec")).pickSpelling(versions, Prereleases.IF_NEEDED);
+    return SpecifierSet.parse(text(question, "spec")).selectNewestString(versions, PrereleaseMode.IF_NEEDED);
   }
 
   private static boolean evaluate(JsonNode question) {

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.legacy;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,14 +75,14 @@ final class LegacyRoot extends ProgramCommand {
 
   @Override
   public Integer call() {
-    refuseIf(
+    throwUsageIf(
         !distribution.equals("debian"),
         "unknown distribution '" + distribution + "'",
         "use debian");
-    refuseIf(!suite.matches(NAME), "'" + suite + "' is not a suite", "name one such as bookworm");
+    throwUsageIf(!suite.matches(NAME), "'" + suite + "' is not a suite", "name one such as bookworm");
     include.forEach(name ->
-        refuseIf(!name.matches(NAME), "'" + name + "' is not a package", "correct --include"));
-    refuseIf(
+        throwUsageIf(!name.matches(NAME), "'" + name + "' is not a package", "correct --include"));
+    throwUsageIf(
         !debs.isEmpty() && (minimal || !include.isEmpty()),
         "--debs already names the packages",
         "leave out --include and --minimal");

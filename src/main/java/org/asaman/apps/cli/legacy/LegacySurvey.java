@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.legacy;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +85,7 @@ final class LegacySurvey extends LegacyVerification {
 
   @Override
   public Integer call() throws InterruptedException {
-    refuseIf(most < 1, "--most " + most + " is too few", "use 1 or more");
+    throwUsageIf(most < 1, "--most " + most + " is too few", "use 1 or more");
     Plan plan = plan(names());
     List<String> arguments = new ArrayList<>(plan.wheels());
     if (kind.isEmpty()) {
@@ -126,9 +126,9 @@ final class LegacySurvey extends LegacyVerification {
       throw AsamanException.unreadable(list, e);
     } catch (IllegalArgumentException e) {
       throw new LineLocation(list.toString(), number)
-          .refuse(String.valueOf(e.getMessage()), "write one project name on each line");
+          .error(String.valueOf(e.getMessage()), "write one project name on each line");
     }
-    refuseIf(names.isEmpty(), list + " names no project", "write one on each line");
+    throwUsageIf(names.isEmpty(), list + " names no project", "write one on each line");
     return List.copyOf(names);
   }
 

@@ -102,7 +102,7 @@ public final class AcceptDialog {
                   .formatted(
                       place,
                       name,
-                      ProblemFormatter.count(open.size(), "finding"),
+                      ProblemFormatter.pluralize(open.size(), "finding"),
                       pattern.isPresent() ? "accept a [p]attern, " : "",
                       alike.isEmpty()
                           ? ""
@@ -162,7 +162,7 @@ public final class AcceptDialog {
       PathPattern pattern = new PathPattern(text.isEmpty() ? offer : text);
       List<Objection> covered = open.stream().filter(one -> one.matches(pattern)).toList();
       console.note(
-          "It covers " + covered.size() + " of " + ProblemFormatter.count(open.size(), "finding") + ".");
+          "It covers " + covered.size() + " of " + ProblemFormatter.pluralize(open.size(), "finding") + ".");
       Optional<String> reason = covered.isEmpty() || ended ? Optional.empty() : reason();
       if (reason.isEmpty()) {
         return List.of();

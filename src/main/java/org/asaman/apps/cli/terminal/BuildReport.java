@@ -35,7 +35,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     }
     json.ifPresent(file -> write(result, file));
     for (Problem problem : problems) {
-      if (problem.innermost() instanceof Problem.Bug bug) {
+      if (problem.rootCause() instanceof Problem.Bug bug) {
         throw bug.cause(); // with all else said, it is reported as one
       }
     }
@@ -51,7 +51,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
                       .map(paths ->
                           wheel.subject()
                               + " lacks files of its published wheel: "
-                              + ProblemFormatter.some(paths, 3))
+                              + ProblemFormatter.abbreviateList(paths, 3))
                       .stream();
               case PackageOutcome.Published wheel ->
                   Stream.of(wheel.subject() + " is the published wheel, not built from source");
@@ -90,7 +90,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
               LiveProgress.time(wheel.time().toNanos()),
               (wheel.cached() ? "cached" : "built")
                   + lacks(wheel)
-                      .map(paths -> ", lacks " + ProblemFormatter.count(paths.size(), "file"))
+                      .map(paths -> ", lacks " + ProblemFormatter.pluralize(paths.size(), "file"))
                       .orElse("")
                   + wheel
                       .checks()

@@ -96,7 +96,7 @@ public final class ChangeText {
                     "warning: git ignores %s; to commit that, change %s%s"
                         .formatted(
                             names(ignored.paths()),
-                            ProblemFormatter.some(ignored.rules(), 3),
+                            ProblemFormatter.abbreviateList(ignored.rules(), 3),
                             ignored.paths().stream().allMatch(Files::isDirectory)
                                 ? ", or keep your wheels elsewhere and set wheels-from"
                                 : "")))
@@ -130,7 +130,7 @@ public final class ChangeText {
     plan.verifiedFile().ifPresent(file -> lines.add("would write " + file));
     lines.add(
         "would keep the wheels of "
-            + ProblemFormatter.count(plan.keep().size(), "package")
+            + ProblemFormatter.pluralize(plan.keep().size(), "package")
             + plan.environment().map(folder -> ", and bring " + folder + " up to date").orElse(""));
     return lines;
   }
@@ -167,7 +167,7 @@ public final class ChangeText {
           "   build tools"
               + users(new BuildLockDiff.AffectedPackages(users, shared))
               + ": "
-              + ProblemFormatter.some(tools, MOST_TOOLS));
+              + ProblemFormatter.abbreviateList(tools, MOST_TOOLS));
     }
     return lines.stream();
   }
@@ -194,7 +194,7 @@ public final class ChangeText {
       return " in all builds";
     }
     String names =
-        ProblemFormatter.some(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
+        ProblemFormatter.abbreviateList(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
     return names.isEmpty() ? "" : " in " + names;
   }
 }

@@ -69,7 +69,7 @@ public final class Console {
   /// A line without what a terminal or a CI system would obey.
   static String printable(String line) {
     return COMMAND
-        .matcher(PrintableText.of(line))
+        .matcher(PrintableText.escape(line))
         .replaceAll(found -> found.group(1) == null ? "\\\\u0023" : found.group(1) + "\\\\u003a");
   }
 
@@ -181,7 +181,7 @@ public final class Console {
   }
 
   private List<String> wrapped(String text, SystemStream stream) {
-    return Wrapping.prose(PrintableText.of(text), text.length() > NARROWEST ? width(stream) : 0);
+    return Wrapping.prose(PrintableText.escape(text), text.length() > NARROWEST ? width(stream) : 0);
   }
 
   /// 0 unless the stream is a terminal.
@@ -207,8 +207,8 @@ public final class Console {
   /// Prints a problem, its first line complete in itself.
   public void problem(Problem problem) {
     switch (problem) {
-      case Problem.Several several -> several.problems().forEach(this::problem);
-      case Problem.Unfinished run -> {
+      case Problem.Multiple several -> several.problems().forEach(this::problem);
+      case Problem.PackagesFailed run -> {
         run.problems().forEach(this::problem);
         List<String> lines = ProblemFormatter.lines(run);
         note("error: " + lines.getFirst());

@@ -23,16 +23,16 @@ public final class ExitCode {
   public static int of(Problem problem) {
     return switch (problem) {
       case Problem.Usage _,
-          Problem.BadPlace _,
+          Problem.InvalidInput _,
           Problem.BadFile _,
           Problem.StaleLock _,
-          Problem.BadPin _,
+          Problem.InvalidPin _,
           Problem.BadInterpreter _ ->
           ExitCode.USAGE;
-      case Problem.ForBuild needed -> of(needed.problem());
-      case Problem.Located located -> of(located.problem());
-      case Problem.Unfinished run -> of(new Problem.Several(run.problems()));
-      case Problem.Several several ->
+      case Problem.BuildDependencyFailed needed -> of(needed.problem());
+      case Problem.AtLine located -> of(located.problem());
+      case Problem.PackagesFailed run -> of(new Problem.Multiple(run.problems()));
+      case Problem.Multiple several ->
           several.problems().stream().mapToInt(ExitCode::of).max().orElse(ExitCode.FAILED);
       case Problem.BadArchive _,
           Problem.BadWheel _,
@@ -42,11 +42,11 @@ public final class ExitCode {
           Problem.NotFound _,
           Problem.Quarantined _,
           Problem.BadTool _,
-          Problem.Unresolved _,
+          Problem.UnresolvedBuildRequirements _,
           Problem.Outdated _,
-          Problem.Cycle _,
+          Problem.DependencyCycle _,
           Problem.BuildFailed _,
-          Problem.NoSandbox _ ->
+          Problem.SandboxUnavailable _ ->
           ExitCode.FAILED;
       case Problem.Bug _ -> ExitCode.BUG;
     };

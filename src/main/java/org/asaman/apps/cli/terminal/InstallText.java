@@ -65,7 +65,7 @@ public record InstallText(
     if (!direct.isEmpty() && installer() != PackageManager.PIP) {
       lines.add(
           "Your installer would replace "
-              + ProblemFormatter.some(direct, 5)
+              + ProblemFormatter.abbreviateList(direct, 5)
               + ", which your lock takes from no index"
               + (installer() == PackageManager.UV
                   ? "; use uv run --no-sync, or set UV_NO_SYNC=1."

@@ -47,7 +47,7 @@ public interface Progress extends ProgressListener, AutoCloseable {
       case ProgressEvent.VerboseMessage(ProgressEvent message) -> line(message, verbose);
       case ProgressEvent.Download(String file, long received, long size) ->
           received == 0 && (verbose || size >= 10_000_000)
-              ? "note: downloading " + file + " (" + ProblemFormatter.megabytes(size) + ")"
+              ? "note: downloading " + file + " (" + ProblemFormatter.formatMegabytes(size) + ")"
               : "";
       case ProgressEvent.WarningDetail(String text) -> "  " + text;
       case ProgressEvent.Phase phase -> verbose ? phase.phase() + "  " + phase.subject() : "";

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.terminal;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ public final class ResultFiles {
 
   /// Call this before the command prints anything.
   public void prepare(Console console) {
-    refuseIf(
+    throwUsageIf(
         html.filter(STANDARD_OUTPUT::equals).isPresent(),
         "--html cannot write to standard output",
         "name a file");

@@ -105,7 +105,7 @@ final class RunningWork {
   void on(ProgressEvent event) {
     switch (event) {
       case ProgressEvent.Download(String file, long received, long size) ->
-          row(file).enter(received / 1_000_000 + " of " + ProblemFormatter.megabytes(size));
+          row(file).enter(received / 1_000_000 + " of " + ProblemFormatter.formatMegabytes(size));
       case ProgressEvent.Phase(String subject, String phase) -> row(subject).enter(phase);
       case ProgressEvent.BuildProgress step -> row(step.subject()).reach(step);
       case ProgressEvent.DurationEstimate(String subject, Duration time) ->

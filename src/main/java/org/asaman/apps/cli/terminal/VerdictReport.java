@@ -74,7 +74,7 @@ public record VerdictReport(
     }
     notes.forEach((note, subjects) -> {
       console.line("");
-      String names = ProblemFormatter.some(subjects.stream().distinct().toList(), MOST);
+      String names = ProblemFormatter.abbreviateList(subjects.stream().distinct().toList(), MOST);
       console.line("note: " + note + " (" + names + ")");
     });
   }
@@ -119,7 +119,7 @@ public record VerdictReport(
     console.line("  " + finding.influence() + " - " + FindingText.detail(finding));
     List<String> members = finding.members();
     if (members.size() > 1) {
-      console.line("    in " + ProblemFormatter.some(members, MOST));
+      console.line("    in " + ProblemFormatter.abbreviateList(members, MOST));
     }
     console.line("    hint: " + FindingText.hint(finding));
     projects.stream()

@@ -152,7 +152,7 @@ public final class ActionRunner {
       }
       if (system.rootfs().isEmpty()) {
         throw new AsamanException(
-            new Problem.NoSandbox(
+            new Problem.SandboxUnavailable(
                 "its settings allow the network (allow-network), and builds on a server have none",
                 "add --root to build it here, or leave out --remote"));
       }

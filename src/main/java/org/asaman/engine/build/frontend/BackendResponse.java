@@ -132,7 +132,7 @@ public sealed interface BackendResponse {
 
   /// Formats requirements for an error message, limiting both their number and their length.
   static String abbreviate(List<String> requirements) {
-    return ProblemFormatter.some(requirements.stream().map(BackendResponse::abbreviate).toList(), MAX_DISPLAYED_REQUIREMENTS);
+    return ProblemFormatter.abbreviateList(requirements.stream().map(BackendResponse::abbreviate).toList(), MAX_DISPLAYED_REQUIREMENTS);
   }
 
   static String abbreviate(String text) {

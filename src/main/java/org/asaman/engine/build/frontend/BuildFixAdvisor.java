@@ -266,7 +266,7 @@ record BuildFixAdvisor(
   }
 
   private Optional<ProjectName> findProjectForModule(String module) {
-    String normalizedName = ProjectName.normalise(module);
+    String normalizedName = ProjectName.normalize(module);
     return Optional.ofNullable(PROJECTS_BY_MODULE.get(module))
         .or(() ->
             Stream.of(

@@ -73,12 +73,12 @@ public final class BuildToolPinCheck {
     }
     if (graph.unsatisfiedRequirements().isEmpty() && !graph.unreachableTools().isEmpty()) {
       throw provider.pinFile()
-          .refuse(
+          .invalidPin(
               source.subject()
                   + ": no requirement and no setting leads to the build tool "
                   + BackendResponse.abbreviate(
                       graph.unreachableTools().stream()
-                          .map(tool -> tool.toPin().release().subject())
+                          .map(tool -> tool.toPin().release().displayName())
                           .toList()));
     }
     graph.addRequired(BuildFrontend.parseRequirements(source, provider.dynamicRequirements()));
@@ -91,7 +91,7 @@ public final class BuildToolPinCheck {
         .forEach(constraint -> unmetRequirements.add(constraint.requirement()));
     if (!unmetRequirements.isEmpty()) {
       throw provider.pinFile()
-          .refuse(
+          .invalidPin(
               source.subject()
                   + ": its build tools do not meet "
                   + BackendResponse.abbreviate(unmetRequirements.stream().map(Requirement::toString).toList()));
@@ -106,7 +106,7 @@ public final class BuildToolPinCheck {
         configuredPythonVersions.stream().map(version -> findMarkerDifferences(version, source, graph)).toList();
     if (!differences.isEmpty() && differences.stream().noneMatch(List::isEmpty)) {
       String pinnedVersion = markers.getOrDefault("python_full_version", "");
-      throw pinFile.refuse(
+      throw pinFile.invalidPin(
           "%s: only the lock chooses Python %s, which decides the marker of %s"
               .formatted(source.subject(), pinnedVersion, BackendResponse.abbreviate(differences.getFirst())),
           "name " + pinnedVersion + " in the setting 'python'");

@@ -138,11 +138,11 @@ public final class CrateProvider {
       } catch (AsamanException e) {
         // The user cannot edit a Cargo file inside a dependency's sdist, so report the sdist itself
         // as invalid.
-        throw e.problem() instanceof Problem.BadPlace invalidInput && !source.isOwnProject()
+        throw e.problem() instanceof Problem.InvalidInput invalidInput && !source.isOwnProject()
             ? AsamanException.badArchive(
                 invalidInput.file() + ":" + invalidInput.line(),
                 "",
-                invalidInput.what() + (invalidInput.hint().isEmpty() ? "" : "; " + invalidInput.hint()))
+                invalidInput.message() + (invalidInput.hint().isEmpty() ? "" : "; " + invalidInput.hint()))
             : e;
       }
       cratesByRequest.put(request, vendoredCrates);

@@ -48,7 +48,7 @@ record LoadTestFailure(Kind kind, String location, String detail) {
 
   static LoadTestFailure fromJson(JsonNode json) {
     Function<String, String> readField =
-        key -> PrintableText.of(PrintableText.cut(json.path(key).asString(""), 300));
+        key -> PrintableText.escape(PrintableText.truncate(json.path(key).asString(""), 300));
     return new LoadTestFailure(
         Stream.of(Kind.values())
             .filter(kind -> kind.name().equalsIgnoreCase(readField.apply("kind")))

@@ -157,14 +157,14 @@ public record WheelLoadTester(
       Verdict _ =
           reportSkipped(
               release,
-              "it has more than " + ProblemFormatter.megabytes(MAX_TOTAL_WHEEL_BYTES) + " with its dependencies",
+              "it has more than " + ProblemFormatter.formatMegabytes(MAX_TOTAL_WHEEL_BYTES) + " with its dependencies",
               List.of(),
               Severity.NOTE);
       return;
     }
     LoadTestActionFactory.WheelUnderTest wheelUnderTest = LoadTestActionFactory.WheelUnderTest.ofPublished(release, wheel);
     Response response = execute(release, actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
-    listener.onEvent(new ProgressEvent.Waiting(release.subject()));
+    listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     response.skipReason().ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.NOTE));
     response.failures().stream()
         .findFirst()
@@ -175,7 +175,7 @@ public record WheelLoadTester(
           } else {
             listener.warn(
                 "%s: the published %s does not load: %s; check that it works for you"
-                    .formatted(release.subject(), name.fileName(), message));
+                    .formatted(release.displayName(), name.fileName(), message));
           }
         });
   }
@@ -197,7 +197,7 @@ public record WheelLoadTester(
                 dependencies,
                 imports,
                 runner.systemToolchain()));
-    listener.onEvent(new ProgressEvent.Waiting(release.subject()));
+    listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
     response.skipReason().ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.WARNING));
     String python = "Python " + system.python().target().python();
     Optional<LoadTestFailure> defect =
@@ -217,7 +217,7 @@ public record WheelLoadTester(
                 severity(failure, dependencies.missing().isEmpty())));
     return defect.map(failure ->
         new Problem.BuildFailed(
-            release.subject(),
+            release.displayName(),
             "does not load in " + python + ": " + failure,
             List.of(),
             response.logPath(),
@@ -253,9 +253,9 @@ public record WheelLoadTester(
     ActionResult result;
     try {
       result =
-          cachedResult.isPresent() ? cachedResult.get() : runner.execute(release.subject(), "load", action);
+          cachedResult.isPresent() ? cachedResult.get() : runner.execute(release.displayName(), "load", action);
     } catch (SetupException e) {
-      if (!(e.fault().problem() instanceof Problem.NoSandbox)) {
+      if (!(e.error().problem() instanceof Problem.SandboxUnavailable)) {
         throw e;
       }
       // Skip the test, because a run that gets all wheels from a remote cache must work without a
@@ -294,7 +294,7 @@ public record WheelLoadTester(
     return dependencies.missing().isEmpty()
         ? ""
         : " (this run has no "
-            + ProblemFormatter.some(dependencies.missing().stream().map(ProjectName::value).toList(), 5)
+            + ProblemFormatter.abbreviateList(dependencies.missing().stream().map(ProjectName::value).toList(), 5)
             + ")";
   }
 
@@ -314,7 +314,7 @@ public record WheelLoadTester(
   }
 
   private Verdict reportSkipped(Release release, String reason, List<String> importedModules, Severity severity) {
-    String message = release.subject() + ": not tried, as " + reason;
+    String message = release.displayName() + ": not tried, as " + reason;
     listener.onEvent(
         severity == Severity.NOTE
             ? new ProgressEvent.Note(message)
@@ -407,7 +407,7 @@ public record WheelLoadTester(
             .orElse("the package of conda-forge that has it");
     return (libraryPath.isPresent() ? "" : "libraries = " + TomlLiterals.array(List.of(condaPackage)) + "\n")
         + "include = "
-        + TomlLiterals.inline(
+        + TomlLiterals.inlineTable(
             Map.of(
                 libraryPath.orElse("lib/" + defect.detail()),
                 TomlLiterals.string(defect.location().replaceFirst("[./].*", "") + "/" + defect.detail())));

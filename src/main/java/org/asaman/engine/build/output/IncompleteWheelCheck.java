@@ -74,9 +74,9 @@ public final class IncompleteWheelCheck {
     if (!missingFiles.isEmpty()) {
       String message =
           "lacks "
-              + ProblemFormatter.count(missingFiles.size(), "file")
+              + ProblemFormatter.pluralize(missingFiles.size(), "file")
               + " of the published wheel: "
-              + ProblemFormatter.some(missingFiles, MAX_LISTED_FILES);
+              + ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
       if (builtContents.files().isEmpty()) {
         throw BuildLogs.errorWithoutLog(
             wheel.source(), "its wheel is empty, and " + message, missingFilesHint(wheel, missingFiles));
@@ -97,7 +97,7 @@ public final class IncompleteWheelCheck {
         .forEach((hint, names) ->
             listener.note(
                 "%s: only the published wheel bundles %s; %s"
-                    .formatted(wheel.subject(), ProblemFormatter.some(names, 3 * MAX_LISTED_FILES), hint)));
+                    .formatted(wheel.subject(), ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES), hint)));
     return new WheelCheckResults(Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
   }
 

@@ -53,7 +53,7 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
         || settings.layout() != OutputLayout.WHEELS
         || !settings.toolchain().toCommandLine().isEmpty()
         || !settings.repair().isNone()
-        || !requirements.stream().allMatch(RequirementLine::isFixed)
+        || !requirements.stream().allMatch(RequirementLine::isPinnedOrLocal)
         || findLinksFolders.size() < plan.indexOptions().findLinks().size()) {
       return Optional.empty();
     }

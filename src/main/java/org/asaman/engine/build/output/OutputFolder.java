@@ -145,7 +145,7 @@ public final class OutputFolder {
   }
 
   private boolean hasContent(Path target, Digest content) {
-    return ExceptionTranslator.orEmpty(() ->
+    return ExceptionTranslator.tryRead(() ->
             Files.size(target) == content.size()
                 && HostFileCache.backedBy(store).digest(target).equals(content))
         .orElse(false);

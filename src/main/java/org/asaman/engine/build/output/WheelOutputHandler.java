@@ -96,7 +96,7 @@ public record WheelOutputHandler(
           .ifPresent(problem ->
               failures.add(
                   new PackageOutcome.Failed(
-                      release.subject(), Optional.of(release.name()), problem, Duration.ZERO)));
+                      release.displayName(), Optional.of(release.name()), problem, Duration.ZERO)));
     }
     return failures;
   }

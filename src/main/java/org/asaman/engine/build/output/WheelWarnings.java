@@ -55,7 +55,7 @@ public record WheelWarnings(
     if (!wheel.prebuiltBinaries().isEmpty()) {
       warnings.add(
           "its build only copied machine code from the sdist, so nobody here compiled it: "
-              + ProblemFormatter.some(wheel.prebuiltBinaries(), MAX_LISTED_FILES));
+              + ProblemFormatter.abbreviateList(wheel.prebuiltBinaries(), MAX_LISTED_FILES));
     }
     PackageConfig settings = wheel.source().config();
     if (!rules.bundlesExtraFiles()

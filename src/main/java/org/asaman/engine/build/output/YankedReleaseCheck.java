@@ -41,7 +41,7 @@ public final class YankedReleaseCheck {
               listener.warn(
                   wheel.subject()
                       + ": the index has yanked this release"
-                      + (reason.isBlank() ? "" : " (" + PrintableText.cut(reason, MAX_REASON_LENGTH) + ")")
+                      + (reason.isBlank() ? "" : " (" + PrintableText.truncate(reason, MAX_REASON_LENGTH) + ")")
                       + "; lock another version"));
     } catch (AsamanException | SetupException _) {
       indexUnreachable = true;

@@ -189,7 +189,7 @@ public record ProjectSdistBuilder(
       listener.warn(
           description
               + ": "
-              + ProblemFormatter.some(files, MAX_LISTED_FILES)
+              + ProblemFormatter.abbreviateList(files, MAX_LISTED_FILES)
               + "; "
               + hint
               + ", or another clone may give other bytes");

@@ -33,7 +33,7 @@ public final class ProjectSdistSettings {
                 .flatMap(_ ->
                     TomlTableReader.read(pyproject, 1L << 20, "")
                         .tableOrEmpty("project")
-                        .parsedIfAny("name", ProjectName::of))
+                        .parseOptional("name", ProjectName::of))
                 .orElse(SourcePackage.FOLDER.name()),
             SourcePackage.FOLDER.version());
     SortedMap<String, String> variables = new TreeMap<>(hostEnvironment);

@@ -171,7 +171,7 @@ public record VariantRebuilder(
     }
     if (wheel.source().config().allowsNetwork()) {
       throw new AsamanException(
-          new Problem.NoSandbox(
+          new Problem.SandboxUnavailable(
               wheel.subject()
                   + " may use the network (allow-network), and builds on a server have none",
               "run asaman stress without --remote"));

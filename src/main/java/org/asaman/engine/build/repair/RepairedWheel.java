@@ -32,7 +32,7 @@ public record RepairedWheel(
     /// Returns true if every alternative in the package's SPDX license expression includes the GPL
     /// or AGPL. The LGPL and a GPL with an exception do not count.
     public boolean isGpl() {
-      String expression = PrintableText.cut(owner.license().orElse(""), 2000);
+      String expression = PrintableText.truncate(owner.license().orElse(""), 2000);
       for (Matcher matcher = INNERMOST_PARENTHESES.matcher(expression); matcher.find(); matcher.reset(expression)) {
         expression = matcher.replaceFirst(isGpl(matcher.group(1)) ? " GPL" : " other");
       }

@@ -63,7 +63,7 @@ public sealed interface PackageOutcome {
   record Published(Release release, Path file, Digest digest, Duration time) implements PackageOutcome {
     @Override
     public String subject() {
-      return release.subject();
+      return release.displayName();
     }
   }
 
@@ -82,7 +82,7 @@ public sealed interface PackageOutcome {
     List<Failed> failures = new ArrayList<>();
     for (PackageOutcome outcome : outcomes) {
       if (outcome instanceof Failed failed) {
-        if (failed.problem().innermost() instanceof Problem.Bug bug) {
+        if (failed.problem().rootCause() instanceof Problem.Bug bug) {
           throw bug.cause();
         }
         failures.add(failed);

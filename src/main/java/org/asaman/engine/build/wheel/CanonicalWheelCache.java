@@ -148,8 +148,8 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
     return switch (problem) {
       case Problem.BadWheel(String wheel, String member, String message) ->
           new Problem.BadWheel(subject + ": " + wheel.replace(folder, ""), member, message);
-      case Problem.Several(List<Problem> problems) ->
-          new Problem.Several(problems.stream().map(nestedProblem -> withPackageName(nestedProblem, folder, subject)).toList());
+      case Problem.Multiple(List<Problem> problems) ->
+          new Problem.Multiple(problems.stream().map(nestedProblem -> withPackageName(nestedProblem, folder, subject)).toList());
       default -> problem;
     };
   }

@@ -71,13 +71,13 @@ public record ExcludeNewerCheck(
             .orElse(Instant.MIN);
     String message =
         "%s: its build tool %s was uploaded on %s, which exclude-newer rules out"
-            .formatted(source.subject(), release.subject(), uploadTime);
+            .formatted(source.subject(), release.displayName(), uploadTime);
     if (uploadTime.isAfter(lockedCutoff)) {
-      throw pins.pinFile().refuse(message);
+      throw pins.pinFile().invalidPin(message);
     }
     if (uploadTime.isAfter(projectCutoff)) {
       throw pins.pinFile()
-          .refuse(
+          .invalidPin(
               message,
               "if you changed that date, run asaman "
                   + (request.packages().isSynced() ? "sync" : "lock")
@@ -114,14 +114,14 @@ public record ExcludeNewerCheck(
     List<String> sharedPackages = tooNewByIsShared.getOrDefault(true, List.of());
     if (!ownPackages.isEmpty()) {
       throw pins.pinFile()
-          .refuse(
-              source.subject() + ": exclude-newer rules out conda-forge's " + ProblemFormatter.some(ownPackages, 10),
+          .invalidPin(
+              source.subject() + ": exclude-newer rules out conda-forge's " + ProblemFormatter.abbreviateList(ownPackages, 10),
               LATER_DATE_HINT);
     }
     if (!sharedPackages.isEmpty()) {
       listener.warn(
           "%s: all builds use packages of conda-forge that are newer than exclude-newer (%s); to take older ones, run asaman lock --upgrade"
-              .formatted(pins.file(), ProblemFormatter.some(sharedPackages, 3)));
+              .formatted(pins.file(), ProblemFormatter.abbreviateList(sharedPackages, 3)));
     }
   }
 

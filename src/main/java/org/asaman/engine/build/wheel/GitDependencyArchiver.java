@@ -102,7 +102,7 @@ public record GitDependencyArchiver(
 
   private static Digest cacheKey(RequirementTarget.Git target, Optional<Version> version) {
     return Digest.ofLines(
-        "commit 1", target.source().commit(), target.source().directory(), version.toString());
+        "commit 1", target.source().commit(), target.source().subdirectory(), version.toString());
   }
 
   /// Throws unless the commit has the version that the build lock claims, because the version
@@ -173,8 +173,8 @@ public record GitDependencyArchiver(
     Optional<Version> staticVersion =
         new NativeDependencyScanner(unversionedSource, store)
             .readPyproject()
-            .at("project")
-            .parsedIfAny("version", Version::parse);
+            .tableAt("project")
+            .parseOptional("version", Version::parse);
     if (staticVersion.isPresent()) {
       return staticVersion.get();
     }
@@ -198,7 +198,7 @@ public record GitDependencyArchiver(
   private ArchivedCommit archiveCommit(RequirementTarget.Git target, Optional<Version> version, int hiddenTags) {
     try (CachedClone repository =
         new GitCache(store, environment, GitHostAllowlist.includingParentServer())
-            .open(GitRemote.fromUser(target.source().address()))) {
+            .open(GitRemote.fromUser(target.source().repositoryUrl()))) {
       CommitArchive.Packed<Instant> packedCommit =
           CommitArchive.ofCommit(
               store,

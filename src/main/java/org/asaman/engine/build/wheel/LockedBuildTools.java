@@ -68,7 +68,7 @@ public final class LockedBuildTools {
     return new AsamanException(
         new Problem.StaleLock(
             pins.pinFile(),
-            pins.entry().release().subject() + ": " + reason,
+            pins.entry().release().displayName() + ": " + reason,
             pins.entry().release().name().value()));
   }
 

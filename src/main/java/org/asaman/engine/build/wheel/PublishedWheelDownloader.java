@@ -97,14 +97,14 @@ public record PublishedWheelDownloader(
         sourceFetcher.index().requireNotQuarantined(requirement.name());
         yield sourceFetcher.index().listFiles(requirement.name()).stream()
             .filter(file ->
-                requirement.specifier().pin().isPresent()
+                requirement.specifier().pinnedVersion().isPresent()
                     || (file.yanked().isEmpty()
                         && file.supportsPython(Version.parse(interpreter.version()))))
             .toList();
       }
       case RequirementTarget.Url url -> List.of(DistributionFile.of(url.uri()));
       case RequirementTarget.ArchivePath path -> List.of(DistributionFile.of(path.path().toUri()));
-      case RequirementTarget.Git _, RequirementTarget.NoArchive _ -> List.of();
+      case RequirementTarget.Git _, RequirementTarget.Unbuildable _ -> List.of();
     };
   }
 
@@ -119,7 +119,7 @@ public record PublishedWheelDownloader(
             .filter(line.target()::allows)
             .toList();
     return SpecifierSet.ANY
-        .pick(versions, sourceFetcher.prereleases().apply(name))
+        .selectNewest(versions, sourceFetcher.prereleases().apply(name))
         .flatMap(version -> selector.select(new Release(name, version), candidates))
         .orElseThrow(() ->
             AsamanException.notFound(

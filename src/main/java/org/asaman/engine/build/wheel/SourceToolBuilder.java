@@ -183,7 +183,7 @@ public final class SourceToolBuilder {
                 Requirement.parse(toolToBuild.get().toString()),
                 BuildRequirementResolver.resolutionError(
                     requester.subject(),
-                    toolToBuild.get().subject() + " has no sdist",
+                    toolToBuild.get().displayName() + " has no sdist",
                     "take it out of no-binary, and remove any patch for it"));
       } catch (AsamanException e) {
         missingTool = new MissingTool(findMissingTool(e.problem(), installer, needsCustomSource).orElseThrow(() -> e), e);
@@ -213,7 +213,7 @@ public final class SourceToolBuilder {
   /// no wheel.
   private static Optional<Requirement> findMissingTool(
       Problem problem, InstallerConfig installer, Predicate<ProjectName> needsCustomSource) {
-    if (!(problem instanceof Problem.Unresolved resolutionError) || resolutionError.unreached()) {
+    if (!(problem instanceof Problem.UnresolvedBuildRequirements resolutionError) || resolutionError.indexUnreachable()) {
       return Optional.empty();
     }
     return installer.nonIndexSources().keySet().stream()
@@ -270,7 +270,7 @@ public final class SourceToolBuilder {
         && lockedTool.pinFile().strict()
         && lockedTool.pinFile().kind() == PinFile.Kind.REQUIREMENTS_LOCK) {
       throw AsamanException.staleLock(
-          lockedTool.pinFile(), "it does not pin the build of the tool " + pin.release().subject());
+          lockedTool.pinFile(), "it does not pin the build of the tool " + pin.release().displayName());
     }
     return build(requester, name, new PackagePlan(request, lockedTool.entry(), installer)).toPin();
   }
@@ -301,7 +301,7 @@ public final class SourceToolBuilder {
 
     AsamanException staleLockError() {
       return AsamanException.staleLock(
-          pinFile, "its build tool " + release.subject() + " is not the one that your project names");
+          pinFile, "its build tool " + release.displayName() + " is not the one that your project names");
     }
   }
 
@@ -405,7 +405,7 @@ public final class SourceToolBuilder {
             .filter(line ->
                 hashes.isEmpty()
                     && line.target() instanceof RequirementTarget.Named(Requirement applicationRequirement)
-                    && applicationRequirement.specifier().pin().filter(allowedVersions::contains).isPresent())
+                    && applicationRequirement.specifier().pinnedVersion().filter(allowedVersions::contains).isPresent())
             .map(line -> new SdistRequest.Line(line, config, Optional.empty()));
     Cooldown cooldown = constraints.settings().cooldown(requirement.name());
     return pinnedSdist.or(() ->
@@ -457,7 +457,7 @@ public final class SourceToolBuilder {
     result
         .problem()
         .ifPresent(problem -> {
-          throw new AsamanException(new Problem.ForBuild(name.value(), problem));
+          throw new AsamanException(new Problem.BuildDependencyFailed(name.value(), problem));
         });
     return result.value().orElseThrow();
   }
@@ -469,7 +469,7 @@ public final class SourceToolBuilder {
     }
     listener.onEvent(new ProgressEvent.Waiting(wheel.subject()));
     listener.onEvent(
-        new ProgressEvent.VerboseMessage("the build tool " + wheel.release().subject() + " is built from source"));
+        new ProgressEvent.VerboseMessage("the build tool " + wheel.release().displayName() + " is built from source"));
     BuildToolWheel tool = toToolWheel(wheel);
     toolsByPin.put(
         tool.toPin(),

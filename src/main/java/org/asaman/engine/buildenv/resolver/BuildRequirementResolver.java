@@ -166,7 +166,7 @@ public final class BuildRequirementResolver {
       return requirement.appliesTo(interpreter.markers(), Set.of());
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
-          new Problem.Unresolved(
+          new Problem.UnresolvedBuildRequirements(
               subject,
               List.of(requirement + ": " + e.getMessage()),
               "its marker is invalid; tell the maintainers"),
@@ -309,7 +309,7 @@ public final class BuildRequirementResolver {
         }
         case Resolution.Failed(UvError error, boolean fatal) -> {
           if (fatal) {
-            throw error.toException(pin.release().subject());
+            throw error.toException(pin.release().displayName());
           }
           upperBounds.removeLast();
         }
@@ -370,6 +370,6 @@ public final class BuildRequirementResolver {
 
   /// Returns the error for unsatisfiable build requirements of the package named by `subject`.
   public static AsamanException resolutionError(String subject, String message, String hint) {
-    return new AsamanException(new Problem.Unresolved(subject, List.of(message), hint));
+    return new AsamanException(new Problem.UnresolvedBuildRequirements(subject, List.of(message), hint));
   }
 }

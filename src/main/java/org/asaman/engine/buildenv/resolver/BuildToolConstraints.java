@@ -57,7 +57,7 @@ public record BuildToolConstraints(
     if (allowedHashes.isEmpty()) {
       throw BuildRequirementResolver.resolutionError(
           subject,
-          pin.release().subject() + ": no file has a hash of its build constraint",
+          pin.release().displayName() + ": no file has a hash of its build constraint",
           "check the constraint and the index");
     }
     return new PinnedBuildRequirement(pin.name(), pin.version(), allowedHashes);

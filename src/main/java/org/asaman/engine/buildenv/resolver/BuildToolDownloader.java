@@ -74,7 +74,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     try {
       return wheels.get(pin, () -> findOrDownload(subject, pin));
     } catch (AsamanException e) {
-      throw e.about(subject);
+      throw e.forPackage(subject);
     }
   }
 

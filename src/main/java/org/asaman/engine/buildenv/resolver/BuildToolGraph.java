@@ -35,7 +35,7 @@ public final class BuildToolGraph {
     /// Returns true if the requirement's marker matches. A marker with an invalid comparison counts
     /// as false.
     boolean appliesTo(Map<String, String> markers) {
-      return ExceptionTranslator.parse(() -> requirement.appliesTo(markers, extras)).orElse(false);
+      return ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras)).orElse(false);
     }
   }
 
@@ -51,14 +51,14 @@ public final class BuildToolGraph {
   /// Reads a wheel's `Requires-Dist` entries. Invalid legacy specifiers such as `>=3.*`, which uv
   /// accepts, are treated as allowing any version.
   public static List<Requirement> readDependencies(Path wheel) {
-    return WheelMetadataReader.of(wheel).all("Requires-Dist").stream()
+    return WheelMetadataReader.of(wheel).values("Requires-Dist").stream()
         .flatMap(
             text -> tryParse(text).or(() -> tryParse(NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2"))).stream())
         .toList();
   }
 
   private static Optional<Requirement> tryParse(String text) {
-    return ExceptionTranslator.parse(() -> Requirement.parse(text));
+    return ExceptionTranslator.tryParse(() -> Requirement.parse(text));
   }
 
   /// Marks the tools that these requirements transitively need as reachable, and records each

@@ -41,7 +41,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
     byte[] content = WheelMetadataReader.content(wheel, MAX_METADATA_BYTES).orElseThrow(UvFallbackException::new);
     MetadataHeaders headers = MetadataHeaders.parse(content);
     WheelName name = WheelName.parse(indexEntry.filename());
-    List<String> requirements = headers.all("Requires-Dist");
+    List<String> requirements = headers.values("Requires-Dist");
     // Unlike our parser, uv continues after a malformed line, so check that no `Requires-Dist`
     // header was missed.
     long requiresDistCount =
@@ -51,21 +51,21 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
             && requiresDistCount == requirements.size()
             && indexEntry.metadataHash().stream()
                 .allMatch(hash -> hash.hex().equals(Digest.of(content).hash()))
-            && ProjectName.of(headers.required("Name")).equals(name.name())
-            && Version.parse(headers.required("Version")).equals(name.version())
-            && headers.all("Requires-Python").stream()
+            && ProjectName.of(headers.requiredValue("Name")).equals(name.name())
+            && Version.parse(headers.requiredValue("Version")).equals(name.version())
+            && headers.values("Requires-Python").stream()
                 .allMatch(text -> SpecifierSet.parse(text).contains(pythonVersion)));
     return new BuildToolMetadata(
         name.name(),
         requirements.stream().map(Requirement::parse).toList(),
-        headers.all("Provides-Extra").stream()
-            .map(ProjectName::normalise)
+        headers.values("Provides-Extra").stream()
+            .map(ProjectName::normalize)
             .collect(Collectors.toSet()));
   }
 
   /// Returns the requirements that apply under the given marker values and extras.
   List<Requirement> dependencies(Map<String, String> markers, Set<String> requestedExtras) {
-    UvFallbackException.throwUnless(requestedExtras.stream().map(ProjectName::normalise).allMatch(extras::contains));
+    UvFallbackException.throwUnless(requestedExtras.stream().map(ProjectName::normalize).allMatch(extras::contains));
     List<Requirement> dependencies = new ArrayList<>();
     for (Requirement requirement : requirements) {
       UvFallbackException.throwUnless(requirement.marker().map(BuildToolMetadata::isSupportedMarker).orElse(true));
@@ -81,7 +81,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
   /// evaluate rarer ones differently.
   private static boolean isSupportedMarker(Marker marker) {
     return switch (marker) {
-      case Marker.Sequence sequence -> sequence.parts().stream().allMatch(BuildToolMetadata::isSupportedMarker);
+      case Marker.Compound sequence -> sequence.operands().stream().allMatch(BuildToolMetadata::isSupportedMarker);
       case Marker.Comparison comparison ->
           SUPPORTED_COMPARISON_PATTERN.matcher(comparison.toString()).matches();
     };

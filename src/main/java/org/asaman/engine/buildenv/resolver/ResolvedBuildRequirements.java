@@ -72,7 +72,7 @@ public record ResolvedBuildRequirements(
     List<String> undatedReleases =
         pins.stream()
             .filter(pin -> undatedProjects.contains(pin.name()))
-            .map(pin -> pin.release().subject())
+            .map(pin -> pin.release().displayName())
             .toList();
     return cutoff.filter(date -> date.reason() != ResolutionCutoff.Reason.TODAY && !undatedReleases.isEmpty())
         .map(date ->
@@ -91,7 +91,7 @@ public record ResolvedBuildRequirements(
             pins.stream()
                 .map(PinnedBuildRequirement::release)
                 .filter(index::isInFindLinks)
-                .map(Release::subject)
+                .map(Release::displayName)
                 .toList())
         .filter(findLinksReleases -> !findLinksReleases.isEmpty())
         .map(findLinksReleases ->

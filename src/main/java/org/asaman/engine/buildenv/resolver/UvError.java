@@ -66,7 +66,7 @@ public record UvError(String stderr, int exitCode) {
               "name the index that has it with --with-index URL, or a folder with --find-links DIR"));
 
   /// Returns the requirement for which uv reported that no usable wheel exists, if any.
-  public static Optional<Requirement> findRequirementWithoutWheel(Problem.Unresolved problem) {
+  public static Optional<Requirement> findRequirementWithoutWheel(Problem.UnresolvedBuildRequirements problem) {
     return NO_WHEEL_PATTERN
         .matcher(joinDetails(problem))
         .results()
@@ -74,12 +74,12 @@ public record UvError(String stderr, int exitCode) {
         .map(match -> Requirement.parse(match.group(1) + match.group(2)));
   }
 
-  public static boolean mentionsProject(Problem.Unresolved problem, ProjectName project) {
+  public static boolean mentionsProject(Problem.UnresolvedBuildRequirements problem, ProjectName project) {
     return List.of(joinDetails(problem).split("[^\\w-]+")).contains(project.value());
   }
 
-  private static String joinDetails(Problem.Unresolved problem) {
-    return String.join(" ", problem.detail()).replaceAll("\\s+", " ");
+  private static String joinDetails(Problem.UnresolvedBuildRequirements problem) {
+    return String.join(" ", problem.resolverOutput()).replaceAll("\\s+", " ");
   }
 
   public static UvError of(ChildProcess.ProcessResult result) {
@@ -129,7 +129,7 @@ public record UvError(String stderr, int exitCode) {
             .filter(candidate -> Pattern.compile(candidate.regex()).matcher(stderr).find())
             .findFirst();
     return new AsamanException(
-        new Problem.Unresolved(
+        new Problem.UnresolvedBuildRequirements(
             subject,
             details,
             hint.map(Hint::advice).orElse(""),

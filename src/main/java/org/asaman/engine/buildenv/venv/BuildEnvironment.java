@@ -43,7 +43,7 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
   static BuildEnvironment snapshot(Path folder, CacheStore store) throws IOException {
     List<Entry> entries = new ArrayList<>();
     for (Path file : FolderListing.walk(folder)) {
-      String path = PortablePath.between(folder, file);
+      String path = PortablePath.relativize(folder, file);
       if (IGNORED_FILES.contains(path) || ("/" + path + "/").contains("/__pycache__/")) {
         continue;
       }

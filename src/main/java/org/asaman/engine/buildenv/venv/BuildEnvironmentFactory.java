@@ -105,7 +105,7 @@ public final class BuildEnvironmentFactory {
     try {
       return environments.get(key, () -> readOrInstall(subject, wheels, key));
     } catch (AsamanException e) {
-      throw e.about(subject);
+      throw e.forPackage(subject);
     }
   }
 

@@ -74,7 +74,7 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
                 member.isSymlink()
                     || member.name().contains(".data/")
                     || member.name().contains("/RECORD."))
-        && MetadataHeaders.parse(wheel.info("METADATA")).all("Requires-Python").stream()
+        && MetadataHeaders.parse(wheel.info("METADATA")).values("Requires-Python").stream()
             .allMatch(range -> SdistFinder.allowsPython(range, pythonVersion));
   }
 

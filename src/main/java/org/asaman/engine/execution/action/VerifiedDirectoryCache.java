@@ -82,7 +82,7 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
   }
 
   private static Optional<Long> inode(Path folder) {
-    return ExceptionTranslator.orEmpty(() -> FileStatus.of(folder).inode());
+    return ExceptionTranslator.tryRead(() -> FileStatus.of(folder).inode());
   }
 
   /// Computes the digest of a folder on disk, as [MerkleTreeBuilder] would.

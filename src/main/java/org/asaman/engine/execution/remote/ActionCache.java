@@ -52,6 +52,6 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) 
   }
 
   private static Optional<ActionResult> parse(byte[] bytes) {
-    return ExceptionTranslator.orEmpty(() -> ActionResult.read(bytes));
+    return ExceptionTranslator.tryRead(() -> ActionResult.read(bytes));
   }
 }

@@ -65,7 +65,7 @@ final class GrpcConnection implements AutoCloseable {
     } catch (IOException
         | IllegalArgumentException
         | ManagedChannelRegistry.ProviderNotFoundException e) {
-      String reason = e instanceof IOException io ? ProblemFormatter.why(io) : String.valueOf(e.getMessage());
+      String reason = e instanceof IOException io ? ProblemFormatter.describe(io) : String.valueOf(e.getMessage());
       throw new AsamanException(
           new Problem.RemoteFailed(
               options.toString(),

@@ -183,6 +183,6 @@ final class GrpcRetrier {
     for (String secret : secrets) {
       line = line.replace(secret, "***");
     }
-    return PrintableText.cut(line, MAX_MESSAGE_LENGTH);
+    return PrintableText.truncate(line, MAX_MESSAGE_LENGTH);
   }
 }

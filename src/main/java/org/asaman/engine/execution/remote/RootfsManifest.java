@@ -32,7 +32,7 @@ record RootfsManifest(RootfsDirectory rootfs, SortedMap<String, Digest> files, M
         manifest.add(file, tree);
       }
     } catch (IOException e) {
-      throw invalidRootfs(rootfs, "cannot be read (" + ProblemFormatter.why(e) + ")");
+      throw invalidRootfs(rootfs, "cannot be read (" + ProblemFormatter.describe(e) + ")");
     } catch (UncheckedIOException e) {
       throw invalidRootfs(rootfs, "cannot be read (" + e.getMessage() + ")");
     }

@@ -150,7 +150,7 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
     String digest = descriptor.path("digest").asString("");
     if (!digest.matches("sha256:[0-9a-f]{64}")) {
       throw new UncheckedIOException(
-          new IOException("it names a part by no SHA-256: '" + PrintableText.of(digest) + "'"));
+          new IOException("it names a part by no SHA-256: '" + PrintableText.escape(digest) + "'"));
     }
     return digest.substring(digest.indexOf(':') + 1);
   }

@@ -98,7 +98,7 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
   }
 
   private static boolean decodesLosslessly(Path name, String text) {
-    return ExceptionTranslator.parse(() -> Path.of(text)).equals(Optional.of(name));
+    return ExceptionTranslator.tryParse(() -> Path.of(text)).equals(Optional.of(name));
   }
 
   private static AsamanException readError(Path file, IOException e) {

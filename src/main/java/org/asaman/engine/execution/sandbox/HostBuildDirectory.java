@@ -101,7 +101,7 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
   private static HostBuildDirectory enter(String place, Path folder) throws IOException, InterruptedException {
     if (folder.startsWith("/tmp") && !Files.isWritable(Path.of("/tmp"))) {
       throw new AsamanException(
-          new Problem.NoSandbox("builds run in /tmp, which cannot be written", MOUNT));
+          new Problem.SandboxUnavailable("builds run in /tmp, which cannot be written", MOUNT));
     }
     Semaphore turn =
         folder.toString().startsWith(RANDOM)

@@ -25,7 +25,7 @@ final class NoexecMountCheck {
     Files.delete(program);
     if (!runs) {
       throw new AsamanException(
-          new Problem.NoSandbox(
+          new Problem.SandboxUnavailable(
               name + " is mounted noexec, so build tools cannot run there", hint));
     }
   }

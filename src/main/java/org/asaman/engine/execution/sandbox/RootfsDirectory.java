@@ -118,7 +118,7 @@ public record RootfsDirectory(Path folder, Digest digest) {
 
   static String target(Path link) {
     // A link that cannot be read leads nowhere.
-    return ExceptionTranslator.orEmpty(() -> Files.readSymbolicLink(link).toString()).orElse("");
+    return ExceptionTranslator.tryRead(() -> Files.readSymbolicLink(link).toString()).orElse("");
   }
 
   private static Deque<String> parts(String path) {

@@ -87,8 +87,8 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
         throw AsamanException.badFile(
             name, "is for a different processor", "pass an image for this machine with --root");
       }
-      throw e.problem() instanceof Problem.NoSandbox(String what, _, _)
-          ? new AsamanException(new Problem.NoSandbox(name + ": " + what, HINT), e)
+      throw e.problem() instanceof Problem.SandboxUnavailable(String what, _, _)
+          ? new AsamanException(new Problem.SandboxUnavailable(name + ": " + what, HINT), e)
           : e;
     }
   }

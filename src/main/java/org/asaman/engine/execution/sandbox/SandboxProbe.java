@@ -47,7 +47,7 @@ record SandboxProbe(
   UnprivilegedSandbox choose(SandboxKind choice, UnaryOperator<Sandbox> adapted) {
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
       throw new AsamanException(
-          new Problem.NoSandbox(
+          new Problem.SandboxUnavailable(
               "there is no sandbox on " + OperatingSystem.current(),
               "pass --sandbox none to build without protection, or build on Linux"));
     }
@@ -58,7 +58,7 @@ record SandboxProbe(
             .toList();
     if (forms.isEmpty() && !trusted) {
       throw new AsamanException(
-          new Problem.NoSandbox(
+          new Problem.SandboxUnavailable(
               "--root works only with bubblewrap", INSTALL + ", and leave out --sandbox"));
     }
     Set<String> failures = new LinkedHashSet<>();
@@ -75,23 +75,23 @@ record SandboxProbe(
     if (forms.isEmpty()) {
       throw new AsamanException(
           choice == SandboxKind.LANDLOCK
-              ? new Problem.NoSandbox("python3 is not on PATH", "install it", trusted)
-              : new Problem.NoSandbox("bubblewrap (bwrap) is not on PATH", INSTALL, trusted));
+              ? new Problem.SandboxUnavailable("python3 is not on PATH", "install it", trusted)
+              : new Problem.SandboxUnavailable("bubblewrap (bwrap) is not on PATH", INSTALL, trusted));
     }
     if (failures.equals(Set.of(NO_KILL))) {
       throw new AsamanException(
-          new Problem.NoSandbox(NO_KILL, "add that capability, or build as an ordinary user"));
+          new Problem.SandboxUnavailable(NO_KILL, "add that capability, or build as an ordinary user"));
     }
     Optional<String> old =
         forms.getLast() instanceof BubblewrapSandbox only ? oldVersion(only) : Optional.empty();
     if (old.isPresent()) {
       throw new AsamanException(
-          new Problem.NoSandbox(
+          new Problem.SandboxUnavailable(
               old.get() + " is too old",
               INSTALL + (trusted ? ", or leave out --sandbox" : ": --root needs it")));
     }
     throw new AsamanException(
-        new Problem.NoSandbox(
+        new Problem.SandboxUnavailable(
             "no sandbox works here (" + String.join("; ", failures) + ")",
             new SandboxDiagnostics(Path.of("/"), environment).remedy(),
             trusted));

@@ -45,7 +45,7 @@ final class SeccompFilter {
         case "riscv64" -> new Numbers(0xc00000f3, SHARED, 198, 220, 97, 167, 277);
         default ->
             throw new AsamanException(
-                Problem.NoSandbox.optional(
+                Problem.SandboxUnavailable.optional(
                     "there is no sandbox for processors of the kind " + name, ""));
       };
     }
@@ -127,7 +127,7 @@ final class SeccompFilter {
   static synchronized void giveUp() {
     if (!givenUp && !install()) {
       throw new AsamanException(
-          Problem.NoSandbox.optional(
+          Problem.SandboxUnavailable.optional(
               "the kernel does not support seccomp, which the sandbox needs",
               "install bubblewrap"));
     }

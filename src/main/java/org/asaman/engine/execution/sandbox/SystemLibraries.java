@@ -77,7 +77,7 @@ public record SystemLibraries(ExecutionContext site) {
   /// All links followed; in a root they are already.
   private Path real(Path file) {
     // A file that is not there has no real path.
-    return site.isHost() ? ExceptionTranslator.orEmpty(file::toRealPath).orElse(file) : file;
+    return site.isHost() ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file) : file;
   }
 
   private Optional<SystemPackage> conda(String path) {

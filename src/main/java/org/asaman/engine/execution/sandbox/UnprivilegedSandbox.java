@@ -174,7 +174,7 @@ record UnprivilegedSandbox(HostMounts host, Sandbox sandbox, SandboxLimits limit
   }
 
   private static boolean isOpen(Path folder) {
-    return ExceptionTranslator.orEmpty(() -> Files.getPosixFilePermissions(folder))
+    return ExceptionTranslator.tryRead(() -> Files.getPosixFilePermissions(folder))
         .orElse(Set.of())
         .contains(PosixFilePermission.OTHERS_EXECUTE);
   }

@@ -172,6 +172,6 @@ record UnshareSandbox(SandboxLimits limits, ProcMount proc, boolean trustsSystem
   }
 
   static String quote(String word) {
-    return ShellTokenizer.inQuotes(word);
+    return ShellTokenizer.singleQuote(word);
   }
 }

@@ -298,7 +298,7 @@ public final class CacheStore implements AutoCloseable {
   /// used.
   public Optional<Path> findFolder(String section, String name) {
     Path folder = root.resolve(section).resolve(name);
-    return ExceptionTranslator.orEmpty(() -> usageTracker.markUsed(folder)).map(_ -> folder);
+    return ExceptionTranslator.tryRead(() -> usageTracker.markUsed(folder)).map(_ -> folder);
   }
 
   /// Moves a finished temporary folder to `section/name`, and returns that path. If another process
@@ -414,14 +414,14 @@ public final class CacheStore implements AutoCloseable {
   /// server needs. Entries used by other open instances stay protected.
   public void releaseUsedEntries() {
     // A failure is harmless: entries just stay cached longer than necessary.
-    ExceptionTranslator.quietly(tempDirectory::resetStartTime);
+    ExceptionTranslator.runQuietly(tempDirectory::resetStartTime);
   }
 
   /// Removes a corrupt or incomplete folder from the cache.
   public void removeFolder(Path folder) {
     Path trashPath = tempDirectory.newFilePath();
     // The move fails if another run has already removed the folder.
-    ExceptionTranslator.quietly(() -> Files.move(folder, trashPath));
+    ExceptionTranslator.runQuietly(() -> Files.move(folder, trashPath));
     tempDirectory.delete(trashPath);
   }
 

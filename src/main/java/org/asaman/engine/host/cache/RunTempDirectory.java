@@ -91,7 +91,7 @@ final class RunTempDirectory implements AutoCloseable {
   /// Returns `@HOSTNAME`, or an empty string if unknown. Lock file names include the host because,
   /// on a shared file system, one machine may not see another's locks.
   private static String readHostSuffix() {
-    return ExceptionTranslator.orEmpty(
+    return ExceptionTranslator.tryRead(
             () -> "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip())
         .orElse("");
   }
@@ -142,7 +142,7 @@ final class RunTempDirectory implements AutoCloseable {
   /// for [#close] or a later run.
   void delete(Path path) {
     // Ignore errors, because leftover temporary files are harmless.
-    ExceptionTranslator.quietly(() -> RecursiveDeleter.delete(path));
+    ExceptionTranslator.runQuietly(() -> RecursiveDeleter.delete(path));
   }
 
   void deleteAsync(Path path) {

@@ -126,12 +126,12 @@ public final class AtomicFile {
         tempFolder.move(tempName, folder, name);
       } finally {
         // The deletion fails harmlessly if the temporary file was already renamed or was replaced.
-        ExceptionTranslator.quietly(() -> tempFolder.deleteFile(tempName));
+        ExceptionTranslator.runQuietly(() -> tempFolder.deleteFile(tempName));
       }
     } finally {
       // Never delete recursively: another user may have renamed a folder full of files to this
       // name.
-      ExceptionTranslator.quietly(() -> folder.deleteDirectory(tempName));
+      ExceptionTranslator.runQuietly(() -> folder.deleteDirectory(tempName));
     }
   }
 

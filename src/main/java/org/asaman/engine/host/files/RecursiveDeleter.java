@@ -53,7 +53,7 @@ public final class RecursiveDeleter {
   /// Attempts a non-recursive delete, and returns true if the path no longer exists. This normally
   /// fails only for a non-empty folder.
   private static boolean tryDelete(Path path) {
-    return ExceptionTranslator.orEmpty(() -> Files.deleteIfExists(path)).isPresent();
+    return ExceptionTranslator.tryRead(() -> Files.deleteIfExists(path)).isPresent();
   }
 
   /// Deletes recursively on a file system without [SecureDirectoryStream]. Symlinks and junctions

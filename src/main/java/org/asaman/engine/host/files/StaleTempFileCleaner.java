@@ -27,10 +27,10 @@ public final class StaleTempFileCleaner {
       return false;
     }
     Instant start = Instant.now();
-    ExceptionTranslator.quietly(() -> removeOlderThan(folder, start.minus(STALE_AFTER)));
+    ExceptionTranslator.runQuietly(() -> removeOlderThan(folder, start.minus(STALE_AFTER)));
     if (hasTempFiles(folder)) {
       Thread.sleep(STALE_AFTER);
-      ExceptionTranslator.quietly(() -> removeOlderThan(folder, start));
+      ExceptionTranslator.runQuietly(() -> removeOlderThan(folder, start));
     }
     return true;
   }
@@ -40,7 +40,7 @@ public final class StaleTempFileCleaner {
       for (Path entry : entries) {
         // The removal fails if another run has already removed the entry, or if another user owns
         // it.
-        ExceptionTranslator.quietly(() -> removeIfOlder(entry, cutoff));
+        ExceptionTranslator.runQuietly(() -> removeIfOlder(entry, cutoff));
       }
     }
   }

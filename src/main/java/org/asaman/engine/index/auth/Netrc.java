@@ -69,7 +69,7 @@ public final class Netrc {
   }
 
   private static Optional<String> read(Path file) {
-    return ExceptionTranslator.orEmpty(() -> Files.readString(file));
+    return ExceptionTranslator.tryRead(() -> Files.readString(file));
   }
 
   private static List<String> tokenize(String text) {

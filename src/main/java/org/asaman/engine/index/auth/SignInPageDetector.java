@@ -33,8 +33,8 @@ public final class SignInPageDetector {
     return HTML_START.matcher(text).lookingAt()
         && !ARCHIVE_LINK.matcher(text).find()
         && (PASSWORD_FIELD.matcher(text).find()
-            || !ProjectName.normalise(response.url().getPath())
-                .contains(ProjectName.normalise(requestedName)));
+            || !ProjectName.normalize(response.url().getPath())
+                .contains(ProjectName.normalize(requestedName)));
   }
 
   private static String peekBody(HttpResponse response) throws IOException {

@@ -56,15 +56,15 @@ public final class UvCredentialStore {
   }
 
   private static Credential parseCredential(TomlTableReader entry) {
-    String user = entry.textIfAny("username").orElse("");
+    String user = entry.optionalString("username").orElse("");
     return new Credential(
-        entry.parsed(
+        entry.parseRequired(
             "service", text -> Urls.parseUrlOrPath(text.contains("://") ? text : "https://" + text)),
         user,
         entry
-            .textIfAny("token")
+            .optionalString("token")
             .map("Bearer "::concat)
-            .orElseGet(() -> HttpProxy.basicAuthHeader(user + ":" + entry.textIfAny("password").orElse(""))));
+            .orElseGet(() -> HttpProxy.basicAuthHeader(user + ":" + entry.optionalString("password").orElse(""))));
   }
 
   /// Returns the `Authorization` header of the entry whose service URL is the longest prefix of

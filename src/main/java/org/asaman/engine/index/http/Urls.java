@@ -144,7 +144,7 @@ public final class Urls {
   }
 
   public static Path toPath(URI fileUrl) {
-    return Path.of(PortablePath.ofUrl(decode(fileUrl.getRawPath()), FileSystems.getDefault()));
+    return Path.of(PortablePath.fromUrlPath(decode(fileUrl.getRawPath()), FileSystems.getDefault()));
   }
 
   public static int port(URI url) {

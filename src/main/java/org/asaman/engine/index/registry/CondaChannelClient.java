@@ -187,7 +187,7 @@ public final class CondaChannelClient {
     } catch (AsamanException e) {
       throw toChannelError(url, e);
     } catch (SetupException e) {
-      throw new SetupException(toChannelError(url, e.fault()));
+      throw new SetupException(toChannelError(url, e.error()));
     }
   }
 
@@ -206,7 +206,7 @@ public final class CondaChannelClient {
           new AsamanException(
               new Problem.IndexFailed(
                   displayUrl,
-                  redactSecrets(failure.what()),
+                  redactSecrets(failure.message()),
                   error.getCause() instanceof IOException cause && NetworkErrors.isTransient(cause)
                       ? "check your network and --toolchain-mirror"
                       : failure.hint()));

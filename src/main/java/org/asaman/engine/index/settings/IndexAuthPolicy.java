@@ -21,7 +21,7 @@ public record IndexAuthPolicy(IndexAuthPolicy.Authenticate authenticate, Set<Int
   public static IndexAuthPolicy parse(TomlTableReader indexTable) {
     return new IndexAuthPolicy(
         indexTable
-            .parsedIfAny(
+            .parseOptional(
                 "authenticate",
                 text ->
                     switch (text) {

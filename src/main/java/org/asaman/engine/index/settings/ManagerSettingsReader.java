@@ -56,7 +56,7 @@ public record ManagerSettingsReader(
   public static List<TomlTableReader> dependencyTables(TomlTableReader table, String key) {
     return table.isTable(key)
         ? List.of(table.table(key))
-        : table.holdsTables(key) ? table.tables(key) : List.of();
+        : table.isArrayOfTables(key) ? table.tables(key) : List.of();
   }
 
   /// Returns the normalized names of the dependencies whose field `key` names the index, as in `foo
@@ -73,7 +73,7 @@ public record ManagerSettingsReader(
                     dependencyTables(group, name).stream()
                         .filter(filter)
                         .anyMatch(entry ->
-                            entry.textIfAny(key).filter(indexName::equalsIgnoreCase).isPresent()
+                            entry.optionalString(key).filter(indexName::equalsIgnoreCase).isPresent()
                                 && matchesMarkers(entry))))
         .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-"))
         .toList();
@@ -84,7 +84,7 @@ public record ManagerSettingsReader(
   public boolean matchesMarkers(TomlTableReader pin) {
     return Stream.of("marker", "markers")
         .allMatch(key ->
-            pin.parsedIfAny(
+            pin.parseOptional(
                     key,
                     text ->
                         text.isBlank()
@@ -94,7 +94,7 @@ public record ManagerSettingsReader(
   }
 
   public static Optional<String> firstString(List<TomlTableReader> tables, String key) {
-    return tables.stream().flatMap(table -> table.textIfAny(key).stream()).findFirst();
+    return tables.stream().flatMap(table -> table.optionalString(key).stream()).findFirst();
   }
 
   public Optional<String> environmentVariable(String name) {
@@ -125,7 +125,7 @@ public record ManagerSettingsReader(
         .matcher(url)
         .replaceAll(match -> {
           String value =
-              SecretEnvironmentVariables.other(
+              SecretEnvironmentVariables.getUnlessSecret(
                       environment, Objects.requireNonNullElse(match.group(1), match.group(2)))
                   .orElse(match.group());
           return Matcher.quoteReplacement(

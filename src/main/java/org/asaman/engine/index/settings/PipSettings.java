@@ -198,7 +198,7 @@ public final class PipSettings {
       } else {
         // The line may hold a password, so the message does not repeat it.
         throw new AsamanException(
-            new Problem.BadPlace(
+            new Problem.InvalidInput(
                 file.toString(),
                 lineNumber,
                 0,

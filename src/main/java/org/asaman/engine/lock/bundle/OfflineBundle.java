@@ -60,7 +60,7 @@ public final class OfflineBundle {
     String text =
         importer
             .lockDigest
-            .filter(digest -> digest.size() <= TomlTableReader.LOCK_LIMIT)
+            .filter(digest -> digest.size() <= TomlTableReader.MAX_LOCK_BYTES)
             .map(store::readText)
             .orElseThrow(() ->
                 AsamanException.badArchive(

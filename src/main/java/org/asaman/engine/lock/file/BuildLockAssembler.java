@@ -99,7 +99,7 @@ public final class BuildLockAssembler {
                   Comparator.comparingInt(
                       release -> graph.dependencies(release).contains(release) ? 0 : graph.dependencies(release).size()))
               .name();
-      problems.add(new Problem.Cycle(cycle.stream().map(Release::subject).toList(), seed.value()));
+      problems.add(new Problem.DependencyCycle(cycle.stream().map(Release::displayName).toList(), seed.value()));
       assumedSeeds.add(seed);
     }
   }

@@ -85,7 +85,7 @@ public final class BuildLockFile {
   }
 
   private static Optional<MultiTargetLock> parse(Path file, Path input, boolean forUpdate) {
-    String text = TomlTableReader.text(file, TomlTableReader.LOCK_LIMIT, BuildLockReader.RECREATE_HINT);
+    String text = TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES, BuildLockReader.RECREATE_HINT);
     BuildLockReader reader =
         new BuildLockReader(file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), forUpdate);
     List<MultiTargetLock> sides =
@@ -128,10 +128,10 @@ public final class BuildLockFile {
   /// back.
   public static String render(MultiTargetLock lock, PackageSelection selection, Path file) {
     String text = BuildLockWriter.render(lock, selection, file.toAbsolutePath().resolveSibling(""));
-    if (text.getBytes(StandardCharsets.UTF_8).length > TomlTableReader.LOCK_LIMIT) {
+    if (text.getBytes(StandardCharsets.UTF_8).length > TomlTableReader.MAX_LOCK_BYTES) {
       throw AsamanException.badFile(
           file,
-          "would be larger than " + (TomlTableReader.LOCK_LIMIT >> 20) + " MiB",
+          "would be larger than " + (TomlTableReader.MAX_LOCK_BYTES >> 20) + " MiB",
           "lock fewer Pythons or groups");
     }
     return text;
@@ -145,7 +145,7 @@ public final class BuildLockFile {
     byte[] bytes = render(lock, selection, file).getBytes(StandardCharsets.UTF_8);
     try {
       if (Files.isRegularFile(file)
-          && Files.size(file) <= TomlTableReader.LOCK_LIMIT
+          && Files.size(file) <= TomlTableReader.MAX_LOCK_BYTES
           && stripHeaderComment(Files.readAllBytes(file)).equals(stripHeaderComment(bytes))) {
         return false;
       }

@@ -69,10 +69,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
           "to resolve it, run " + (isProjectLock ? "asaman lock ." : "asaman sync or asaman lock"));
     }
     TomlTableReader root = TomlTableReader.parseLock(displayName, text, RECREATE_HINT);
-    String format = root.text("lock-version");
+    String format = root.string("lock-version");
     boolean hasTargets = format.equals(BuildLockWriter.MULTI_TARGET_FORMAT);
     if (!hasTargets && !format.equals(BuildLockWriter.SINGLE_TARGET_FORMAT)) {
-      throw root.refuse(
+      throw root.error(
           "lock-version",
           "the lock has format "
               + format
@@ -84,13 +84,13 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     }
     HermeticBuildRules rules =
         hasTargets
-            ? root.parse(
+            ? root.parseValue(
                 "build-rules",
-                Long.toString(root.numberIfAny("build-rules").orElse(0)),
+                Long.toString(root.optionalNumber("build-rules").orElse(0)),
                 HermeticBuildRules::parse)
             : HermeticBuildRules.FIRST;
     if (hasTargets && !rules.hasLockTargets()) {
-      throw root.refuse("build-rules", "the first build rules have no lock in this format", RECREATE_HINT);
+      throw root.error("build-rules", "the first build rules have no lock in this format", RECREATE_HINT);
     }
     LockTableSchema targetSchema = isProjectLock ? LockTableSchema.PROJECT_TARGET : LockTableSchema.TARGET;
     if (hasTargets) {
@@ -99,18 +99,18 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       LockTableSchema.rejectUnknownKeys(root, LockTableSchema.TOP, LockTableSchema.TOP_WITHOUT_TARGETS, targetSchema);
     }
     boolean fromSource =
-        switch (root.text("build-deps")) {
+        switch (root.string("build-deps")) {
           case "source" -> true;
           case "binary" -> false;
           default ->
-              throw root.refuse("build-deps", "'build-deps' is neither source nor binary", RECREATE_HINT);
+              throw root.error("build-deps", "'build-deps' is neither source nor binary", RECREATE_HINT);
         };
     if (!hasTargets) {
       return new MultiTargetLock(List.of(readTarget(root, fromSource, rules)));
     }
     List<TomlTableReader> tables = root.tables("targets");
     if (tables.isEmpty() || tables.size() > MultiTargetLock.MAX_PYTHONS * Platform.values().length) {
-      throw root.refuse(
+      throw root.error(
           "targets", "a lock is for 1 to " + MultiTargetLock.MAX_PYTHONS + " Pythons on each platform", RECREATE_HINT);
     }
     Map<PythonTarget, BuildLock> targets = new LinkedHashMap<>();
@@ -120,10 +120,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       if (!target
           .interpreter()
           .isCompatibleWith(LockedInterpreter.hermetic(target.hermeticToolchain().orElseThrow().spec().target()))) {
-        throw table.refuse("interpreter", "the interpreter is not that of its toolchain", RECREATE_HINT);
+        throw table.error("interpreter", "the interpreter is not that of its toolchain", RECREATE_HINT);
       }
       if (targets.put(target.target(), target) != null) {
-        throw table.refuse("interpreter", "Python " + target.target() + " is there twice", RECREATE_HINT);
+        throw table.error("interpreter", "Python " + target.target() + " is there twice", RECREATE_HINT);
       }
     }
     return new MultiTargetLock(List.copyOf(targets.values()));
@@ -135,7 +135,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     LockTableSchema.rejectUnknownKeys(interpreter, LockTableSchema.INTERPRETER);
     Optional<PinnedToolchain> toolchain =
         (!rules.hasLockTargets()
-                ? root.tableIfAny("toolchain")
+                ? root.optionalTable("toolchain")
                 : Optional.of(root.table("toolchain")))
             .map(table -> readToolchain(table, rules));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>();
@@ -143,7 +143,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     for (TomlTableReader table : root.tables("build-requirements")) {
       LockedRequirement requirement = readRequirement(table);
       if (requirements.putIfAbsent(requirement.release(), requirement) != null && !isMergeSide) {
-        throw table.refuse("name", requirement.release() + " is there twice", RECREATE_HINT);
+        throw table.error("name", requirement.release() + " is there twice", RECREATE_HINT);
       }
     }
     for (TomlTableReader table : isProjectLock ? List.of(root.table("project")) : root.tables("packages")) {
@@ -152,23 +152,23 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
               table,
               toolchain,
               !rules.hasLockTargets()
-                  ? table.parsedAll("build-requirements", Release::parse)
+                  ? table.parseEach("build-requirements", Release::parse)
                   : readPackageTools(table, requirements));
       if (packages.putIfAbsent(entry.release(), entry) != null) {
-        throw table.refuse("name", entry.release() + " is there twice", RECREATE_HINT);
+        throw table.error("name", entry.release() + " is there twice", RECREATE_HINT);
       }
       Set<ProjectName> names = new TreeSet<>();
       for (Release release : entry.buildRequirements()) {
         if (!names.add(release.name())) {
-          throw table.refuse(
+          throw table.error(
               "build-requirements",
-              entry.release().subject() + " needs " + release.name() + " twice",
+              entry.release().displayName() + " needs " + release.name() + " twice",
               RECREATE_HINT);
         }
         if (!requirements.containsKey(release) && !isMergeSide) {
-          throw table.refuse(
+          throw table.error(
               "build-requirements",
-              entry.release().subject() + " needs " + release + ", which the lock has no files of",
+              entry.release().displayName() + " needs " + release + ", which the lock has no files of",
               RECREATE_HINT);
         }
       }
@@ -176,9 +176,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     BuildLock lock =
         new BuildLock(
             new LockedInterpreter(
-                interpreter.text("implementation"),
-                interpreter.text("version"),
-                interpreter.text("platform"),
+                interpreter.string("implementation"),
+                interpreter.string("version"),
+                interpreter.string("platform"),
                 interpreter.isTrue("free-threaded")),
             fromSource,
             packages,
@@ -196,14 +196,14 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   private static void requireBuildableFromSource(TomlTableReader root, BuildLock lock) {
     for (Release release : lock.requirements().keySet()) {
       if (!lock.requirement(release).isBinaryAllowed() && !lock.packages().containsKey(release)) {
-        throw root.refuse("packages", release + " has no package to be built from", RECREATE_HINT);
+        throw root.error("packages", release + " has no package to be built from", RECREATE_HINT);
       }
     }
     List<Release> cycle = new BuildDependencyGraph(lock).findCycle();
     if (!cycle.isEmpty()) {
-      throw root.refuse(
+      throw root.error(
           "packages",
-          cycle.stream().map(Release::subject).collect(Collectors.joining(" and "))
+          cycle.stream().map(Release::displayName).collect(Collectors.joining(" and "))
               + (cycle.size() == 1 ? " needs itself" : " need each other")
               + " to be built, and no seed breaks the cycle",
           RECREATE_HINT);
@@ -212,18 +212,18 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
 
   private static PinnedToolchain readToolchain(TomlTableReader table, HermeticBuildRules rules) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.TOOLCHAIN);
-    List<CondaPackage> packages = table.parsedAll("packages", CondaPackage::parse);
+    List<CondaPackage> packages = table.parseEach("packages", CondaPackage::parse);
     if (!rules.hasLockTargets()
-        && table.parsed("spec", ToolchainSpec::parse).platform() != Platform.BUILD_HOST) {
-      throw table.refuse("spec", "this format has no platforms", RECREATE_HINT);
+        && table.parseRequired("spec", ToolchainSpec::parse).platform() != Platform.BUILD_HOST) {
+      throw table.error("spec", "this format has no platforms", RECREATE_HINT);
     }
-    return table.parsed(
+    return table.parseRequired(
         "spec", text -> new PinnedToolchain(ToolchainSpec.parse(text).with(rules), packages));
   }
 
   private static Release readRelease(TomlTableReader table) {
     return new Release(
-        table.parsed("name", ProjectName::of), table.parsed("version", Version::parse));
+        table.parseRequired("name", ProjectName::of), table.parseRequired("version", Version::parse));
   }
 
   /// Reads the build tools listed under a package, and merges their files into `requirements`.
@@ -235,7 +235,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       if (existingTool.isSourceOnly() != tool.isSourceOnly()
           || !existingTool.binaryOrigin().equals(tool.binaryOrigin())
           || (tool.isSourceOnly() && !existingTool.equals(tool))) {
-        throw table.refuse("name", "another package has other files for " + tool.release(), RECREATE_HINT);
+        throw table.error("name", "another package has other files for " + tool.release(), RECREATE_HINT);
       }
       requirements.put(tool.release(), existingTool.merge(tool));
       tools.add(tool.release());
@@ -250,37 +250,37 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     Optional<DistributionFile> sdist =
         isProjectLock ? Optional.empty() : Optional.of(readSdist(table.table("sdist")));
     if (sdist.filter(file -> file.digest().isEmpty()).isPresent()) {
-      throw table.refuse("sdist", "the sdist of " + release + " has no size or no sha256", RECREATE_HINT);
+      throw table.error("sdist", "the sdist of " + release + " has no size or no sha256", RECREATE_HINT);
     }
-    List<Requirement> _ = table.parsedAll("requires", Requirement::parse);
-    List<Requirement> _ = table.parsedAll("dynamic-requires", Requirement::parse);
+    List<Requirement> _ = table.parseEach("requires", Requirement::parse);
+    List<Requirement> _ = table.parseEach("dynamic-requires", Requirement::parse);
     return new LockedPackage(
         release,
         sdist,
         isProjectLock || table.isTrue("requested"),
         readCutoff(table),
-        new TreeSet<>(table.parsedAll("undated", ProjectName::of)),
-        table.text("build-backend"),
-        table.texts("backend-path"),
-        table.texts("requires"),
-        table.texts("dynamic-requires"),
+        new TreeSet<>(table.parseEach("undated", ProjectName::of)),
+        table.string("build-backend"),
+        table.strings("backend-path"),
+        table.strings("requires"),
+        table.strings("dynamic-requires"),
         tools,
-        table.texts("settings"),
+        table.strings("settings"),
         readCrates(table),
         readPins(table, toolchain),
         new InstallerSettings(
-            table.parsedAll("installer-settings", InstallerSettings.Setting::parse)));
+            table.parseEach("installer-settings", InstallerSettings.Setting::parse)));
   }
 
   private static PackagePins readPins(TomlTableReader table, Optional<PinnedToolchain> toolchain) {
     PackagePins pins =
         new PackagePins(
-            table.parsedAll("toolchain", CondaPackage::parse),
-            table.parsedAll("switches", PackagePins::requireValidSwitch),
-            table.parsedAll("wraps", WrapFile::parse));
+            table.parseEach("toolchain", CondaPackage::parse),
+            table.parseEach("switches", PackagePins::requireValidSwitch),
+            table.parseEach("wraps", WrapFile::parse));
     if (!pins.wraps().isEmpty()
         && toolchain.map(sharedToolchain -> !sharedToolchain.spec().rules().pinsMesonWraps()).orElse(true)) {
-      throw table.refuse("wraps", "this format has no 'wraps'", RECREATE_HINT);
+      throw table.error("wraps", "this format has no 'wraps'", RECREATE_HINT);
     }
     if (pins.equals(PackagePins.NONE)) {
       return pins;
@@ -291,14 +291,14 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
           toolchain
               .filter(sharedToolchain -> sharedToolchain.spec().isHermetic())
               .orElseThrow(() ->
-                  table.refuse(
+                  table.error(
                       key,
                       "'" + key + "' is for hermetic locks, and [toolchain] names no Python",
                       RECREATE_HINT))
               .with(pins);
       return pins;
     } catch (IllegalArgumentException e) {
-      throw table.refuse(key, String.valueOf(e.getMessage()), RECREATE_HINT);
+      throw table.error(key, String.valueOf(e.getMessage()), RECREATE_HINT);
     }
   }
 
@@ -306,29 +306,29 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     SortedMap<String, String> cargoLocks = new TreeMap<>();
     for (TomlTableReader lock : table.tables("cargo-locks")) {
       LockTableSchema.rejectUnknownKeys(lock, LockTableSchema.CARGO_LOCK);
-      cargoLocks.put(lock.text("path"), lock.text("text"));
+      cargoLocks.put(lock.string("path"), lock.string("text"));
     }
-    return new LockedCrates(table.parsedAll("crates", Crate::parse), cargoLocks);
+    return new LockedCrates(table.parseEach("crates", Crate::parse), cargoLocks);
   }
 
   private static Optional<ResolutionCutoff> readCutoff(TomlTableReader table) {
     return table
-        .instantIfAny("as-of")
-        .map(instant -> new ResolutionCutoff(instant, table.parsed("as-of-reason", ResolutionCutoff.Reason::parse)));
+        .optionalInstant("as-of")
+        .map(instant -> new ResolutionCutoff(instant, table.parseRequired("as-of-reason", ResolutionCutoff.Reason::parse)));
   }
 
   private LockedRequirement readRequirement(TomlTableReader table) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.BUILD_REQUIREMENT);
     List<DistributionFile> files =
         Stream.concat(
-                table.tableIfAny("sdist").stream().map(this::readSdist),
+                table.optionalTable("sdist").stream().map(this::readSdist),
                 table.tables("wheels").stream().map(this::readWheel))
             .toList();
     if (files.isEmpty() && !table.isTrue("from-project")) {
-      throw table.refuse("wheels", readRelease(table) + " has no file", RECREATE_HINT);
+      throw table.error("wheels", readRelease(table) + " has no file", RECREATE_HINT);
     }
     return new LockedRequirement(
-        readRelease(table), files, table.parsedIfAny("binary", BuildLockReader::parseBinaryOrigin));
+        readRelease(table), files, table.parseOptional("binary", BuildLockReader::parseBinaryOrigin));
   }
 
   private static BuildToolWheel.Origin parseBinaryOrigin(String text) {
@@ -351,23 +351,23 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.FILE);
     List<Hash> hashes = table.hashes();
     if (hashes.isEmpty()) {
-      throw table.refuse("hashes", "a file without a hash", RECREATE_HINT);
+      throw table.error("hashes", "a file without a hash", RECREATE_HINT);
     }
-    OptionalLong size = table.numberIfAny("size");
+    OptionalLong size = table.optionalNumber("size");
     if (size.isPresent() && size.getAsLong() < 0) {
-      throw table.refuse("size", "a negative size", RECREATE_HINT);
+      throw table.error("size", "a negative size", RECREATE_HINT);
     }
-    String name = table.text("name");
+    String name = table.string("name");
     if (!DistributionFile.isValidFileName(name) || !isValidName.test(name)) {
-      throw table.refuse("name", "'" + name + "' is not the name of " + kind, RECREATE_HINT);
+      throw table.error("name", "'" + name + "' is not the name of " + kind, RECREATE_HINT);
     }
     return new DistributionFile(
         name,
         table.has("url")
-            ? table.address("url")
-            : table.parsed("path", text -> folder.resolve(text).normalize().toUri()),
+            ? table.httpUrl("url")
+            : table.parseRequired("path", text -> folder.resolve(text).normalize().toUri()),
         hashes,
-        table.instantIfAny("upload-time"),
+        table.optionalInstant("upload-time"),
         size);
   }
 }

@@ -165,7 +165,7 @@ public final class BuildLockWriter {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("path", TomlLiterals.string(lock.getKey()));
     fields.put("text", TomlLiterals.string(lock.getValue()));
-    return TomlLiterals.inline(fields);
+    return TomlLiterals.inlineTable(fields);
   }
 
   private void writeRequirement(LockedRequirement requirement, String tablePrefix) {
@@ -209,18 +209,18 @@ public final class BuildLockWriter {
     URI url = file.url();
     if ("file".equalsIgnoreCase(url.getScheme())) {
       String path =
-          folder.map(base -> PortablePath.between(base, Path.of(url))).orElseGet(file::filename);
+          folder.map(base -> PortablePath.relativize(base, Path.of(url))).orElseGet(file::filename);
       fields.put("path", TomlLiterals.string(path));
     } else {
       fields.put("url", TomlLiterals.string(url));
     }
     file.size().ifPresent(size -> fields.put("size", Long.toString(size)));
     fields.put("hashes", TomlLiterals.hashes(file.hashes()));
-    return TomlLiterals.inline(fields);
+    return TomlLiterals.inlineTable(fields);
   }
 
   private <T> void writeMultiline(String key, Collection<T> values, Function<T, String> formatter) {
-    writeValue(key, TomlLiterals.lines(values.stream().map(formatter).toList()));
+    writeValue(key, TomlLiterals.multilineArray(values.stream().map(formatter).toList()));
   }
 
   private <T> void writeMultilineIfAny(String key, Collection<T> values, Function<T, String> formatter) {

@@ -73,7 +73,7 @@ public enum DependencyGraphFormat {
       Collection<Release> children = childrenOf.apply(release);
       boolean isRepeat = !children.isEmpty() && !visited.add(release);
       String origin = wheelOrigin(lock, release);
-      text.append(indent).append(release.subject());
+      text.append(indent).append(release.displayName());
       text.append(isRequested(lock, release) ? " (requested)" : "");
       text.append(origin.equals("seed") || origin.equals("allowed") ? " (" + origin + ")" : "");
       text.append(ancestors.contains(release) ? " (a cycle)" : isRepeat ? " (see above)" : "");

@@ -28,7 +28,7 @@ public record LockHeader(
   /// invalid or in a newer format, so that damaging a hermetic lock cannot cause it to be ignored.
   public static boolean isHermetic(String text) {
     return MergeConflict.splitSides(text).stream()
-        .map(side -> TomlTableReader.parseWhatItCan("", side).leaves())
+        .map(side -> TomlTableReader.parseLeniently("", side).flatten())
         .anyMatch(LockHeader::hasPythonSpec);
   }
 
@@ -47,10 +47,10 @@ public record LockHeader(
   }
 
   static LockHeader recover(PackageSelection selection, String text) {
-    TomlTableReader root = TomlTableReader.parseWhatItCan("", MergeConflict.splitSides(text).getFirst());
+    TomlTableReader root = TomlTableReader.parseLeniently("", MergeConflict.splitSides(text).getFirst());
     try {
       List<TomlTableReader> targets = root.has("targets") ? root.tables("targets") : List.of(root);
-      String rulesRevision = Long.toString(root.numberIfAny("build-rules").orElse(1));
+      String rulesRevision = Long.toString(root.optionalNumber("build-rules").orElse(1));
       HermeticBuildRules rules =
           Stream.of(HermeticBuildRules.values())
               .filter(candidate -> candidate.toString().equals(rulesRevision))
@@ -61,7 +61,7 @@ public record LockHeader(
               .flatMap(target ->
                   target
                       .tableOrEmpty("toolchain")
-                      .parsedIfAny("spec", ToolchainSpec::parse)
+                      .parseOptional("spec", ToolchainSpec::parse)
                       .stream())
               .filter(ToolchainSpec::isHermetic)
               .map(spec -> spec.with(rules))
@@ -70,7 +70,7 @@ public record LockHeader(
       List<String> pythons =
           hermeticSpecs.isEmpty()
               ? interpreter
-                  .textIfAny("version")
+                  .optionalString("version")
                   .map(version ->
                       new PythonName(version, interpreter.isTrue("free-threaded")).minor())
                   .stream()
@@ -82,7 +82,7 @@ public record LockHeader(
               hermeticSpecs.stream().map(ToolchainSpec::platform).toList(),
               !hermeticSpecs.isEmpty(),
               rules,
-              root.textIfAny("build-deps").equals(Optional.of("source")));
+              root.optionalString("build-deps").equals(Optional.of("source")));
       return new LockHeader(
           selection, pythons.isEmpty() ? Optional.empty() : Optional.of(options), hermeticSpecs);
     } catch (AsamanException | IllegalArgumentException _) {
@@ -111,12 +111,12 @@ public record LockHeader(
                     .takeWhile(line -> !line.startsWith("["))
                     .map(line -> line.startsWith("# options") ? line.substring(2) : line)
                     .collect(Collectors.joining("\n")))
-            .map(preamble -> TomlTableReader.parseWhatItCan(file, preamble))
+            .map(preamble -> TomlTableReader.parseLeniently(file, preamble))
             .toList();
     try {
       return PackageSelection.parse(
-          sides.stream().flatMap(side -> side.texts("options").stream()).toList(),
-          LockAuthor.parse(sides.getFirst().textIfAny("created-by").orElse("")));
+          sides.stream().flatMap(side -> side.strings("options").stream()).toList(),
+          LockAuthor.parse(sides.getFirst().optionalString("created-by").orElse("")));
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "correct its 'options'");
     }

@@ -109,7 +109,7 @@ public record LockOptions(
     return TOOLCHAIN_SPEC_PATTERN
         .matcher(ProjectFiles.readText(lock))
         .results()
-        .flatMap(match -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(match.group(1))).stream())
+        .flatMap(match -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(match.group(1))).stream())
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)
         .toList();

@@ -33,7 +33,7 @@ enum LockTableSchema {
 
   /// Throws if the table has a key that none of the schemas allows.
   static void rejectUnknownKeys(TomlTableReader table, LockTableSchema... schemas) {
-    table.allowOnly(
+    table.rejectUnknownKeys(
         Stream.of(schemas).map(schema -> schema.keys).collect(Collectors.joining(" ")), BuildLockReader.RECREATE_HINT);
   }
 }

@@ -119,7 +119,7 @@ public record LockedPackage(
   private static boolean matchesTarget(DistributionFile sdist, RequirementTarget target) {
     return switch (target) {
       case RequirementTarget.Named _ -> true;
-      case RequirementTarget.NoArchive _ -> false;
+      case RequirementTarget.Unbuildable _ -> false;
       case RequirementTarget.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
       case RequirementTarget.Url url -> IndexClient.urlForLock(url.uri()).equals(sdist.url());
       case RequirementTarget.ArchivePath path -> {

@@ -47,9 +47,9 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
     if (!untrustedSettings.isEmpty() && file.kind() != PinFile.Kind.BUNDLE) {
       throw AsamanException.staleLock(
           file,
-          (entry.source().isPresent() ? entry.release().subject() : "the project")
+          (entry.source().isPresent() ? entry.release().displayName() : "the project")
               + " has extra settings that your own do not give: "
-              + ProblemFormatter.some(untrustedSettings, 10));
+              + ProblemFormatter.abbreviateList(untrustedSettings, 10));
     }
   }
 
@@ -80,6 +80,6 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
                 currentSettings.stream().filter(setting -> !lockedSettings.contains(setting)).map(setting -> "added " + setting),
                 lockedSettings.stream().filter(setting -> !currentSettings.contains(setting)).map(setting -> "removed " + setting))
             .toList();
-    return changes.isEmpty() ? "in a different order" : ProblemFormatter.some(changes, 10);
+    return changes.isEmpty() ? "in a different order" : ProblemFormatter.abbreviateList(changes, 10);
   }
 }

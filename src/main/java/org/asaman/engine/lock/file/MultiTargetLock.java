@@ -68,7 +68,7 @@ public record MultiTargetLock(List<BuildLock> locks) {
   private static String recordedPython(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()
-        .flatMap(toolchain -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(toolchain.spec())))
+        .flatMap(toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())))
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)
         .orElseGet(() -> PythonName.of(inputs.python().version()).minor());

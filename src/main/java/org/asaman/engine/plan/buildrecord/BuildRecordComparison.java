@@ -60,9 +60,9 @@ public final class BuildRecordComparison {
   public record Mismatch(String input, String recorded, String expected) {
     @Override
     public String toString() {
-      String recordedText = PrintableText.cut(recorded, MAX_VALUE_CHARS);
-      String expectedText = PrintableText.cut(expected, MAX_VALUE_CHARS);
-      return PrintableText.cut(input, MAX_VALUE_CHARS)
+      String recordedText = PrintableText.truncate(recorded, MAX_VALUE_CHARS);
+      String expectedText = PrintableText.truncate(expected, MAX_VALUE_CHARS);
+      return PrintableText.truncate(input, MAX_VALUE_CHARS)
           + " "
           + (expectedText.isEmpty()
               ? recordedText + " is only in the record"
@@ -217,7 +217,7 @@ public final class BuildRecordComparison {
     return groupByName(
         lines,
         line ->
-            ExceptionTranslator.parse(() -> CondaPackage.parse(line).qualifiedName())
+            ExceptionTranslator.tryParse(() -> CondaPackage.parse(line).qualifiedName())
                 .orElse("with a malformed line"),
         line -> line);
   }
@@ -316,7 +316,7 @@ public final class BuildRecordComparison {
                 ExpectedBuildInputs.recordedToolchain(recorded).map(ToolchainSpec::environmentVariables).orElse(Map.of()))
             .forBuild(
                 release,
-                GitSource.isArchive(recorded.sdist().filename()),
+                GitSource.isCommitArchive(recorded.sdist().filename()),
                 expected.extensionFlags(recorded),
                 expected.environmentVariables(recorded),
                 BuildVariant.NONE);

@@ -58,7 +58,7 @@ public record ExpectedBuildInputs(
         lines.stream()
             .filter(requirement ->
                 requirement.target().allows(wheel.version())
-                    && !(requirement.target() instanceof RequirementTarget.OwnProject))
+                    && !(requirement.target() instanceof RequirementTarget.WorkspaceProject))
             .filter(requirement ->
                 entry
                     .map(lockEntry -> lockEntry.matchesName(requirement))
@@ -177,7 +177,7 @@ public record ExpectedBuildInputs(
     // A malformed toolchain can be ignored here, because the rebuild rejects such a record.
     return recorded
         .pinnedToolchain()
-        .flatMap(toolchain -> ExceptionTranslator.parse(() -> ToolchainSpec.parse(toolchain.spec())));
+        .flatMap(toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())));
   }
 
   /// Returns the pip or uv settings. Locked settings take precedence over the current ones.

@@ -119,7 +119,7 @@ public final class UserLockFinder {
     InputFileCache allGroupsCache =
         new InputFileCache(environment, DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras());
     InputFileCache selectedGroupsCache = new InputFileCache(environment, request.packages().selection());
-    return ExceptionTranslator.get(() -> allGroupsCache.selectAllowingUnhashed(file, markers))
+    return ExceptionTranslator.tryGet(() -> allGroupsCache.selectAllowingUnhashed(file, markers))
         .orElseGet(() -> selectedGroupsCache.selectAllowingUnhashed(file, markers));
   }
 

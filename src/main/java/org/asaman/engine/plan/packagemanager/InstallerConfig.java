@@ -82,7 +82,7 @@ public record InstallerConfig(
   /// Returns a copy that adds the non-index entries of a dependency's `[tool.uv.sources]`, so that
   /// those packages are never fetched from an index either.
   public InstallerConfig withSourcesOf(TomlTableReader pyproject) {
-    TomlTableReader sources = pyproject.at("tool.uv.sources");
+    TomlTableReader sources = pyproject.tableAt("tool.uv.sources");
     SortedMap<ProjectName, Place> mergedSources = new TreeMap<>(nonIndexSources);
     sources.keys().stream()
         .filter(name ->
@@ -90,7 +90,7 @@ public record InstallerConfig(
                 .anyMatch(source -> !source.has("index")))
         .forEach(name ->
             mergedSources.putIfAbsent(
-                sources.parse(name, name, ProjectName::of),
+                sources.parseValue(name, name, ProjectName::of),
                 new Place("its [tool.uv.sources]", Optional.empty())));
     return new InstallerConfig(globalSettings, projectCutoffs, settingsByPackage, requirements, mergedSources, config, warnings);
   }

@@ -115,7 +115,7 @@ public final class InstallerConfigReader {
     Path file = folder.resolve("pyproject.toml");
     Set<ProjectName> nonIndexPackages =
         ManagerSettingsReader.readTomlIfExists(file).stream()
-            .flatMap(pyproject -> pyproject.at("project").texts("dependencies").stream())
+            .flatMap(pyproject -> pyproject.tableAt("project").strings("dependencies").stream())
             .flatMap(text -> URL_REQUIREMENT_PATTERN.matcher(text).results())
             .map(match -> ProjectName.of(match.group(1)))
             .collect(Collectors.toSet());
@@ -167,9 +167,9 @@ public final class InstallerConfigReader {
                 .forEach(pair -> addOrWarn(globalSettings, location, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
     pip.installValue("no-binary").ifPresent(names -> addNoBinary(names, location));
     Predicate<String> isNoBinary = RequirementsFileOptions.noBinary(options);
-    RequirementsFileOptions.values(options, RequirementsOption.NO_BINARY).stream()
+    RequirementsFileOptions.optionValues(options, RequirementsOption.NO_BINARY).stream()
         .flatMap(names -> Stream.of(names.split(",")))
-        .filter(name -> isNoBinary.test(ProjectName.normalise(name)))
+        .filter(name -> isNoBinary.test(ProjectName.normalize(name)))
         .forEach(name -> addNoBinary(name, input.toString()));
     unappliedSettings.checkPip(pip, options);
   }
@@ -224,14 +224,14 @@ public final class InstallerConfigReader {
   private static List<TomlTableReader> uvTables(Optional<TomlTableReader> script, List<TomlTableReader> files, boolean includePipTables) {
     List<TomlTableReader> tables = new ArrayList<>(script.stream().toList());
     for (TomlTableReader file : files) {
-      file.tableIfAny("pip").filter(_ -> includePipTables).ifPresent(tables::add);
+      file.optionalTable("pip").filter(_ -> includePipTables).ifPresent(tables::add);
       tables.add(file);
     }
     return tables;
   }
 
   private Optional<TomlTableReader> readScriptSettings() {
-    return InlineScript.readForLock(input).map(script -> script.metadata().at("tool.uv"));
+    return InlineScript.readForLock(input).map(script -> script.metadata().tableAt("tool.uv"));
   }
 
   /// Collects the non-index packages from `[tool.uv.sources]` and the workspace members. The
@@ -283,10 +283,10 @@ public final class InstallerConfigReader {
     readPerPackageSettings(
         file,
         Kind.EXTRA_BUILD_DEPENDENCIES,
-        (table, name) -> table.textsAndTables(name, text -> text, entry -> resolveMatchRuntime(entry, name)));
+        (table, name) -> table.mapStringsAndTables(name, text -> text, entry -> resolveMatchRuntime(entry, name)));
     if (!file.isBoolean("no-binary")) {
       Stream.of("no-binary", "no-binary-package")
-          .flatMap(key -> file.texts(key).stream())
+          .flatMap(key -> file.strings(key).stream())
           .forEach(name -> addNoBinary(name, location));
     } else if (file.isTrue("no-binary")) {
       addNoBinary(":all:", location);
@@ -305,27 +305,27 @@ public final class InstallerConfigReader {
 
   private void readUvConstraints(TomlTableReader file) {
     String key = Kind.BUILD_CONSTRAINT_DEPENDENCIES.toString();
-    file.textsAndTables(
+    file.mapStringsAndTables(
             key,
-            text -> new Constraint(file.parse(key, text, Requirement::parse), List.of()),
+            text -> new Constraint(file.parseValue(key, text, Requirement::parse), List.of()),
             entry ->
                 new Constraint(
-                    entry.parsed("requirement", Requirement::parse),
-                    entry.parsedAll("hashes", Hash::parse)))
+                    entry.parseRequired("requirement", Requirement::parse),
+                    entry.parseEach("hashes", Hash::parse)))
         .forEach(constraint -> addConstraint(constraint, file.file()));
   }
 
   private static String readCooldownText(TomlTableReader table, String key) {
-    return table.isText(key)
-        ? table.text(key)
+    return table.isString(key)
+        ? table.string(key)
         : table.isBoolean(key)
             ? String.valueOf(table.isTrue(key))
-            : table.instantIfAny(key).orElseThrow().toString();
+            : table.optionalInstant(key).orElseThrow().toString();
   }
 
   private static List<String> toKeyValuePairs(TomlTableReader table) {
     return table.keys().stream()
-        .flatMap(key -> table.textOrTexts(key).stream().map(value -> key + "=" + value))
+        .flatMap(key -> table.stringOrStrings(key).stream().map(value -> key + "=" + value))
         .toList();
   }
 
@@ -334,7 +334,7 @@ public final class InstallerConfigReader {
     for (String name : table.keys()) {
       List<Setting> packageSettings =
           settingsByPackage.computeIfAbsent(
-              table.parse(name, name, ProjectName::of), _ -> new ArrayList<>());
+              table.parseValue(name, name, ProjectName::of), _ -> new ArrayList<>());
       valueReader.apply(table, name).forEach(value -> addOrWarn(packageSettings, file.file(), kind, value));
     }
   }
@@ -342,7 +342,7 @@ public final class InstallerConfigReader {
   /// Returns the requirement of an `extra-build-dependencies` entry. With `match-runtime`, it is
   /// pinned to the version that the project installs.
   private String resolveMatchRuntime(TomlTableReader entry, String packageName) {
-    Requirement requirement = entry.parsed("requirement", Requirement::parse);
+    Requirement requirement = entry.parseRequired("requirement", Requirement::parse);
     if (!entry.isTrue("match-runtime")) {
       return requirement.toString();
     }
@@ -385,11 +385,11 @@ public final class InstallerConfigReader {
         if (!source.has("index") && settingsReader.matchesMarkers(source)) {
           Optional<Path> folder =
               source
-                  .parsedIfAny(
+                  .parseOptional(
                       "path", path -> Path.of(source.file()).resolveSibling(path).normalize())
                   .filter(FileSnapshot::isDirectory);
           nonIndexSources.put(
-              sources.parse(name, name, ProjectName::of), new Place("[tool.uv.sources]", folder));
+              sources.parseValue(name, name, ProjectName::of), new Place("[tool.uv.sources]", folder));
         }
       }
     }

@@ -39,7 +39,7 @@ public final class PackageManagerSettings {
     Path file = input.toAbsolutePath().normalize();
     ManagerSettingsReader settings = ManagerSettingsReader.forInputFile(file, environment, markers);
     Optional<TomlTableReader> script =
-        InlineScript.readForLock(file).map(inlineScript -> inlineScript.metadata().at("tool.uv"));
+        InlineScript.readForLock(file).map(inlineScript -> inlineScript.metadata().tableAt("tool.uv"));
     if (script.isPresent()) {
       return UvIndexes.forSync(settings, script).read();
     }

@@ -24,7 +24,7 @@ public record PdmIndexes(ManagerSettingsReader settings) {
   public List<ConfiguredIndex> read() {
     LinkedHashMap<String, List<TomlTableReader>> tablesByName = new LinkedHashMap<>();
     for (TomlTableReader source : ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tables("source")) {
-      tablesByName.put(source.text("name"), new ArrayList<>(List.of(source)));
+      tablesByName.put(source.string("name"), new ArrayList<>(List.of(source)));
     }
     Optional<Path> userConfigFile =
         settings
@@ -43,7 +43,7 @@ public record PdmIndexes(ManagerSettingsReader settings) {
             .orElseGet(() ->
                 configTables.stream()
                     .anyMatch(file ->
-                        file.textOf(Set.of("ignore_stored_index"), Set.of())
+                        file.toToml(Set.of("ignore_stored_index"), Set.of())
                             .matches("(?is).*true.*")));
     if (useStoredIndexes && !tablesByName.containsKey(DEFAULT_SOURCE_NAME)) {
       tablesByName.putFirst(DEFAULT_SOURCE_NAME, new ArrayList<>());
@@ -99,7 +99,7 @@ public record PdmIndexes(ManagerSettingsReader settings) {
         .limit(1)
         .flatMap(table ->
             table
-                .parsedAll(
+                .parseEach(
                     key,
                     pattern -> {
                       // Compile the pattern now, so that an invalid one is reported with its line

@@ -23,7 +23,7 @@ final class PdmSettingsAdapter implements SettingsAdapter {
 
   @Override
   public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
-    TomlTableReader resolution = ManagerSettingsReader.readToolTable(settings.folder(), "pdm").at("resolution");
+    TomlTableReader resolution = ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tableAt("resolution");
     unappliedSettings.warnIfSet(resolution, "exclude-newer", UnappliedSettings.EXCLUDE_NEWER_HINT);
     unappliedSettings.warnIfSet(resolution, "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
   }

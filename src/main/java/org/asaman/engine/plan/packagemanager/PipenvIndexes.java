@@ -23,8 +23,8 @@ public record PipenvIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> p
                   ? Role.EXTRA
                   : Role.EXPLICIT;
           for (TomlTableReader entry : file.tables("source")) {
-            String name = entry.textIfAny("name").orElse("");
-            String url = settings.expandVariables(entry.text("url"));
+            String name = entry.optionalString("name").orElse("");
+            String url = settings.expandVariables(entry.string("url"));
             Optional<IndexUrl> index =
                 Optional.of(ManagerSettingsReader.parseIndexUrl(url, settings.folder(), file.file()))
                     .flatMap(

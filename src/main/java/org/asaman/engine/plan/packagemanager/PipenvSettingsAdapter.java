@@ -31,6 +31,6 @@ final class PipenvSettingsAdapter implements SettingsAdapter {
   public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
     ManagerSettingsReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
         .ifPresent(
-            file -> unappliedSettings.warnIfSet(file.at("pipenv"), "cool-down-period", UnappliedSettings.EXCLUDE_NEWER_HINT));
+            file -> unappliedSettings.warnIfSet(file.tableAt("pipenv"), "cool-down-period", UnappliedSettings.EXCLUDE_NEWER_HINT));
   }
 }

@@ -29,7 +29,7 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
         poetry.tables("source").stream()
             .sorted(Comparator.comparingInt(source -> PRIORITIES.indexOf(priority(source))))
             .toList()) {
-      String name = entry.text("name");
+      String name = entry.string("name");
       Role role =
           switch (priority(entry)) {
             case "default", "primary" -> Role.MAIN;
@@ -38,7 +38,7 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
           };
       Optional<IndexUrl> index =
           entry
-              .textIfAny("url")
+              .optionalString("url")
               .map(url ->
                   ManagerSettingsReader.parseIndexUrl(url, settings.folder(), entry.file())
                       .withCredentials(findCredential(name, "username"), findCredential(name, "password")));
@@ -55,7 +55,7 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
 
   private static String priority(TomlTableReader source) {
     return source
-        .textIfAny("priority")
+        .optionalString("priority")
         .orElse(
             source.isTrue("default")
                 ? "default"

@@ -37,9 +37,9 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
         .flatMap(path -> ManagerSettingsReader.readTomlIfExists(path).stream())
         .forEach(file -> {
           unappliedSettings.warnIfSet(
-              file.at("installer"), "build-config-settings", "use config-settings of the package");
-          unappliedSettings.warnIfSet(file.at("installer"), "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
-          unappliedSettings.warnIfSet(file.at("solver"), "min-release-age", UnappliedSettings.EXCLUDE_NEWER_HINT);
+              file.tableAt("installer"), "build-config-settings", "use config-settings of the package");
+          unappliedSettings.warnIfSet(file.tableAt("installer"), "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
+          unappliedSettings.warnIfSet(file.tableAt("solver"), "min-release-age", UnappliedSettings.EXCLUDE_NEWER_HINT);
         });
   }
 }

@@ -76,7 +76,7 @@ public final class UnappliedSettings {
           "to limit build tools, set PIP_BUILD_CONSTRAINT");
     }
     options.stream()
-        .filter(line -> !RequirementsFileOptions.values(List.of(line), RequirementsOption.ONLY_BINARY).isEmpty())
+        .filter(line -> !RequirementsFileOptions.optionValues(List.of(line), RequirementsOption.ONLY_BINARY).isEmpty())
         .forEach(line -> warn(line.origin().toString(), "this --only-binary", ONLY_BINARY_HINT));
   }
 

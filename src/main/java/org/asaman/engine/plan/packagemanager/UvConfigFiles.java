@@ -102,7 +102,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   private static List<Path> expandWorkspaceGlobs(Path root, String key) {
     return ManagerSettingsReader.readToolTable(root, "uv")
         .tableOrEmpty("workspace")
-        .parsedAll(
+        .parseEach(
             key,
             pattern -> {
               List<Path> folders = List.of(root);

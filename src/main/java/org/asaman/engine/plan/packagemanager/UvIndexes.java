@@ -41,7 +41,7 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
     UvConfigFiles uvFiles = new UvConfigFiles(settings);
     for (TomlTableReader file : uvFiles.readAll(uvFiles.readProjectSettings())) {
       if (includePipTables) {
-        file.tableIfAny("pip").ifPresent(table -> candidates.addAll(readFromTable(table)));
+        file.optionalTable("pip").ifPresent(table -> candidates.addAll(readFromTable(table)));
       }
       candidates.addAll(readFromTable(file));
     }
@@ -52,7 +52,7 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
                 uvFiles.workspaceProjects().stream().map(folder -> ManagerSettingsReader.readToolTable(folder, "uv")).toList());
     projects.forEach(project -> readFromTable(project).forEach(index -> candidates.add(index.credentialsOnly())));
     List<TomlTableReader> sourceTables =
-        projects.stream().flatMap(project -> project.tableIfAny("sources").stream()).toList();
+        projects.stream().flatMap(project -> project.optionalTable("sources").stream()).toList();
     Set<String> seenNames = new HashSet<>();
     List<ConfiguredIndex> indexes = new ArrayList<>();
     Optional<ConfiguredIndex> defaultIndex = Optional.empty();
@@ -101,18 +101,18 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
           entry.isTrue("default")
               ? Role.MAIN
               : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
-      boolean flat = entry.textIfAny("format").equals(Optional.of("flat"));
+      boolean flat = entry.optionalString("format").equals(Optional.of("flat"));
       IndexUrl index =
           ManagerSettingsReader.parseIndexUrl(
-              entry.text("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
+              entry.string("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
       indexes.add(
-          createIndex(entry.textIfAny("name").orElse(""), index, role).withAuthPolicy(IndexAuthPolicy.parse(entry)));
+          createIndex(entry.optionalString("name").orElse(""), index, role).withAuthPolicy(IndexAuthPolicy.parse(entry)));
     }
     table
-        .texts("extra-index-url")
+        .strings("extra-index-url")
         .forEach(url -> indexes.add(createIndex("", parseUrl.apply(url), Role.EXTRA)));
     table
-        .textIfAny("index-url")
+        .optionalString("index-url")
         .ifPresent(url -> indexes.add(createIndex("", parseUrl.apply(url), Role.MAIN)));
     return indexes;
   }

@@ -29,8 +29,8 @@ final class UvSettingsAdapter implements SettingsAdapter {
   @Override
   public Predicate<ProjectName> noBinary(RequirementsFile file) {
     TomlTableReader uvSettings = new UvConfigFiles(ManagerSettingsReader.forInputFile(file.path(), Map.of(), Map.of())).readProjectSettings();
-    List<ProjectName> noBinaryPackages = uvSettings.parsedAll("no-binary-package", ProjectName::of);
-    List<ProjectName> noBuildPackages = uvSettings.parsedAll("no-build-package", ProjectName::of);
+    List<ProjectName> noBinaryPackages = uvSettings.parseEach("no-binary-package", ProjectName::of);
+    List<ProjectName> noBuildPackages = uvSettings.parseEach("no-build-package", ProjectName::of);
     // In uv, an explicit `no-binary = false` also disables `no-binary-package`.
     return name ->
         !noBuildPackages.contains(name)

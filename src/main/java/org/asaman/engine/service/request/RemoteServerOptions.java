@@ -1,6 +1,6 @@
 package org.asaman.engine.service.request;
 
-import static org.asaman.formats.problem.AsamanException.refuseIf;
+import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ public record RemoteServerOptions(
 
   public Optional<Server> selectServer(BuildRequest request, TargetSystem system, List<Config> projectConfigs) {
     List<Server> servers = resolveServers(projectConfigs);
-    refuseIf(
+    throwUsageIf(
         servers.size() > 1,
         "--remote is given several times, and this takes one",
         "asaman stress takes several");
@@ -79,7 +79,7 @@ public record RemoteServerOptions(
   /// Returns the servers on which wheels are rebuilt for comparison. Only `--remote` on the command
   /// line selects them.
   public List<Server> selectRebuildServers(BuildRequest request, TargetSystem system) {
-    refuseIf(
+    throwUsageIf(
         cache.isPresent(),
         "--remote-cache cannot be used to compare builds",
         "leave --remote-cache out");
@@ -93,7 +93,7 @@ public record RemoteServerOptions(
 
   /// Returns the configured servers. Only the command line can specify more than one.
   private List<Server> resolveServers(List<Config> projectConfigs) {
-    refuseIf(
+    throwUsageIf(
         !addresses.isEmpty() && cache.isPresent(),
         "--remote and --remote-cache cannot be combined",
         "use --remote: such a server shares results too");
@@ -108,7 +108,7 @@ public record RemoteServerOptions(
         environment.address().or(environment::cache).isPresent()
             ? Set.of(environment)
             : projectConfigs.stream().flatMap(projectConfig -> projectConfig.remote().stream()).collect(Collectors.toSet());
-    refuseIf(
+    throwUsageIf(
         configs.size() > 1,
         "two settings files name a server",
         "name the one to use with --remote");
@@ -129,18 +129,18 @@ public record RemoteServerOptions(
   /// worker's own system.
   private static void requireRemoteCompatible(BuildRequest request, TargetSystem system) {
     boolean needsRepair = !request.settings().repair().isNone();
-    refuseIf(
+    throwUsageIf(
         request.sandbox() == SandboxKind.NONE,
         "--sandbox none and a server that builds cannot be combined",
         "use one of them");
-    refuseIf(
+    throwUsageIf(
         system.rootfs().isEmpty() && (!request.settings().isolation() || needsRepair),
         (needsRepair ? "--repair" : "--no-isolation") + " on a server needs --root",
         "asaman cannot inspect the workers' own system");
   }
 
   private void requireNoServerOptions() {
-    refuseIf(
+    throwUsageIf(
         !options.equals(RemoteConfig.NONE),
         "options of a server are given, and no server",
         "name it with --remote");
@@ -155,7 +155,7 @@ public record RemoteServerOptions(
             : environment.certificate().isPresent()
                 ? "_CERT"
                 : environment.key().isPresent() ? "_KEY" : "";
-    refuseIf(
+    throwUsageIf(
         !variableSuffix.isEmpty(),
         fileConfig.place() + " names a server, and ASAMAN_REMOTE" + variableSuffix + " is set",
         "name the server yourself, with --remote or ASAMAN_REMOTE");
@@ -168,7 +168,7 @@ public record RemoteServerOptions(
         !options.headers().isEmpty()
             || !environment.headers().isEmpty()
             || options.certificate().or(environment::certificate).isPresent();
-    refuseIf(
+    throwUsageIf(
         urls.size() > 1 && hasCredentials,
         "credentials are given for several servers, and each would get those of the others",
         "name one server at a time");
@@ -187,7 +187,7 @@ public record RemoteServerOptions(
     properties
         .keySet()
         .forEach(name ->
-            refuseIf(
+            throwUsageIf(
                 RESERVED_PROPERTIES.contains(name),
                 "the property " + name + " is one that asaman sets",
                 "leave it out"));
@@ -195,17 +195,17 @@ public record RemoteServerOptions(
     Optional<Path> clientCertificate = options.certificate().or(baseConfig::certificate);
     Optional<Path> clientKey = options.key().or(baseConfig::key);
     Stream.of(caCertificates, clientCertificate, clientKey).flatMap(Optional::stream).forEach(RemoteServerOptions::requireReadable);
-    refuseIf(
+    throwUsageIf(
         clientKey.isPresent() && clientCertificate.isEmpty(), "--remote-key is without --remote-cert", "name both");
     // The error message omits the URL, because it may contain credentials.
     RemoteAddress address =
         ExceptionTranslator.parseArgument(() -> RemoteAddress.parse(url), "the address of the server ", "");
-    refuseIf(
+    throwUsageIf(
         !address.tls() && (caCertificates.isPresent() || clientCertificate.isPresent()),
         address + " is not encrypted, and certificates are given",
         "write grpcs://");
     long jobs = options.jobs().orElse(baseConfig.jobs().orElse(DEFAULT_JOBS));
-    refuseIf(
+    throwUsageIf(
         jobs < 1 || jobs > MAX_JOBS,
         "--remote-jobs " + jobs + " is not between 1 and " + MAX_JOBS,
         "");
@@ -217,18 +217,18 @@ public record RemoteServerOptions(
   }
 
   private static void requireReadable(Path file) {
-    refuseIf(
+    throwUsageIf(
         !Files.isRegularFile(file) || !Files.isReadable(file),
         file + " cannot be read",
         "name a PEM file");
   }
 
   private static void requireValidHeader(String name, String value) {
-    refuseIf(
+    throwUsageIf(
         !name.matches("[0-9a-z_.-]+") || name.endsWith("-bin"),
         "'" + name + "' is not the name of a header",
         "");
-    refuseIf(
+    throwUsageIf(
         !value.chars().allMatch(c -> c >= 0x20 && c <= 0x7e),
         "the header " + name + " holds what is not plain ASCII",
         "");

@@ -37,7 +37,7 @@ final class CheckoutSnapshot {
   }
 
   String relativePath(Path path) {
-    return PortablePath.between(root, path);
+    return PortablePath.relativize(root, path);
   }
 
   boolean contains(Path path) {

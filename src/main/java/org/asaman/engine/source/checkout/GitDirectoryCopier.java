@@ -42,7 +42,7 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
   /// Searches the files that [#copy] would omit for credentials. A file that is too large to search
   /// is assumed to contain some.
   private static boolean mayContainCredentials(Path gitDirectory, Path path) throws IOException {
-    String relativePath = PortablePath.between(gitDirectory, path);
+    String relativePath = PortablePath.relativize(gitDirectory, path);
     if (!Files.isReadable(path) || OBJECT_FOLDERS.matcher(relativePath).matches()) {
       return false;
     }
@@ -95,7 +95,7 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
       if (snapshot.isTooLarge()) {
         return;
       }
-      String relativePath = PortablePath.between(gitDirectory, path);
+      String relativePath = PortablePath.relativize(gitDirectory, path);
       if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
         if (ALLOWED_FILES.matcher(relativePath).matches()) {
           snapshot.addFile(path, path);

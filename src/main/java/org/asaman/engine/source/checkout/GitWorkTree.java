@@ -97,7 +97,7 @@ record GitWorkTree(
     if (folder.equals(root())) {
       return true;
     }
-    String prefix = PortablePath.between(root(), folder) + "/";
+    String prefix = PortablePath.relativize(root(), folder) + "/";
     return indexEntries.keySet().stream().anyMatch(path -> path.startsWith(prefix))
         || (!operatingSystem.home(git.environment()).equals(Optional.of(root()))
             && !git.run("ls-files", "--others", "--exclude-standard", "--", ":(literal)" + prefix)

@@ -143,7 +143,7 @@ public final class ProjectCheckout {
         workTree.findChangedPaths()
             .forEach(path ->
                 changedPaths.add(
-                    PortablePath.between(root.resolve(subdirectory), workTree.root().resolve(path))));
+                    PortablePath.relativize(root.resolve(subdirectory), workTree.root().resolve(path))));
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(root, e);

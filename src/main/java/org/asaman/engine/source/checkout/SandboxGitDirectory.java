@@ -107,7 +107,7 @@ record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, bool
     Path realFolder = folder.toRealPath();
     try (Stream<Path> files = Files.walk(realFolder, 2)) {
       for (Path file : files.toList()) {
-        String name = PortablePath.between(realFolder, file);
+        String name = PortablePath.relativize(realFolder, file);
         if (name.matches("[0-9a-f]{2}/[0-9a-f]{38,62}|pack/[\\w-]+\\.(pack|idx)")) {
           snapshot.addFile(snapshotPath("objects/" + name), file);
         }

@@ -27,15 +27,15 @@ record CargoConfiguration(List<TomlTableReader> own) {
   /// Whether the source brings its crates along.
   boolean vendors() {
     return own.stream()
-        .flatMap(table -> table.tableIfAny("source").stream())
-        .flatMap(sources -> sources.tableIfAny("crates-io").stream())
+        .flatMap(table -> table.optionalTable("source").stream())
+        .flatMap(sources -> sources.optionalTable("crates-io").stream())
         .anyMatch(source -> source.has("replace-with"));
   }
 
   /// Whether rustc is asked for code for the processor that it runs on.
   boolean isForOwnProcessor() {
     return own.stream()
-        .map(table -> table.textOf(Set.of("build", "target", "profile"), Set.of()))
+        .map(table -> table.toToml(Set.of("build", "target", "profile"), Set.of()))
         .anyMatch(text -> text.contains("target-cpu=native"));
   }
 
@@ -52,9 +52,9 @@ record CargoConfiguration(List<TomlTableReader> own) {
 
   private boolean targetHasFlags() {
     return own.stream()
-        .flatMap(table -> table.tableIfAny("target").stream())
+        .flatMap(table -> table.optionalTable("target").stream())
         .flatMap(
-            targets -> targets.keys().stream().flatMap(key -> targets.tableIfAny(key).stream()))
+            targets -> targets.keys().stream().flatMap(key -> targets.optionalTable(key).stream()))
         .anyMatch(target -> target.has("rustflags"));
   }
 }

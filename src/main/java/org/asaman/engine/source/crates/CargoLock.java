@@ -14,11 +14,11 @@ final class CargoLock {
 
   static List<Crate> read(String shown, String text) {
     TomlTableReader root = TomlTableReader.parse(shown, text, HINT);
-    Optional<TomlTableReader> metadata = root.tableIfAny("metadata");
+    Optional<TomlTableReader> metadata = root.optionalTable("metadata");
     return root.tables("package").stream()
         .flatMap(entry ->
             entry
-                .textIfAny("source")
+                .optionalString("source")
                 .filter(source -> !source.startsWith("git+"))
                 .map(source -> crate(entry, source, metadata))
                 .stream())
@@ -31,25 +31,25 @@ final class CargoLock {
     return !text.contains("git+")
         ? List.of()
         : TomlTableReader.parse(shown, text, HINT).tables("package").stream()
-            .filter(entry -> entry.textIfAny("source").orElse("").startsWith("git+"))
-            .map(entry -> entry.parsed("source", source -> GitCrate.of(entry.text("name"), source)))
+            .filter(entry -> entry.optionalString("source").orElse("").startsWith("git+"))
+            .map(entry -> entry.parseRequired("source", source -> GitCrate.of(entry.string("name"), source)))
             .toList();
   }
 
   private static Crate crate(TomlTableReader entry, String source, Optional<TomlTableReader> metadata) {
-    String name = entry.text("name");
-    String version = entry.text("version");
+    String name = entry.string("name");
+    String version = entry.string("version");
 
     // Until 2020 checksums stood in a table of their own.
     String key = "checksum " + name + " " + version + " (" + source + ")";
     String checksum =
         entry
-            .textIfAny("checksum")
-            .or(() -> metadata.flatMap(table -> table.textIfAny(key)))
+            .optionalString("checksum")
+            .or(() -> metadata.flatMap(table -> table.optionalString(key)))
             .orElseThrow(() ->
-                entry.refuse(
+                entry.error(
                     "name", "the crate " + name + " " + version + " has no checksum", HINT));
     return ExceptionTranslator.parse(
-        () -> new Crate(name, version, checksum), reason -> entry.refuse("name", reason, HINT));
+        () -> new Crate(name, version, checksum), reason -> entry.error("name", reason, HINT));
   }
 }

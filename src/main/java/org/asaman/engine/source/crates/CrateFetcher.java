@@ -137,7 +137,7 @@ record CrateFetcher(
         .filter(file -> file.isAbsolute() && Files.isReadable(file))
         .findFirst()
         .map(file ->
-            TomlTableReader.read(file, CONFIGURATION_LIMIT, "correct it").textOf(REGISTRIES, SECRETS));
+            TomlTableReader.read(file, CONFIGURATION_LIMIT, "correct it").toToml(REGISTRIES, SECRETS));
   }
 
   /// A file that the fetch left.

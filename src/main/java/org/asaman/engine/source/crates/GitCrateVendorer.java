@@ -72,7 +72,7 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
     try {
       files = files(first);
     } catch (AsamanException e) {
-      throw new AsamanException(new Problem.ForBuild("the crate " + first.name(), e.problem()), e);
+      throw new AsamanException(new Problem.BuildDependencyFailed("the crate " + first.name(), e.problem()), e);
     }
     MerkleTreeStore folders = new MerkleTreeStore(store);
     CargoFileReader texts = new CargoFileReader(store, first.remote().toString());
@@ -102,10 +102,10 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
 
   /// Empty for a workspace, and for the broken manifests of tests and templates.
   private static String name(String manifest) {
-    return ExceptionTranslator.get(() ->
+    return ExceptionTranslator.tryGet(() ->
             TomlTableReader.parse(MANIFEST, manifest, "")
                 .tableOrEmpty("package")
-                .textIfAny("name")
+                .optionalString("name")
                 .orElse(""))
         .orElse("");
   }

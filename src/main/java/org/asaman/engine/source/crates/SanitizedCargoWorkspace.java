@@ -70,7 +70,7 @@ record SanitizedCargoWorkspace(CacheStore store) {
     try {
       return name.equals("Cargo.lock")
           ? lock(text)
-          : TomlTableReader.parse(path, text, "").textOf((keys, around) -> isWanted(keys, around, depth));
+          : TomlTableReader.parse(path, text, "").toToml((keys, around) -> isWanted(keys, around, depth));
     } catch (AsamanException e) {
       return "not taken: " + e.getMessage() + "\n";
     }
@@ -122,8 +122,8 @@ record SanitizedCargoWorkspace(CacheStore store) {
 
   /// Beside the source there may be manifests that nobody has checked, such as those of crates.
   private static void checkFolders(String key, TomlTableReader around, int depth) {
-    if (around.textOrTexts(key).stream().anyMatch(folder -> leaves(folder, depth))) {
-      throw around.refuse(key, "'" + key + "' leads out of the source", "");
+    if (around.stringOrStrings(key).stream().anyMatch(folder -> leaves(folder, depth))) {
+      throw around.error(key, "'" + key + "' leads out of the source", "");
     }
   }
 
@@ -147,6 +147,6 @@ record SanitizedCargoWorkspace(CacheStore store) {
   private static boolean isElsewhere(TomlTableReader dependency) {
     return dependency.has("git")
         || dependency.has("registry-index")
-        || !dependency.textIfAny("registry").orElse(REGISTRY).equals(REGISTRY);
+        || !dependency.optionalString("registry").orElse(REGISTRY).equals(REGISTRY);
   }
 }

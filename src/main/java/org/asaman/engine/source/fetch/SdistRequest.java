@@ -37,7 +37,7 @@ public sealed interface SdistRequest {
       return line.target() instanceof RequirementTarget.Named(Requirement named)
           ? named
               .specifier()
-              .pin()
+              .pinnedVersion()
               .map(version -> named.name() + " " + version)
               .orElse(named.toString())
           : line.target().toString();
@@ -45,7 +45,7 @@ public sealed interface SdistRequest {
 
     @Override
     public Problem located(Problem problem) {
-      return new Problem.Located(line.origin().file(), line.origin().line(), problem);
+      return new Problem.AtLine(line.origin().file(), line.origin().line(), problem);
     }
   }
 
@@ -75,12 +75,12 @@ public sealed interface SdistRequest {
       implements SdistRequest {
     @Override
     public String subject() {
-      return release.subject();
+      return release.displayName();
     }
 
     @Override
     public Problem located(Problem problem) {
-      return new Problem.ForBuild(release.subject(), problem);
+      return new Problem.BuildDependencyFailed(release.displayName(), problem);
     }
   }
 }

@@ -34,7 +34,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -47,7 +47,7 @@ import org.asaman.formats.requirements.Version;
 public record SourceFetcher(
     CacheStore store,
     IndexClient index,
-    Function<ProjectName, Prereleases> prereleases,
+    Function<ProjectName, PrereleaseMode> prereleases,
     Version python) {
   /// What is remembered of an sdist that an index gave.
   private record Known(String release, SdistFile file) {}
@@ -75,7 +75,7 @@ public record SourceFetcher(
               Optional<DistributionFile> known) -> {
         Optional<Version> pin =
             line.target() instanceof RequirementTarget.Named(Requirement requirement)
-                ? requirement.specifier().pin()
+                ? requirement.specifier().pinnedVersion()
                 : Optional.empty();
         SdistFile file = known.isPresent() ? known(line, known.get()) : get(line);
         yield read(Kind.ARCHIVE, file, line.target().name(), pin, config, Optional.of(line))
@@ -211,7 +211,7 @@ public record SourceFetcher(
   private SdistFile get(RequirementLine line) {
     if (line.listsOnlyWheels()) {
       throw new AsamanException(
-          Problem.NotFound.sdistOf(
+          Problem.NotFound.missingSdist(
               line.target().toString(),
               "in this file",
               "it lists only wheels; "
@@ -225,7 +225,7 @@ public record SourceFetcher(
       case RequirementTarget.Git _ -> throw new IllegalArgumentException("a commit is no sdist");
       case RequirementTarget.Named(Requirement requirement) ->
           fromIndex(requirement.name(), requirement.specifier(), line.hashes());
-      case RequirementTarget.NoArchive other ->
+      case RequirementTarget.Unbuildable other ->
           throw AsamanException.notFound(
               "an sdist or a pinned git commit of " + other,
               "in this file",
@@ -262,7 +262,7 @@ public record SourceFetcher(
 
   private SdistFile fromIndex(ProjectName name, SpecifierSet versions, List<Hash> hashes) {
     SdistFinder finder = new SdistFinder(index);
-    Optional<Version> pin = versions.pin();
+    Optional<Version> pin = versions.pinnedVersion();
     return pin.flatMap(version ->
             hashes.stream()
                 .flatMap(hash -> known(hash.hex()).stream())
@@ -360,16 +360,16 @@ public record SourceFetcher(
             .orElse(SpecifierSet.ANY)
             .contains(stated.version())) {
       String asked = name.map(Object::toString).orElse("") + version.map(v -> " " + v).orElse("");
-      throw refuse(file, "PKG-INFO", "says it is " + stated.subject() + ", not " + asked);
+      throw refuse(file, "PKG-INFO", "says it is " + stated.displayName() + ", not " + asked);
     }
     if (!named.isEmpty() && !named.contains(stated)) {
       throw refuse(
           file,
           facts.stated().isPresent() ? "PKG-INFO" : "",
           "says it is "
-              + stated.subject()
+              + stated.displayName()
               + ", but the file is named as "
-              + named.getFirst().subject());
+              + named.getFirst().displayName());
     }
     return stated;
   }
@@ -386,7 +386,7 @@ public record SourceFetcher(
         .filter(i -> stem.charAt(i) == '-')
         .mapToObj(i -> stem.substring(0, i) + "==" + stem.substring(i + 1))
         .flatMap(text -> {
-          return ExceptionTranslator.parse(() -> Release.parse(text)).stream();
+          return ExceptionTranslator.tryParse(() -> Release.parse(text)).stream();
         })
         .toList();
   }

@@ -113,7 +113,7 @@ final class GitHttpSession implements AutoCloseable {
   private Optional<ChildProcess.ProcessResult> abort(@Nullable String reason) {
     String helperErrors = "";
     // Closing stdin makes the helper exit. The close fails only if the helper has already exited.
-    ExceptionTranslator.quietly(helper.getOutputStream()::close);
+    ExceptionTranslator.runQuietly(helper.getOutputStream()::close);
     try {
       helperErrors = stderr.get(2, TimeUnit.SECONDS);
     } catch (InterruptedException _) {

@@ -137,7 +137,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
     }
     String input =
         filesToCopy.stream()
-            .map(file -> commit + ":" + PortablePath.between(targetRoot, file) + "\n")
+            .map(file -> commit + ":" + PortablePath.relativize(targetRoot, file) + "\n")
             .collect(Collectors.joining());
     git.runStreaming(
         input,

@@ -85,7 +85,7 @@ public record BuildSystemTable(
     } catch (CharacterCodingException _) {
       throw AsamanException.badArchive(archive, FILE, "is not UTF-8");
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadPlace(var _, int line, int column, String what, var _)
+      throw e.problem() instanceof Problem.InvalidInput(var _, int line, int column, String what, var _)
           ? AsamanException.badArchive(archive, FILE + ":" + line + ":" + column, what)
           : e;
     }
@@ -96,16 +96,16 @@ public record BuildSystemTable(
       return LEGACY;
     }
     TomlTableReader table = toml.table("build-system");
-    table.allowOnly(KEYS, "");
+    table.rejectUnknownKeys(KEYS, "");
     if (!table.has("requires")) {
-      throw table.refuse("requires", "[build-system] has no 'requires'", "");
+      throw table.error("requires", "[build-system] has no 'requires'", "");
     }
-    List<Requirement> _ = table.parsedAll("requires", Requirement::parse);
-    List<String> requires = table.texts("requires");
+    List<Requirement> _ = table.parseEach("requires", Requirement::parse);
+    List<String> requires = table.strings("requires");
     List<String> backendPath = backendPath(table);
     if (!table.has("build-backend")) {
       if (!backendPath.isEmpty()) {
-        throw table.refuse("backend-path", "backend-path needs a build-backend", "");
+        throw table.error("backend-path", "backend-path needs a build-backend", "");
       }
       return new BuildSystemTable(requires, LEGACY.backend(), List.of(), /* canonical= */ false);
     }
@@ -119,15 +119,15 @@ public record BuildSystemTable(
   /// bytes are the same, and asaman need not be installed into its own builds.
   private static BuildSystemTable behindOwn(List<String> requires, TomlTableReader toml) {
     TomlTableReader settings =
-        toml.tableIfAny("tool")
-            .flatMap(tool -> tool.tableIfAny("asaman"))
+        toml.optionalTable("tool")
+            .flatMap(tool -> tool.optionalTable("asaman"))
             .filter(table -> table.has("backend"))
             .orElseThrow(() ->
-                toml.refuse(
+                toml.error(
                     "tool", "[tool.asaman] has no 'backend', which " + OWN_BACKEND + " calls", ""));
     String backend = backend(settings, "backend");
     if (backend.equals(OWN_BACKEND)) {
-      throw settings.refuse("backend", "backend is not the name of another backend", "");
+      throw settings.error("backend", "backend is not the name of another backend", "");
     }
     return new BuildSystemTable(
         requires.stream().filter(text -> !Requirement.parse(text).name().equals(OWN_NAME)).toList(),
@@ -137,18 +137,18 @@ public record BuildSystemTable(
   }
 
   private static String backend(TomlTableReader table, String key) {
-    String name = table.text(key);
+    String name = table.string(key);
     if (!name.matches("[\\p{L}_][\\p{L}\\p{N}_.]*(:[\\p{L}_][\\p{L}\\p{N}_.]*)?")) {
-      throw table.refuse(key, "'" + name + "' is not a build backend", "");
+      throw table.error(key, "'" + name + "' is not a build backend", "");
     }
     return name;
   }
 
   private static List<String> backendPath(TomlTableReader table) {
-    List<String> paths = table.texts("backend-path");
+    List<String> paths = table.strings("backend-path");
     for (String path : paths) {
       if (path.matches("(?s)/.*|.*[\\\\\0].*") || List.of(path.split("/", -1)).contains("..")) {
-        throw table.refuse(
+        throw table.error(
             "backend-path", "backend-path '" + path + "' leads out of the source", "");
       }
     }

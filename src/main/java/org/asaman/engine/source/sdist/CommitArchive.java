@@ -81,7 +81,7 @@ public record CommitArchive(long epoch, Predicate<Path> leftOut) {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes facts)
               throws IOException {
-            String name = "project/" + PortablePath.between(project, file);
+            String name = "project/" + PortablePath.relativize(project, file);
             if (facts.isRegularFile()) {
               members.put(name, new Item.File(file, FilePermissions.isExecutable(file)));
             } else if (facts.isSymbolicLink() && !Files.readSymbolicLink(file).isAbsolute()) {

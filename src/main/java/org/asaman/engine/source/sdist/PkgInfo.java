@@ -26,7 +26,7 @@ public final class PkgInfo {
           .filter(digest -> digest.size() <= LIMIT)
           .map(digest -> MetadataHeaders.parse(store.read(digest)))
           .map(block ->
-              new Release(ProjectName.of(block.required("Name")), Version.parse(version(block))));
+              new Release(ProjectName.of(block.requiredValue("Name")), Version.parse(version(block))));
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.BadArchive(archive, PATH, String.valueOf(e.getMessage())), e);
@@ -38,11 +38,11 @@ public final class PkgInfo {
     return tree.file(PATH)
         .filter(digest -> digest.size() <= LIMIT)
         .flatMap(digest ->
-            MetadataHeaders.parse(store.read(digest)).all("Requires-Python").stream().findFirst());
+            MetadataHeaders.parse(store.read(digest)).values("Requires-Python").stream().findFirst());
   }
 
   private static String version(MetadataHeaders block) {
-    String version = block.required("Version");
+    String version = block.requiredValue("Version");
     if (version.length() > MOST_CHARACTERS) {
       throw new IllegalArgumentException(
           "the version is longer than " + MOST_CHARACTERS + " characters");

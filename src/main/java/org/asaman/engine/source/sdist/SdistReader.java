@@ -90,7 +90,7 @@ public final class SdistReader implements ArchiveMemberSink {
   private static void open(
       String fileName, String shown, Digest content, CacheStore store, Consumer<Path> read) {
     try (ScratchFolder folder = store.createScratchFolder("sdist")) {
-      Path archive = folder.resolve(ArchiveExtensions.plain(fileName));
+      Path archive = folder.resolve(ArchiveExtensions.genericSdistName(fileName));
       store.materialize(content, archive);
       read.accept(archive);
     } catch (AsamanException e) {

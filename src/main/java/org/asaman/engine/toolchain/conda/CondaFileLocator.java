@@ -94,7 +94,7 @@ final class CondaFileLocator {
       throw CacheStore.corruptionError(location.packageFolder());
     }
     if (!location.verified()) {
-      if (!ExceptionTranslator.orEmpty(() -> digest(file)).equals(Optional.of(content))) {
+      if (!ExceptionTranslator.tryRead(() -> digest(file)).equals(Optional.of(content))) {
         damagedFolders.add(location.packageFolder());
         store.removeFolder(location.packageFolder());
         throw CacheStore.corruptionError(file);

@@ -87,7 +87,7 @@ public record CondaPackage(String path, Digest content) {
   }
 
   public boolean hasNameIn(Collection<ProjectName> names) {
-    return names.stream().anyMatch(name -> name.value().equals(ProjectName.normalise(name())));
+    return names.stream().anyMatch(name -> name.value().equals(ProjectName.normalize(name())));
   }
 
   /// Returns a conda requirement that matches only this build: `NAME ==VERSION BUILD`.

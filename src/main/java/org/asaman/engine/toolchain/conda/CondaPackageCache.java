@@ -112,7 +112,7 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
     try (Stream<Path> entries =
         Files.find(folder, Integer.MAX_VALUE, (_, attributes) -> !attributes.isDirectory())) {
       for (Path file : entries.toList()) {
-        String path = PortablePath.between(folder, file);
+        String path = PortablePath.relativize(folder, file);
         if ((forRootfs ? UNUSED_ROOTFS_FILES : UNUSED_FILES).matcher(path).matches()) {
           Files.delete(file);
         } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {

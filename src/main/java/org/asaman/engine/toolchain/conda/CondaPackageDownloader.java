@@ -122,14 +122,14 @@ final class CondaPackageDownloader {
       long bytes = missingPackages.stream().mapToLong(pkg -> pkg.content().size()).sum();
       ProgressEvent note =
           new ProgressEvent.Note(
-              "downloading " + describe(spec, missingPackages) + " (" + ProblemFormatter.megabytes(bytes) + ")");
+              "downloading " + describe(spec, missingPackages) + " (" + ProblemFormatter.formatMegabytes(bytes) + ")");
       listener.onEvent(bytes < LARGE_DOWNLOAD_BYTES ? new ProgressEvent.VerboseMessage(note) : note);
     }
   }
 
   private static String describe(ToolchainSpec spec, List<CondaPackage> packages) {
     return spec.isHermetic()
-        ? ProblemFormatter.count(packages.size(), "package") + " of conda-forge"
+        ? ProblemFormatter.pluralize(packages.size(), "package") + " of conda-forge"
         : "the toolchain " + spec;
   }
 

@@ -67,7 +67,7 @@ public final class CondaToolchainProvider {
       Optional<String> offlineSource,
       Supplier<Optional<Instant>> cutoff,
       ProgressListener listener) {
-    AsamanException.refuseIf(
+    AsamanException.throwUsageIf(
         !Platform.BUILD_HOST.isCurrent(),
         "pinned toolchains and hermetic builds work on x86-64 Linux only",
         "use the compilers of this machine, or --root");

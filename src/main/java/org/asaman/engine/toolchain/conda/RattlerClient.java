@@ -182,7 +182,7 @@ public final class RattlerClient {
   private Problem toProblem(Task task, List<String> arguments, Response response) {
     String reason =
         " ("
-            + PrintableText.cut(
+            + PrintableText.truncate(
                 CondaChannelClient.redactSecrets(response.lines().getFirst())
                     .strip()
                     .replaceAll("\\s+", " "),

@@ -210,7 +210,7 @@ public record ToolchainSpec(
   /// Returns true if `name` is a program that every build gets, such as `python` or `bash`.
   public boolean isSharedProgram(ProjectName name) {
     return Stream.concat(sharedComponents().stream().map(component -> component.packageName), BASE_TOOLS.stream())
-        .map(ProjectName::normalise)
+        .map(ProjectName::normalize)
         .anyMatch(name.value()::equals);
   }
 

@@ -54,7 +54,7 @@ final class X86CodeDetector {
     if (hasArm || forAnyPlatform) {
       x86Files.removeAll(sdistBinaries);
     }
-    return x86Files.stream().findFirst().map(name -> PrintableText.of(name) + " is x86 code");
+    return x86Files.stream().findFirst().map(name -> PrintableText.escape(name) + " is x86 code");
   }
 
   /// Returns the architecture of an ELF file, or of the first x86 or Arm object in a static

@@ -49,7 +49,7 @@ public final class CondaPinCheck {
     NativeDependencyScanner scanner = new NativeDependencyScanner(source, store);
     for (String name : source.pins().switches()) {
       if (!scanner.findSpeedupFlags().contains(name)) {
-        throw pinFile.refuse(source.subject() + ": its source has no switch " + name);
+        throw pinFile.invalidPin(source.subject() + ": its source has no switch " + name);
       }
     }
     if (pinFile.kind() == PinFile.Kind.BUNDLE) {
@@ -60,10 +60,10 @@ public final class CondaPinCheck {
     if (isLock && toolchain.spec().isHermetic()) {
       List<String> unsatisfiedRequirements = toolchainProvider.findUnsatisfied(toolchain, collector.configuredLibraries());
       if (!unsatisfiedRequirements.isEmpty()) {
-        throw pinFile.refuse(
+        throw pinFile.invalidPin(
             source.subject()
                 + ": the setting 'libraries' requires "
-                + ProblemFormatter.some(unsatisfiedRequirements, 10)
+                + ProblemFormatter.abbreviateList(unsatisfiedRequirements, 10)
                 + ", which no pin meets");
       }
     }
@@ -91,10 +91,10 @@ public final class CondaPinCheck {
       return;
     }
     if (!unneededPackages.isEmpty()) {
-      throw pinFile.refuse(
+      throw pinFile.invalidPin(
           source.subject()
               + ": no requirement and no setting leads to conda-forge's "
-              + ProblemFormatter.some(unneededPackages.stream().map(CondaPackage::displayName).toList(), 10));
+              + ProblemFormatter.abbreviateList(unneededPackages.stream().map(CondaPackage::displayName).toList(), 10));
     }
   }
 
@@ -117,8 +117,8 @@ public final class CondaPinCheck {
     constraints.removeIf(requirement -> requirement.versionConstraint().isBlank());
     List<String> violations = constraints.isEmpty() ? List.of() : toolchainProvider.findViolations(toolchain, constraints);
     if (!violations.isEmpty()) {
-      throw pinFile.refuse(
-          collector.source().subject() + ": conda-forge's " + ProblemFormatter.some(violations, 3));
+      throw pinFile.invalidPin(
+          collector.source().subject() + ": conda-forge's " + ProblemFormatter.abbreviateList(violations, 3));
     }
   }
 

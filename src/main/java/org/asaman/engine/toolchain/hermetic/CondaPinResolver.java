@@ -158,7 +158,7 @@ public record CondaPinResolver(
                       source.subject()
                           + ": "
                           + sharedToolchain.spec().buildStrategy().describeFailure("its compilers and libraries"),
-                      notFound.where(),
+                      notFound.location(),
                       librariesSettingHint(source))),
           e);
     }
@@ -261,7 +261,7 @@ public record CondaPinResolver(
           new ProgressEvent.VerboseMessage(
               source.subject()
                   + ": pkg-config will not find "
-                  + ProblemFormatter.some(missingModules, 5)
+                  + ProblemFormatter.abbreviateList(missingModules, 5)
                   + ", which its libraries require"
                   + hint));
     }

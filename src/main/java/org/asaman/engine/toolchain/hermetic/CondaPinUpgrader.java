@@ -56,7 +56,7 @@ public record CondaPinUpgrader(
     List<List<CondaPackage>> libraries =
         scope.librariesBundledBy(lockedPackage).orElse(Set.of()).stream()
             .sorted()
-            .flatMap(name -> ExceptionTranslator.parse(() -> ProjectName.of(name)).stream())
+            .flatMap(name -> ExceptionTranslator.tryParse(() -> ProjectName.of(name)).stream())
             .map(name -> scope.packagesOf(name, lockedPackage))
             .distinct()
             .toList();

@@ -79,7 +79,7 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
           .filter(download -> download.name().equals(wrap.name()))
           .map(this::fetch)
           .noneMatch(wrap::equals)) {
-        throw pinFile.refuse(source.subject() + " has no .wrap file that names " + wrap);
+        throw pinFile.invalidPin(source.subject() + " has no .wrap file that names " + wrap);
       }
     }
     return withWraps(pinnedWraps);

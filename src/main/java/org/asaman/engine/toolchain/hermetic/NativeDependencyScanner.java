@@ -131,10 +131,10 @@ public final class NativeDependencyScanner {
   /// syntax, or no value if the table is absent.
   Optional<List<String>> readExternalRequirements(Map<String, String> markers) {
     return readPyproject()
-        .tableIfAny("external")
+        .optionalTable("external")
         .map(table ->
             Stream.of("build-requires", "host-requires", "build-host-requires")
-                .flatMap(key -> table.parsedAll(key, text -> parseExternalRequirement(text, markers)).stream())
+                .flatMap(key -> table.parseEach(key, text -> parseExternalRequirement(text, markers)).stream())
                 .flatMap(Optional::stream)
                 .toList());
   }
@@ -161,7 +161,7 @@ public final class NativeDependencyScanner {
   /// Returns `project.name` from `pyproject.toml`, for a project folder whose build backend has not
   /// reported a name yet.
   Optional<ProjectName> declaredName() {
-    return readPyproject().tableOrEmpty("project").parsedIfAny("name", ProjectName::of);
+    return readPyproject().tableOrEmpty("project").parseOptional("name", ProjectName::of);
   }
 
   public TomlTableReader readPyproject() {

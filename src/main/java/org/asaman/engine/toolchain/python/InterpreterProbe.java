@@ -83,7 +83,7 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
     try {
       return new InterpreterInfoParser(info, context, fileCache).parse();
     } catch (IOException e) {
-      throw interpreterError("its files cannot be read (" + ProblemFormatter.why(e) + ")");
+      throw interpreterError("its files cannot be read (" + ProblemFormatter.describe(e) + ")");
     } catch (IllegalArgumentException e) {
       throw interpreterError("gives impossible facts about itself (" + e.getMessage() + ")");
     }
@@ -167,7 +167,7 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
   }
 
   private static boolean isSameFile(Path first, Path second) {
-    return ExceptionTranslator.orEmpty(() -> Files.isSameFile(first, second)).orElse(false);
+    return ExceptionTranslator.tryRead(() -> Files.isSameFile(first, second)).orElse(false);
   }
 
   String listInstalledPackages() {
@@ -201,7 +201,7 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
   }
 
   private static boolean isValidPath(String text) {
-    return ExceptionTranslator.parse(() -> !Path.of(text).toString().isEmpty()).orElse(false);
+    return ExceptionTranslator.tryParse(() -> !Path.of(text).toString().isEmpty()).orElse(false);
   }
 
   private boolean isExecutable(Path path) {
@@ -269,7 +269,7 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
     String text = (result.stderr().isBlank() ? result.stdout() : result.stderr()).strip();
     String line =
         result.exitCode() == EXIT_COMMAND_NOT_FOUND ? text.lines().findFirst().orElse("") : lastLine(text);
-    return PrintableText.cut(line, MAX_MESSAGE_LENGTH);
+    return PrintableText.truncate(line, MAX_MESSAGE_LENGTH);
   }
 
   private static String lastLine(String text) {

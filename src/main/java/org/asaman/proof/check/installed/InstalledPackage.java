@@ -102,7 +102,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
       Path file = Path.of(entry.path());
       return FilePaths.join(
           site,
-          PortablePath.between(
+          PortablePath.relativize(
               folder, file.isAbsolute() ? RealPath.of(file) : folder.resolve(file)));
     } catch (IllegalArgumentException _) {
       return "";

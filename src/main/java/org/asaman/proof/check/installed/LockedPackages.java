@@ -50,7 +50,7 @@ public record LockedPackages(
         files.stream().flatMap(file -> DependencyFileReader.readAllEntries(file).stream()).toList();
     boolean locks =
         files.stream()
-                .anyMatch(file -> DependencyFileReader.isLock(file) || RequirementsReader.isExport(file))
+                .anyMatch(file -> DependencyFileReader.isLock(file) || RequirementsReader.isGeneratedByResolver(file))
             || lines.stream()
                 .anyMatch(line -> Dependency.of(line).isPresent() || !line.hashes().isEmpty());
     return locks
@@ -69,9 +69,9 @@ public record LockedPackages(
         || linesOf(release.name())
             .anyMatch(line ->
                 switch (line.target()) {
-                  case RequirementTarget.Elsewhere other ->
+                  case RequirementTarget.NonIndexDependency other ->
                       other.version().map(release.version()::equals).orElse(true);
-                  case RequirementTarget.Odd odd -> odd.version().equals(Optional.of(release.version()));
+                  case RequirementTarget.Invalid odd -> odd.version().equals(Optional.of(release.version()));
                   // Without hashes, `==1.0` also permits `1.0+cpu`.
                   case RequirementTarget.Named named ->
                       named.allows(release.version())
@@ -84,11 +84,11 @@ public record LockedPackages(
                               line.target().fileName().orElseThrow(),
                               /* editable= */ false,
                               Optional.empty())
-                          .dependency()
+                          .toDependency()
                           .version()
                           .map(release.version()::equals)
                           .orElse(true);
-                  case RequirementTarget.Git _, RequirementTarget.OwnProject _ -> line.target().allows(release.version());
+                  case RequirementTarget.Git _, RequirementTarget.WorkspaceProject _ -> line.target().allows(release.version());
                 });
   }
 
@@ -105,7 +105,7 @@ public record LockedPackages(
   boolean hasOwn(ProjectName name) {
     return lines.stream()
         .map(RequirementLine::target)
-        .filter(RequirementTarget.OwnProject.class::isInstance)
+        .filter(RequirementTarget.WorkspaceProject.class::isInstance)
         .anyMatch(own -> own.name().map(name::equals).orElseGet(() -> !names(name)));
   }
 
@@ -117,7 +117,7 @@ public record LockedPackages(
             .filter(DependencyFileReader::isLock)
             .flatMap(file -> reader.parse(file).entriesForBuild().stream())
             .anyMatch(line ->
-                line.target() instanceof RequirementTarget.OwnProject own
+                line.target() instanceof RequirementTarget.WorkspaceProject own
                     && own.name().equals(Optional.of(name))
                     && own.folder()
                         .filter(one -> RealPath.of(one.path()).equals(folder))

@@ -39,7 +39,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
     Optional<DirectReference> origin = installed.origin();
     boolean editable = origin.filter(DirectReference::editable).isPresent();
     return origin
-        .flatMap(note -> note.folder(Path.of("")))
+        .flatMap(note -> note.resolveFolder(Path.of("")))
         .map(RealPath::of)
         .filter(folder ->
             local.isInWorkspace(folder)

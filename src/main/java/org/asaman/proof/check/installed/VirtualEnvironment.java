@@ -165,7 +165,7 @@ public final class VirtualEnvironment {
     return installed(release)
         .origin()
         .flatMap(note ->
-            note.folder(Path.of(""))
+            note.resolveFolder(Path.of(""))
                 .map(folder -> new LocalFolder(RealPath.of(folder), note.editable())));
   }
 
@@ -201,6 +201,6 @@ public final class VirtualEnvironment {
   /// A finding that shows the line at fault.
   Finding finding(Rule rule, String path, Optional<String> line) {
     return finding(rule, path)
-        .naming(line.map(text -> new Fact.AddedLine(PrintableText.cut(text.strip(), 1000))));
+        .naming(line.map(text -> new Fact.AddedLine(PrintableText.truncate(text.strip(), 1000))));
   }
 }

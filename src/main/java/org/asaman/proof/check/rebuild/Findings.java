@@ -39,7 +39,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
     Set<String> all = new TreeSet<>(hosted.files().keySet());
     all.addAll(made.files().keySet());
     for (String path : all) {
-      paths.put(PrintableText.of(path), path);
+      paths.put(PrintableText.escape(path), path);
       if (!hosted.sha256(path).equals(made.sha256(path))) {
         byMember.put(path, new ArrayList<>());
       }

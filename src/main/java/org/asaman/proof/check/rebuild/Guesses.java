@@ -169,7 +169,7 @@ record Guesses(
           next.add(later);
           next.add(later.withPins(List.of()));
         });
-    if (problem instanceof Problem.Unresolved) {
+    if (problem instanceof Problem.UnresolvedBuildRequirements) {
 
       next.add(guess.withAsOf(date.moment().plus(Duration.ofDays(30))));
       next.add(guess.withPins(List.of()));

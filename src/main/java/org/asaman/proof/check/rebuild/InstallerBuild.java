@@ -76,7 +76,7 @@ final class InstallerBuild {
                   .asNote())
           .toList();
     } catch (AsamanException e) {
-      if (e.problem().mayPass()) {
+      if (e.problem().isTransient()) {
         throw e;
       }
       return List.of(

@@ -29,7 +29,7 @@ enum MetadataStyle {
   static Optional<MetadataStyle> of(Generator generator, String metadata, Set<String> paths) {
     MetadataHeaders headers = MetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
     if (generator.usesInstalledWheel()) {
-      List<String> requires = headers.all("Requires-Dist");
+      List<String> requires = headers.values("Requires-Dist");
       if (requires.stream().anyMatch(text -> text.matches("[^ ;]++ \\(.*"))) {
         return Optional.of(PARENTHESES);
       }
@@ -43,7 +43,7 @@ enum MetadataStyle {
       return Optional.empty();
     }
     boolean unlisted =
-        headers.all("License-File").isEmpty()
+        headers.values("License-File").isEmpty()
             && paths.stream().anyMatch(path -> path.contains(".dist-info/LICEN"));
     return Optional.of(unlisted ? NO_LICENSE_FIELD : PLACEHOLDERS);
   }

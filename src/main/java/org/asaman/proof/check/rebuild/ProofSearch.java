@@ -67,7 +67,7 @@ record ProofSearch(
     } catch (AsamanException e) {
       failure = Optional.of(e.problem());
     }
-    boolean temporary = failure.filter(Problem::mayPass).isPresent();
+    boolean temporary = failure.filter(Problem::isTransient).isPresent();
     if (tried.isEmpty()) {
       return unproven(
           recipe,
@@ -260,6 +260,6 @@ record ProofSearch(
   }
 
   private void phase(String name) {
-    listener.onEvent(new ProgressEvent.Phase(judge.hosted().name().release().subject(), name));
+    listener.onEvent(new ProgressEvent.Phase(judge.hosted().name().release().displayName(), name));
   }
 }

@@ -39,7 +39,7 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
     if (!own.map(HermeticBuild::pinned).equals(recipe.hermetic().map(HermeticBuild::pinned))
         || !own.map(HermeticBuild::switches)
             .equals(recipe.hermetic().map(HermeticBuild::switches))) {
-      throw file.refuse("has other hermetic pins than the source");
+      throw file.invalidPin("has other hermetic pins than the source");
     }
     if (own.isPresent()) {
       builds
@@ -54,22 +54,22 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
     Imitation imitation = recipe.imitation();
     for (String name : imitation.switches()) {
       if (!needs.findExtensionFlags().contains(name)) {
-        throw file.refuse("the source has no switch " + name);
+        throw file.invalidPin("the source has no switch " + name);
       }
     }
     if (imitation.frontEnd() == Imitation.FrontEnd.BDIST_WHEEL
         && !source.buildSystem().backend().startsWith("setuptools")) {
-      throw file.refuse(
+      throw file.invalidPin(
           "runs setup.py, and the source's build backend is " + source.buildSystem().backend());
     }
     if (!imitation.mypyc().isEmpty() && !wheel.facts().hasMachineCode()) {
-      throw file.refuse("runs mypyc for a wheel without machine code");
+      throw file.invalidPin("runs mypyc for a wheel without machine code");
     }
     for (PinnedToolchain compilers : recipe.toolchain().stream().toList()) {
       List<CondaPackage> extra =
           builds.toolchainProvider().findUnneeded(compilers, List.of(), CachePolicy.USE);
       if (!extra.isEmpty()) {
-        throw file.refuse("its compilers do not need conda-forge's " + extra.getFirst().displayName());
+        throw file.invalidPin("its compilers do not need conda-forge's " + extra.getFirst().displayName());
       }
     }
     imitation.check(

@@ -55,7 +55,7 @@ record RecipeSearch(
   Rebuild exact(Original.ByRecipe byRecipe) throws InterruptedException {
     Recipe recipe = byRecipe.recipe();
     state.tries = 1;
-    listener.onEvent(new ProgressEvent.Phase(byRecipe.release().subject(), "recipe"));
+    listener.onEvent(new ProgressEvent.Phase(byRecipe.release().displayName(), "recipe"));
     if (recipe.hermetic().isPresent()) {
       return new Rebuild(
           recipe, task.judge().judge(task.build(pythons.any(), byRecipe)), List.of());
@@ -127,7 +127,7 @@ record RecipeSearch(
     List<String> likeliest = pythons.likeliest(date.moment(), requiresPython, wheel.name());
     if (likeliest.isEmpty()) {
       throw new AsamanException(
-          new Problem.Unresolved(
+          new Problem.UnresolvedBuildRequirements(
               task.source().subject(),
               List.of("it needs Python " + requiresPython.orElse("")),
               "pass its path with --python"));
@@ -191,7 +191,7 @@ record RecipeSearch(
       try {
         made = build.build(pythons.any(), source, new ToolSelection.Resolved(List.of(), asOf));
       } catch (AsamanException e) {
-        if (tried.isEmpty() || e.problem().mayPass()) {
+        if (tried.isEmpty() || e.problem().isTransient()) {
           throw e;
         }
         continue; // the wheel names a tag that its build cannot have
@@ -232,7 +232,7 @@ record RecipeSearch(
       return new Rebuild(
           recipe(guess, made, recipe.compilation()), task.judge().judge(made), found.leftOut());
     } catch (AsamanException e) {
-      if (e.problem().mayPass()) {
+      if (e.problem().isTransient()) {
         throw e;
       }
       return found;
@@ -304,7 +304,7 @@ record RecipeSearch(
           }
         }
       } catch (AsamanException e) {
-        if (e.problem().mayPass()) {
+        if (e.problem().isTransient()) {
           throw e; // this may be the right recipe
         }
         if (best.isEmpty() && failure.isEmpty() && !byStyle) {

@@ -70,7 +70,7 @@ public record Reproducer(
     } catch (AsamanException e) {
       return state.failed(e.problem());
     } catch (OutOfMemoryError _) {
-      return state.failed(Problem.tooLarge(original.release().subject()));
+      return state.failed(Problem.tooLarge(original.release().displayName()));
     }
   }
 

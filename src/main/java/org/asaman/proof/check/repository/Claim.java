@@ -68,7 +68,7 @@ record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
             .results()
             .flatMap(link -> hosts.toRepositoryUrl(link.group()).stream())
             .filter(address ->
-                ProjectName.normalise(FilePaths.name(address))
+                ProjectName.normalize(FilePaths.name(address))
                     .replaceAll("^python-|-(python|py)$", "")
                     .equals(project.value().replaceAll("^python-|-(python|py)$", "")))
             .toList();
@@ -84,9 +84,9 @@ record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
 
   private static Stream<String> links(MetadataHeaders metadata, Pattern label) {
     return Stream.concat(
-            metadata.all("Project-URL").stream(),
+            metadata.values("Project-URL").stream(),
             Stream.of("Home-page", "Download-URL")
-                .flatMap(field -> metadata.all(field).stream().map(url -> field + "," + url)))
+                .flatMap(field -> metadata.values(field).stream().map(url -> field + "," + url)))
         .map(line -> line.split(",", 2))
         .filter(pair ->
             pair.length == 2

@@ -212,7 +212,7 @@ record EarlierReleases(IndexClient index, GitCache git) {
               byte[] fields =
                   Stream.of("Project-URL", "Home-page", "Download-URL")
                       .flatMap(field ->
-                          all.all(field).stream()
+                          all.values(field).stream()
                               .filter(value -> !value.contains("\n"))
                               .map(value -> field + ": " + value + "\n"))
                       .collect(Collectors.joining("", "", described))

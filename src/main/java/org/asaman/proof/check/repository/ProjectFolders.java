@@ -56,7 +56,7 @@ final class ProjectFolders {
             .sorted(
                 Comparator.comparing(FileRole::isTestOrSample)
                     .thenComparing(
-                        folder -> !ProjectName.normalise(folder).contains(release.name().value())))
+                        folder -> !ProjectName.normalize(folder).contains(release.name().value())))
             .limit(MOST_FOLDERS)
             .map(folder -> CommitFiles.some(tree, folder, Project.SETTINGS, files))
             .toList();
@@ -89,7 +89,7 @@ final class ProjectFolders {
     try {
       return Project.read(settings, release).declaresRelease();
     } catch (AsamanException e) {
-      if (e.problem().mayPass()) {
+      if (e.problem().isTransient()) {
         throw e;
       }
       return false; // such as a template for other projects

@@ -114,7 +114,7 @@ public final class RepositoryCheck {
             unused::add);
     for (String why : unused) {
       String remark = "the attestation was not used: " + why;
-      listener.warn(subject.release().subject() + ": " + remark);
+      listener.warn(subject.release().displayName() + ": " + remark);
       outcome = outcome.remarking(remark);
     }
     return outcome;
@@ -176,7 +176,7 @@ public final class RepositoryCheck {
       claim = new EarlierReleases(index, git).lastNamed(subject.release(), subject.uploaded());
     } catch (AsamanException e) {
       return RepositoryOutcome.stopped(
-          e.problem().mayPass() ? Reason.UNREACHABLE : Reason.NO_REPOSITORY,
+          e.problem().isTransient() ? Reason.UNREACHABLE : Reason.NO_REPOSITORY,
           ProblemFormatter.oneLine(e.problem()));
     }
     return claim.isPresent()
@@ -354,6 +354,6 @@ public final class RepositoryCheck {
     if (remote.isLimitError(problem)) {
       return Reason.TOO_LARGE;
     }
-    return problem.mayPass() ? Reason.UNREACHABLE : Reason.UNREADABLE;
+    return problem.isTransient() ? Reason.UNREACHABLE : Reason.UNREADABLE;
   }
 }

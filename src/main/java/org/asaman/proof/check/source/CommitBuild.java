@@ -63,7 +63,7 @@ record CommitBuild(
   }
 
   private void failed(AsamanException e) {
-    if (e.problem().mayPass()) {
+    if (e.problem().isTransient()) {
       throw e;
     }
     left.buildFailed(ProblemFormatter.lines(e.problem()).getFirst());

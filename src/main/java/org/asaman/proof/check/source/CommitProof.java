@@ -111,7 +111,7 @@ public record CommitProof(
       }
       return new Built(ways.getFirst(), made);
     } catch (AsamanException e) {
-      if (e.problem().mayPass() || ways.size() == 1) {
+      if (e.problem().isTransient() || ways.size() == 1) {
         throw e;
       }
       return build(source, ways.subList(1, ways.size()));
@@ -267,7 +267,7 @@ public record CommitProof(
   }
 
   private static Problem unlessTemporary(AsamanException e) {
-    if (e.problem().mayPass()) {
+    if (e.problem().isTransient()) {
       throw e;
     }
     return e.problem();

@@ -198,7 +198,7 @@ record SdistComparison(SdistTree sdist, CommitFiles commit, Project trusted, Lef
   private boolean decides(String settings) {
     TomlTableReader pyproject = trusted.pyproject();
     return settings.equals("pyproject.toml")
-        ? pyproject.has("project") || pyproject.at("build-system").has("build-backend")
+        ? pyproject.has("project") || pyproject.tableAt("build-system").has("build-backend")
         : settings.equals("setup.cfg") || settings.equals("hatch.toml");
   }
 

@@ -32,7 +32,7 @@ final class StaticMetadata {
     byte[] stated = sdist.content(PKG_INFO).orElse(new byte[0]);
     MetadataHeaders headers = MetadataHeaders.parse(stated);
     if (!sdist.has(PKG_INFO)
-        || String.join(",", headers.all("Metadata-Version")).matches("1\\.\\d|2\\.[01]")
+        || String.join(",", headers.values("Metadata-Version")).matches("1\\.\\d|2\\.[01]")
         || wheel
             .content(METADATA)
             .filter(own -> WheelComparison.isSameMetadata(stated, own))
@@ -50,7 +50,7 @@ final class StaticMetadata {
     Finding found =
         sides.identify(ledger.all().getFirst().as(Rule.NOT_BUILT_FROM_COMMIT), sdist, METADATA);
     return Optional.of(
-        differs && headers.all("Dynamic").stream().noneMatch("Requires-Dist"::equalsIgnoreCase)
+        differs && headers.values("Dynamic").stream().noneMatch("Requires-Dist"::equalsIgnoreCase)
             ? found
             : found.asNote());
   }

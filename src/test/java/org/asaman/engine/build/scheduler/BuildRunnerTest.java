@@ -35,7 +35,7 @@ final class BuildRunnerTest {
         .isInstanceOfSatisfying(
             PackageOutcome.Failed.class,
             failure ->
-                assertThat(((Problem.Located) failure.problem()).problem())
+                assertThat(((Problem.AtLine) failure.problem()).problem())
                     .isInstanceOf(Problem.Bug.class));
     assertThat(outcomes.getLast()).isInstanceOf(PackageOutcome.Wheel.class);
   }

@@ -64,7 +64,7 @@ class BuildRequirementResolverTest {
     return folder.resolve("runs");
   }
 
-  private static Problem.Unresolved resolveExpectingFailure(
+  private static Problem.UnresolvedBuildRequirements resolveExpectingFailure(
       BuildRequirementResolver resolver, List<ResolutionCutoff> cutoffs, String... requirements) {
     AsamanException e =
         catchThrowableOfType(
@@ -72,7 +72,7 @@ class BuildRequirementResolverTest {
             () ->
                 resolver.resolve(
                     "foo 1.0", requirements(requirements), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS));
-    return (Problem.Unresolved) e.problem();
+    return (Problem.UnresolvedBuildRequirements) e.problem();
   }
 
   private static List<String> pinnedReleases(ResolvedBuildRequirements resolved) {
@@ -185,10 +185,10 @@ class BuildRequirementResolverTest {
               "foo 1.0", requirements("back"), () -> List.of(earlyCutoff, laterCutoff), ResolverFixture.NO_CONSTRAINTS);
 
       assertThat(resolved.cutoff()).contains(laterCutoff);
-      Problem.Unresolved problem = resolveExpectingFailure(resolver, List.of(earlyCutoff), "back");
+      Problem.UnresolvedBuildRequirements problem = resolveExpectingFailure(resolver, List.of(earlyCutoff), "back");
       assertThat(problem.subject()).isEqualTo("foo 1.0");
       assertThat(problem.hint()).contains("--exclude-newer");
-      assertThat(String.join("\n", problem.detail()))
+      assertThat(String.join("\n", problem.resolverOutput()))
           .contains("back")
           .contains("2019-01-01")
           .doesNotContain("exclude-newer-package");
@@ -252,7 +252,7 @@ class BuildRequirementResolverTest {
     ResolutionCutoff earlyCutoff = cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
     BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "dated")));
 
-    Problem.Unresolved problem = resolveExpectingFailure(resolver, List.of(earlyCutoff, CUTOFF_NOW.getFirst()), "back");
+    Problem.UnresolvedBuildRequirements problem = resolveExpectingFailure(resolver, List.of(earlyCutoff, CUTOFF_NOW.getFirst()), "back");
 
     assertThat(problem.hint()).contains("network");
     assertThat(Files.readAllLines(uvInvocationLog())).hasSize(1);
@@ -269,7 +269,7 @@ class BuildRequirementResolverTest {
                   () ->
                       resolver.resolve(
                           "foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
-              .fault();
+              .error();
       Problem.IndexFailed problem = (Problem.IndexFailed) error.problem();
 
       assertThat(problem.hint()).contains("credentials");
@@ -288,9 +288,9 @@ class BuildRequirementResolverTest {
 
       assertThat(index.requests()).anyMatch(request -> request.contains(" Basic "));
       index.close();
-      Problem.Unresolved problem = resolveExpectingFailure(resolver(indexes), CUTOFF_NOW, "low");
+      Problem.UnresolvedBuildRequirements problem = resolveExpectingFailure(resolver(indexes), CUTOFF_NOW, "low");
       assertThat(problem.hint()).contains("network");
-      assertThat(problem.mayPass()).isTrue();
+      assertThat(problem.isTransient()).isTrue();
       assertThat(problem.toString()).contains("Failed to fetch").doesNotContain("hunter2");
       try (var files = Files.walk(store.root().resolve("ac"))) {
         assertThat(files.filter(Files::isRegularFile))
@@ -306,15 +306,15 @@ class BuildRequirementResolverTest {
     Files.writeString(findLinks.resolve("low-1.0.tar.gz"), "an sdist");
     BuildRequirementResolver resolver = resolver(ResolverFixture.findLinksConfig(findLinks));
 
-    Problem.Unresolved missingProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "nowhere");
-    Problem.Unresolved sdistOnlyProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "low");
-    Problem.Unresolved urlProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "low @ file:///low-1.0-py3-none-any.whl");
+    Problem.UnresolvedBuildRequirements missingProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "nowhere");
+    Problem.UnresolvedBuildRequirements sdistOnlyProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "low");
+    Problem.UnresolvedBuildRequirements urlProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "low @ file:///low-1.0-py3-none-any.whl");
 
-    assertThat(missingProblem.detail().getFirst()).startsWith("error: No solution found");
+    assertThat(missingProblem.resolverOutput().getFirst()).startsWith("error: No solution found");
     assertThat(missingProblem.hint()).contains("--find-links");
     assertThat(sdistOnlyProblem.hint()).contains("has no wheel for this Python");
-    assertThat(String.join("\n", sdistOnlyProblem.detail())).doesNotContain("--no-build");
-    assertThat(urlProblem.detail()).containsExactly("required from an address instead of an index: low");
+    assertThat(String.join("\n", sdistOnlyProblem.resolverOutput())).doesNotContain("--no-build");
+    assertThat(urlProblem.resolverOutput()).containsExactly("required from an address instead of an index: low");
   }
 
   @Test

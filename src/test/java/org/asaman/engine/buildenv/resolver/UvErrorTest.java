@@ -29,7 +29,7 @@ class UvErrorTest {
 
   @Test
   void classifiesUnknownErrorAsTransientByExitCode() {
-    assertThat(new UvError("new words", 2).toException("a 1").problem().mayPass()).isTrue();
-    assertThat(new UvError("new words", 1).toException("a 1").problem().mayPass()).isFalse();
+    assertThat(new UvError("new words", 2).toException("a 1").problem().isTransient()).isTrue();
+    assertThat(new UvError("new words", 1).toException("a 1").problem().isTransient()).isFalse();
   }
 }

@@ -262,10 +262,10 @@ class BuildEnvironmentFactoryTest {
 
       assertThat(e.problem())
           .isInstanceOfSatisfying(
-              Problem.Unresolved.class,
+              Problem.UnresolvedBuildRequirements.class,
               problem -> {
                 assertThat(problem.subject()).isEqualTo("foo 1.0");
-                assertThat(problem.detail())
+                assertThat(problem.resolverOutput())
                     .containsExactly("low 2.0: no file has a hash that was resolved");
                 assertThat(problem.hint()).contains("not the one that was resolved");
               });
@@ -318,7 +318,7 @@ class BuildEnvironmentFactoryTest {
 
       assertThat(e.problem())
           .isInstanceOfSatisfying(
-              Problem.BadFile.class, problem -> assertThat(problem.what()).contains("was changed"));
+              Problem.BadFile.class, problem -> assertThat(problem.message()).contains("was changed"));
     }
   }
 

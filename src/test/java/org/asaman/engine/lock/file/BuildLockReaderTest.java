@@ -186,7 +186,7 @@ final class BuildLockReaderTest {
 
     assertThat(e.problem())
         .isInstanceOfSatisfying(
-            Problem.BadPlace.class, problem -> assertThat(problem.what()).startsWith("'requires': '\"odd"));
+            Problem.InvalidInput.class, problem -> assertThat(problem.message()).startsWith("'requires': '\"odd"));
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -78,7 +78,7 @@ class SourceFetcherTest {
             store,
             new IndexClient(
                 IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(index.index()), Map.of()),
-            _ -> Prereleases.IF_NEEDED,
+            _ -> PrereleaseMode.IF_NEEDED,
             Version.parse("3.12"));
     return sources.uploadTime(
         sources.get(

@@ -195,7 +195,7 @@ class PyprojectTest {
             problem -> {
               assertThat(problem.archive()).isEqualTo("p-1.tar.gz");
               assertThat(problem.member()).isEqualTo(member);
-              assertThat(problem.what()).contains(what);
+              assertThat(problem.message()).contains(what);
             });
   }
 

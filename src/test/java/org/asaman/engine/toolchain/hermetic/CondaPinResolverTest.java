@@ -45,7 +45,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -172,7 +172,7 @@ final class CondaPinResolverTest {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       IndexClient index = createIndex(store, "--no-index --find-links " + folder);
       SourcePackage source =
-          new SourceFetcher(store, index, _ -> Prereleases.IF_NEEDED, Version.parse("3.11"))
+          new SourceFetcher(store, index, _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"))
               .get(new SdistRequest.File(sdist, FileOwnership.readConfigBeside(folder.resolve("r.txt"))));
       PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       PackagePins pins =

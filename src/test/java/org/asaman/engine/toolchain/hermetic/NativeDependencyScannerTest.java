@@ -18,7 +18,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.Prereleases;
+import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,7 @@ class NativeDependencyScannerTest {
         entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)))));
     SourceFetcher sourceFetcher =
         new SourceFetcher(
-            store, IndexClient.offline("here"), _ -> Prereleases.IF_NEEDED, Version.parse("3.11"));
+            store, IndexClient.offline("here"), _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"));
     return new NativeDependencyScanner(sourceFetcher.get(new SourceTree(entries), folder, PackageConfig.NONE), store);
   }
 

@@ -33,7 +33,7 @@ class InterpreterTest {
             e ->
                 assertThat(e.problem())
                     .isInstanceOfSatisfying(
-                        Problem.BadInterpreter.class, problem -> assertThat(problem.what()).contains(expectedMessage)));
+                        Problem.BadInterpreter.class, problem -> assertThat(problem.message()).contains(expectedMessage)));
   }
 
   @Test

@@ -23,54 +23,55 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Every row of the table that `pip_requirements_oracle.py` made with pip's own parser.
-class PipParserTest {
+/// Compares asaman's requirements parser with the results of pip's parser, which
+/// `pip_requirements_oracle.py` recorded in `pip.jsonl`.
+class PipParserCompatibilityTest {
   private static final JsonMapper JSON = new JsonMapper();
 
   @TempDir private Path folder;
 
-  record Row(JsonNode json) {
+  record RecordedCase(JsonNode json) {
     @Override
     public String toString() {
       return json.get("shown") + " " + json.get("environment");
     }
   }
 
-  static Stream<Row> rows() throws IOException {
+  static Stream<RecordedCase> recordedCases() throws IOException {
     try (BufferedReader in =
         new BufferedReader(
             new InputStreamReader(
-                Objects.requireNonNull(PipParserTest.class.getResourceAsStream("pip.jsonl")),
+                Objects.requireNonNull(PipParserCompatibilityTest.class.getResourceAsStream("pip.jsonl")),
                 UTF_8))) {
-      List<Row> rows = in.lines().map(line -> new Row(JSON.readTree(line))).toList();
-      assertThat(rows).hasSizeGreaterThan(200);
-      return rows.stream();
+      List<RecordedCase> cases = in.lines().map(line -> new RecordedCase(JSON.readTree(line))).toList();
+      assertThat(cases).hasSizeGreaterThan(200);
+      return cases.stream();
     }
   }
 
   @ParameterizedTest
-  @MethodSource("rows")
-  void readsAsPipDoesOrRefusesOnPurpose(Row row) throws IOException {
-    for (Map.Entry<String, JsonNode> file : row.json().get("files").properties()) {
+  @MethodSource("recordedCases")
+  void matchesPipUnlessDeliberatelyStricter(RecordedCase testCase) throws IOException {
+    for (Map.Entry<String, JsonNode> file : testCase.json().get("files").properties()) {
       Path path = folder.resolve(file.getKey());
       Files.createDirectories(path.getParent());
       Files.write(path, Base64.getDecoder().decode(file.getValue().asString()));
     }
     Map<String, String> environment = new HashMap<>();
-    row.json().get("environment").forEachEntry((k, v) -> environment.put(k, v.asString()));
+    testCase.json().get("environment").forEachEntry((name, value) -> environment.put(name, value.asString()));
     Path file = folder.resolve("r.txt");
-    JsonNode expected = row.json().get("pip");
+    JsonNode expected = testCase.json().get("pip");
 
-    if (row.json().get("shown").asString().equals("foo==1.0 # \u00e4\n") && expected.has("error")) {
-      // pip reads this comment on Windows, and the table was made on Linux.
+    if (testCase.json().get("shown").asString().equals("foo==1.0 # \u00e4\n") && expected.has("error")) {
+      // pip accepts this non-UTF-8 comment on Windows, but its results were recorded on Linux.
       assertThat(Requirements.read(file, environment, folder).lines().getFirst().target())
           .hasToString("foo==1.0");
-    } else if (!row.json().get("stricter").asString().isEmpty() || expected.has("error")) {
+    } else if (!testCase.json().get("stricter").asString().isEmpty() || expected.has("error")) {
       assertThatExceptionOfType(AsamanException.class)
           .isThrownBy(() -> Requirements.read(file, environment, folder));
     } else {
-      assertThat(new PipAnswers(folder).described(Requirements.read(file, environment, folder)))
-          .isEqualTo(PipAnswers.constraintsLast(expected.get("ok")));
+      assertThat(new RequirementsJsonConverter(folder).toJson(Requirements.read(file, environment, folder)))
+          .isEqualTo(RequirementsJsonConverter.moveConstraintsLast(expected.get("ok")));
     }
   }
 }
