@@ -80,10 +80,10 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache,
   }
 
   private static Stream<Path> rootfsExecutables(RootfsExecutionContext context) {
-    RootfsDirectory root = context.root();
-    return listMatching(root.at("/opt/python"), "cp3*", "")
+    RootfsDirectory root = context.rootfs();
+    return listMatching(root.resolve("/opt/python"), "cp3*", "")
         .map(installation -> Path.of("/opt/python", String.valueOf(installation.getFileName()), "bin/python"))
-        .filter(executable -> Files.isRegularFile(root.at(executable.toString())));
+        .filter(executable -> Files.isRegularFile(root.resolve(executable.toString())));
   }
 
   /// Returns the Python executables on `PATH` and in the install locations of python.org, uv,

@@ -60,7 +60,7 @@ public final class TargetSystemFactory {
     try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
       if (rootfs.isEmpty()) {
         // Probe the compilers concurrently, so that the result is already cached for the builds.
-        Future<?> _ = executor.submit(() -> SystemToolchain.find(context.environment(), context.hostFileCache()));
+        Future<?> _ = executor.submit(() -> SystemToolchain.detect(context.environment(), context.hostFileCache()));
       }
       return resolveInterpreters(request, rootfs).stream()
           .map(python -> TargetSystem.of(python, context, request.sandbox()))
@@ -230,7 +230,7 @@ public final class TargetSystemFactory {
   }
 
   private void requireSandbox(BuildRequest request) {
-    context.sandboxCheck().require(request.sandbox(), request.root().isPresent());
+    context.sandboxCheck().requireAvailable(request.sandbox(), request.root().isPresent());
   }
 
   private Optional<RootfsExecutionContext> openRootfs(BuildRequest request) {
@@ -240,7 +240,7 @@ public final class TargetSystemFactory {
     return request
         .root()
         .map(location ->
-            RootfsExecutionContext.start(
+            RootfsExecutionContext.create(
                 context.store(),
                 new RootfsCache(context.store()).open(location, context.environment()),
                 location,

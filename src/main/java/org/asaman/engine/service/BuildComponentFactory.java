@@ -343,7 +343,7 @@ final class BuildComponentFactory {
         wheelBuilder,
         sdistBuilder,
         projects,
-        new Lazy<>(() -> system.rootfs().map(RootfsExecutionContext::noClock).orElseGet(Libfaketime::missing)),
+        new Lazy<>(() -> system.rootfs().map(RootfsExecutionContext::fakeClockUnavailableReason).orElseGet(Libfaketime::unavailableReason)),
         cachePolicy);
   }
 

@@ -107,7 +107,7 @@ public final class BuildService implements AutoCloseable {
   /// A run that may not have to build anything skips this check, and gets the same error at its
   /// first build.
   public void requireSandbox(BuildRequest request) {
-    context.sandboxCheck().require(request.sandbox(), request.root().isPresent());
+    context.sandboxCheck().requireAvailable(request.sandbox(), request.root().isPresent());
   }
 
   /// Pins and builds the planned packages for one Python on one platform. The commands `sync`,

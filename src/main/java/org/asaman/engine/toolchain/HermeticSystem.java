@@ -44,7 +44,7 @@ final class HermeticSystem implements TargetSystem {
     this.conda = conda;
     this.store = context.store();
     this.sharedRootfs =
-        RootfsExecutionContext.startPinned(store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
+        RootfsExecutionContext.createPinned(store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
     this.toolPython =
         Interpreter.probe(
             "python" + sharedToolchain.spec().python(), context.environment(), sharedRootfs, context.hostFileCache());
@@ -116,7 +116,7 @@ final class HermeticSystem implements TargetSystem {
 
   @Override
   public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
-    return Optional.of(rootfsByPins.get(pins, () -> sharedRootfs.with(conda.materializeRootfs(sharedToolchain.with(pins)))));
+    return Optional.of(rootfsByPins.get(pins, () -> sharedRootfs.withRootfs(conda.materializeRootfs(sharedToolchain.with(pins)))));
   }
 
   @Override

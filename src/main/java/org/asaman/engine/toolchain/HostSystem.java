@@ -58,7 +58,7 @@ record HostSystem(
 
   @Override
   public LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
-    return LocalExecutor.start(store, sandbox, python.installationPaths(), hostToolchain.get(), environment);
+    return LocalExecutor.create(store, sandbox, python.installationPaths(), hostToolchain.get(), environment);
   }
 
   @Override

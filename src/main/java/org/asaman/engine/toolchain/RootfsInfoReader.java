@@ -66,7 +66,7 @@ record RootfsInfoReader(RootfsDirectory rootfs) {
   }
 
   private Stream<String> readLines(String path) {
-    Path file = rootfs.at(path);
+    Path file = rootfs.resolve(path);
     try {
       return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < MAX_FILE_BYTES
           ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines()

@@ -49,12 +49,12 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
   /// Returns the system that the interpreter belongs to: the host or a container image.
   static TargetSystem of(Interpreter python, BuildContext context, SandboxKind sandbox) {
     return python.context() instanceof RootfsExecutionContext image
-        ? new ContainerImageSystem(python, image, new Lazy<>(new RootfsInfoReader(image.root())::read))
+        ? new ContainerImageSystem(python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
         : new HostSystem(
             python,
             sandbox,
             context.environment(),
-            new Lazy<>(() -> SystemToolchain.find(context.environment(), context.hostFileCache())));
+            new Lazy<>(() -> SystemToolchain.detect(context.environment(), context.hostFileCache())));
   }
 
   /// Returns this system extended with conda-forge packages. If the packages include Python, they
@@ -143,12 +143,12 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
 
   /// Returns the digest of a build's rootfs, if possible without materializing its files.
   default Optional<Digest> rootfsDigest(PackagePins pins) {
-    return rootfs(pins).map(rootfs -> rootfs.root().digest());
+    return rootfs(pins).map(rootfs -> rootfs.rootfs().digest());
   }
 
   /// Returns the environment variables that this system's programs need.
   default SortedMap<String, String> variables() {
-    return rootfs().orElseThrow().root().variables();
+    return rootfs().orElseThrow().rootfs().readEnvironment();
   }
 
   /// Returns the pinned compilers that are added to each action as an input folder, if any. They
@@ -169,13 +169,13 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
   }
 
   default LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
-    return LocalExecutor.start(store, rootfs(pins).orElseThrow());
+    return LocalExecutor.create(store, rootfs(pins).orElseThrow());
   }
 
   /// Returns the interpreter files or the rootfs that remote workers must have in common with this
   /// machine.
   default RemoteCluster.WorkerRequirements workerRequirements(PackagePins pins) {
-    Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsExecutionContext::root);
+    Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsExecutionContext::rootfs);
     List<Path> files =
         rootfs.isPresent()
             ? List.of()
@@ -198,7 +198,7 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
             source.config().get(PackageSettings.SYSTEM_LIBRARIES).orElse(List.of()).stream()
                 .flatMap(name ->
                     Stream.concat(
-                        Stream.of(name), libraries(source.pins()).ofCondaPackage(name).stream())))
+                        Stream.of(name), libraries(source.pins()).listCondaLibraries(name).stream())))
         .map(name -> name.replaceFirst("\\.so\\b.*", ""))
         .flatMap(stem -> Stream.of(stem + ".so*", stem + "-[0-9]*.so*"))
         .distinct()
@@ -223,6 +223,6 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
   /// Returns the package names of this system's distribution, for hints about missing dependencies.
   default DistroPackageNames packageNames() {
     return DistroPackageNames.detect(
-        path -> rootfs().map(rootfs -> rootfs.root().at(path)).orElse(Path.of(path)));
+        path -> rootfs().map(rootfs -> rootfs.rootfs().resolve(path)).orElse(Path.of(path)));
   }
 }

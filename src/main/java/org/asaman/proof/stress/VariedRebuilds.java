@@ -20,7 +20,7 @@ record VariedRebuilds(VariantRebuilder rebuilds, BuiltWheel ready, boolean freeN
       throws InterruptedException {
     BuildVariant variant = plain();
     if (turn > 0) {
-      variant = variant.withExecutionProperty(ExecutionProperties.TURN, "" + turn);
+      variant = variant.withExecutionProperty(ExecutionProperties.NONCE, "" + turn);
     }
     for (Variation variation : variations) {
       if (variation != Variation.CLOCK) {

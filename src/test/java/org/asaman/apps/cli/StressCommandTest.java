@@ -36,7 +36,7 @@ final class StressCommandTest {
   static void useTheUvOfTheCheckout() {
     System.setProperty("asaman.uv", Needed.uv().toString());
     assumeTrue(
-        Libfaketime.library().isPresent() || "true".equals(System.getenv("CI")),
+        Libfaketime.findOnHost().isPresent() || "true".equals(System.getenv("CI")),
         "install libfaketime");
   }
 

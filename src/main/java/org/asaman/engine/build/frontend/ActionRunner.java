@@ -78,12 +78,12 @@ public final class ActionRunner {
   ActionResult executeBuild(SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     BuildDurationCache durationCache = new BuildDurationCache(sourceFetcher.store());
-    listener.onEvent(new ProgressEvent.Phase(source.subject(), ActionExecutor.RUNS));
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), ActionExecutor.BUILD_PHASE));
     durationCache
         .find(source.name())
         .ifPresent(duration -> listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), duration)));
     ActionResult result =
-        executeWithObserver(source, action, environment, progressObserver(source.subject(), ActionExecutor.RUNS));
+        executeWithObserver(source, action, environment, progressObserver(source.subject(), ActionExecutor.BUILD_PHASE));
     if (result.exitCode() == 0) {
       durationCache.put(source.name(), Duration.ofSeconds(result.seconds()));
     }
@@ -100,13 +100,13 @@ public final class ActionRunner {
   private ActionExecutor.Observer progressObserver(String subject, String phase) {
     return new ActionExecutor.Observer() {
       @Override
-      public void phase(String executorPhase) {
-        String label = phase.equals(ActionExecutor.RUNS) ? executorPhase : phase + ": " + executorPhase;
-        listener.onEvent(new ProgressEvent.Phase(subject, executorPhase.equals(ActionExecutor.RUNS) ? phase : label));
+      public void onPhase(String executorPhase) {
+        String label = phase.equals(ActionExecutor.BUILD_PHASE) ? executorPhase : phase + ": " + executorPhase;
+        listener.onEvent(new ProgressEvent.Phase(subject, executorPhase.equals(ActionExecutor.BUILD_PHASE) ? phase : label));
       }
 
       @Override
-      public void step(BuildStepCount count) {
+      public void onProgress(BuildStepCount count) {
         listener.onEvent(new ProgressEvent.BuildProgress(subject, count.done(), count.total()));
       }
     };
@@ -128,9 +128,9 @@ public final class ActionRunner {
   /// which materializes them in the form that it needs.
   public void offerInputs(
       ActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
-    executor.offer(sourceFetcher.input(source));
-    system.compilers().map(Supplier::get).ifPresent(executor::offer);
-    environment.ifPresent(preparedEnvironment -> executor.offer(environmentFactory.asActionInput(source.subject(), preparedEnvironment)));
+    executor.registerInput(sourceFetcher.input(source));
+    system.compilers().map(Supplier::get).ifPresent(executor::registerInput);
+    environment.ifPresent(preparedEnvironment -> executor.registerInput(environmentFactory.asActionInput(source.subject(), preparedEnvironment)));
   }
 
   /// Returns the local or remote executor for a package's actions.
@@ -147,7 +147,7 @@ public final class ActionRunner {
     }
     ActionExecutor remoteExecutor = executionCluster.orElseThrow().executor(system.workerRequirements(pins));
     return (action, observer) -> {
-      if (!action.conditions().network()) {
+      if (!action.executionProperties().hasNetwork()) {
         return remoteExecutor.execute(action, observer);
       }
       if (system.rootfs().isEmpty()) {

@@ -69,8 +69,8 @@ public sealed interface BackendResponse {
       case 0 -> readOutputs(result, store);
       case ActionExecutor.TIMED_OUT ->
           new Failed("the build timed out; allow more time with --timeout SECONDS");
-      case ActionExecutor.TOO_MUCH_OUTPUT -> new Failed("the build wrote more than it may");
-      case ActionExecutor.TOO_MUCH_USE ->
+      case ActionExecutor.OUTPUT_LIMIT_EXCEEDED -> new Failed("the build wrote more than it may");
+      case ActionExecutor.RESOURCE_LIMIT_EXCEEDED ->
           new Failed("the build used more memory or processes than it may");
       default ->
           new Failed(
@@ -82,12 +82,12 @@ public sealed interface BackendResponse {
 
   private static BackendResponse readOutputs(ActionResult result, CacheStore store) {
     Optional<JsonNode> resultJson = readJson(result, "result.json", store);
-    if (resultJson.isEmpty() && result.output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + REQUIRES_FILE).isPresent()) {
+    if (resultJson.isEmpty() && result.findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + REQUIRES_FILE).isPresent()) {
       return new Requires(readRequirements(result, "missing", store).orElse(List.of()));
     }
     String fileName = resultJson.map(json -> json.path("wheel").asString("")).orElse("");
     return result
-        .output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
+        .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
         .filter(_ -> fileName.endsWith(".whl"))
         .<BackendResponse>map(file -> new Built(fileName, file.digest()))
         .orElseGet(() -> new Failed("the build left no wheel"));
@@ -107,7 +107,7 @@ public sealed interface BackendResponse {
 
   static Optional<JsonNode> readJson(ActionResult result, String fileName, CacheStore store) {
     return result
-        .output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
+        .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
         .filter(file -> file.digest().size() <= MAX_RESPONSE_BYTES)
         .map(file -> {
           try {

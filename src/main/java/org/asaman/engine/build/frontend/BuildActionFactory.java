@@ -103,12 +103,12 @@ public final class BuildActionFactory {
     String workingDirectory = BuildEnvironmentVariables.workingDirectory(source.release(), variant);
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     system.compilers().ifPresent(toolchain -> toolchain.get().addTo(inputRoot, workingDirectory));
-    inputRoot.directory(workingDirectory + "/input", createSourceTree(source, crates));
+    inputRoot.addDirectory(workingDirectory + "/input", createSourceTree(source, crates));
     crates.ifPresent(vendoredCrates -> {
-      inputRoot.directory(workingDirectory + "/crates", vendoredCrates.tree());
-      inputRoot.file(workingDirectory + "/.cargo/config.toml", vendoredCrates.configuration());
+      inputRoot.addDirectory(workingDirectory + "/crates", vendoredCrates.tree());
+      inputRoot.addFile(workingDirectory + "/.cargo/config.toml", vendoredCrates.configuration());
     });
-    inputRoot.file(workingDirectory + "/runner.py", store.putText(runnerScript));
+    inputRoot.addFile(workingDirectory + "/runner.py", store.putText(runnerScript));
     if (!variant.runnerOptions().isEmpty()) {
       addScript(inputRoot, workingDirectory, "variant.py");
     }
@@ -117,8 +117,8 @@ public final class BuildActionFactory {
         addScript(inputRoot, workingDirectory, scriptName + ".py");
       }
     }
-    inputRoot.file(workingDirectory + "/request.json", store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
-    environment.ifPresent(tree -> inputRoot.directory(workingDirectory + "/" + ENVIRONMENT_DIRECTORY, tree));
+    inputRoot.addFile(workingDirectory + "/request.json", store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
+    environment.ifPresent(tree -> inputRoot.addDirectory(workingDirectory + "/" + ENVIRONMENT_DIRECTORY, tree));
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     if (OperatingSystem.isWindows()) {
       addScript(inputRoot, workingDirectory, script);
@@ -159,7 +159,7 @@ public final class BuildActionFactory {
   private Digest createSourceTree(SourcePackage source, Optional<VendoredCrates> crates) {
     Digest tree = source.tree();
     for (var cargoLock : crates.map(VendoredCrates::madeLocks).orElse(NO_CARGO_LOCKS).entrySet()) {
-      tree = new MerkleTreeStore(store).with(tree, cargoLock.getKey(), cargoLock.getValue());
+      tree = new MerkleTreeStore(store).withFile(tree, cargoLock.getKey(), cargoLock.getValue());
     }
     if (source.pins().wraps().isEmpty()) {
       return tree;
@@ -169,7 +169,7 @@ public final class BuildActionFactory {
         .pins()
         .wraps()
         .forEach(
-            wrap -> mesonCache.file(source.inProject(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()), wrap.content()));
+            wrap -> mesonCache.addFile(source.inProject(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()), wrap.content()));
     return new MerkleTreeStore(store).merge(tree, mesonCache.store(store));
   }
 
@@ -178,7 +178,7 @@ public final class BuildActionFactory {
   public ExecutionProperties executionProperties(PackagePins pins, BuildVariant variant) {
     return system
         .rootfsDigest(pins)
-        .map(digest -> variant.executionProperties().with(ExecutionProperties.ROOT, digest.toString()))
+        .map(digest -> variant.executionProperties().with(ExecutionProperties.ROOTFS_DIGEST, digest.toString()))
         .orElse(variant.executionProperties());
   }
 
@@ -231,6 +231,6 @@ public final class BuildActionFactory {
   }
 
   private void addScript(MerkleTreeBuilder inputRoot, String workingDirectory, String name) {
-    inputRoot.file(workingDirectory + "/" + name, store.putText(Resource.text("engine/frontend/" + name)));
+    inputRoot.addFile(workingDirectory + "/" + name, store.putText(Resource.text("engine/frontend/" + name)));
   }
 }

@@ -325,7 +325,7 @@ public record BuildFrontend(
         cachedResult.isPresent()
             ? cachedResult.get()
             : request.isQueryOnly()
-                ? runner.execute(source, ActionExecutor.RUNS, action, environment)
+                ? runner.execute(source, ActionExecutor.BUILD_PHASE, action, environment)
                 : runner.executeBuild(source, action, environment);
     return new Attempt(
         pureAction,

@@ -22,7 +22,7 @@ public record BuildVariant(
     SortedMap<String, Object> runnerOptions,
     ExecutionProperties executionProperties) {
   public static final BuildVariant NONE =
-      new BuildVariant(BuildEnvironmentVariables.BUILD_ROOT, new TreeMap<>(), new TreeMap<>(), ExecutionProperties.USUAL);
+      new BuildVariant(BuildEnvironmentVariables.BUILD_ROOT, new TreeMap<>(), new TreeMap<>(), ExecutionProperties.DEFAULT);
 
   private static final String UMASK_OPTION = "umask";
   private static final String CRATES_OPTION = "crates";

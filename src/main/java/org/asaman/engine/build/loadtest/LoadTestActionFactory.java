@@ -103,12 +103,12 @@ public record LoadTestActionFactory(CacheStore store, TargetSystem system, Build
     request.put("seconds", IMPORT_TIMEOUT.toSeconds());
     String workingDirectory = BuildEnvironmentVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
-    inputRoot.file(workingDirectory + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)));
+    inputRoot.addFile(workingDirectory + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)));
     for (String script : List.of("load.py", "imports.py")) {
-      inputRoot.file(workingDirectory + "/" + script, store.putText(Resource.text("engine/load/" + script)));
+      inputRoot.addFile(workingDirectory + "/" + script, store.putText(Resource.text("engine/load/" + script)));
     }
-    inputRoot.file(workingDirectory + "/own.whl", wheel.digest());
-    dependencies.available().forEach((name, file) -> inputRoot.file(workingDirectory + "/dependencies/" + name, file));
+    inputRoot.addFile(workingDirectory + "/own.whl", wheel.digest());
+    dependencies.available().forEach((name, file) -> inputRoot.addFile(workingDirectory + "/dependencies/" + name, file));
     ActionCommand command =
         new ActionCommand(
             system

@@ -357,7 +357,7 @@ public record WheelLoadTester(
   /// Returns the path of the missing library in the build's pinned conda packages, if they contain
   /// it.
   private Optional<String> findPinnedLibrary(LoadTestFailure failure, SourcePackage source) {
-    return system.libraries(source.pins()).pinned().keySet().stream()
+    return system.libraries(source.pins()).readPinnedLibraries().keySet().stream()
         .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(failure.detail())))
         .map(path -> path.replaceFirst("^/\\w+/", ""))
         .findFirst();

@@ -87,7 +87,7 @@ public final class IncompleteWheelCheck {
     Supplier<PublishedWheelPaths> pinnedLibraries =
         new Lazy<>(() ->
             new PublishedWheelPaths(
-                List.copyOf(system.libraries(wheel.source().pins()).pinned().keySet())));
+                List.copyOf(system.libraries(wheel.source().pins()).readPinnedLibraries().keySet())));
     missingLibraries.stream()
         .collect(
             Collectors.groupingBy(

@@ -68,7 +68,7 @@ public record BackendSdistBuilder(
             .orElse("");
     Digest rawDigest =
         result
-            .output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
+            .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
             .orElseThrow(() ->
                 logs.buildError(
                     source,
@@ -104,7 +104,7 @@ public record BackendSdistBuilder(
   /// Verifiers need that lock, and few backends would include it.
   private Map<String, Path> extraFiles(SourcePackage source) {
     return new MerkleTreeStore(store)
-        .file(source.tree(), source.inProject(BuildLockFile.PROJECT_LOCK_NAME))
+        .findFile(source.tree(), source.inProject(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(_ -> system.locksLibraries())
         .map(lock -> Map.of(BuildLockFile.PROJECT_LOCK_NAME, store.verifiedPath(lock)))
         .orElse(Map.of());

@@ -107,7 +107,7 @@ public record RecipeRebuilder(
 
   /// Returns the root file system that builds run in, or empty if they use the host's.
   public Optional<RootfsDirectory> rootfs() {
-    return plan.system().rootfs().map(RootfsExecutionContext::root);
+    return plan.system().rootfs().map(RootfsExecutionContext::rootfs);
   }
 
   /// Returns a fingerprint of the system compilers and libraries that builds use.

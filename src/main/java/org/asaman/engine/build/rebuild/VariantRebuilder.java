@@ -50,7 +50,7 @@ public record VariantRebuilder(
     List<ProjectSdist> projectSdists,
     Supplier<Optional<String>> fakeClockProbe,
     CachePolicy cachePolicy) {
-  private static final BuildVariant UNCHANGED_REBUILD = BuildVariant.NONE.withExecutionProperty(ExecutionProperties.TURN, "1");
+  private static final BuildVariant UNCHANGED_REBUILD = BuildVariant.NONE.withExecutionProperty(ExecutionProperties.NONCE, "1");
 
   public sealed interface RebuildResult {
     /// A successful rebuild. `digest` identifies the final file, and `rawDigest` the file that the
@@ -82,7 +82,7 @@ public record VariantRebuilder(
   }
 
   public boolean supportsTerminal(BuiltWheel wheel) {
-    return !(runner.executorFor(wheel.source()) instanceof LocalExecutor localExecutor) || localExecutor.hasTerminals();
+    return !(runner.executorFor(wheel.source()) instanceof LocalExecutor localExecutor) || localExecutor.canAllocateTerminal();
   }
 
   /// Returns the build record for the wheel's original build.
@@ -158,7 +158,7 @@ public record VariantRebuilder(
         variant.executionProperties().processors() == 1 ? Runtime.getRuntime().availableProcessors() : 1;
     Duration timeout =
         Duration.ofSeconds(slowdownFactor * (originalSeconds == 0 ? 600 : Math.max(120, 10 * originalSeconds)));
-    return Collections.min(List.of(timeout, action.limit().total()));
+    return Collections.min(List.of(timeout, action.timeouts().total()));
   }
 
   /// Rebuilds a wheel on a remote cluster, without reusing or caching the build's result.

@@ -99,7 +99,7 @@ public record RepairActionRunner(
     String workingDirectory = BuildEnvironmentVariables.workingDirectory(source.release(), variant);
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     system.compilers().ifPresent(toolchain -> toolchain.get().addTo(inputRoot, workingDirectory));
-    inputRoot.file(workingDirectory + "/" + wheel.fileName(), wheel.digest());
+    inputRoot.addFile(workingDirectory + "/" + wheel.fileName(), wheel.digest());
     List<String> scripts =
         system.rules().bundlesExtraFiles()
             ? List.of("shipping.py", "repair.py", "portable.py", "certificates.c")
@@ -107,9 +107,9 @@ public record RepairActionRunner(
                 ? List.of("repair.py", "portable.py")
                 : List.of("repair.py");
     scripts.forEach(name ->
-        inputRoot.file(workingDirectory + "/" + name, store.putText(Resource.text("engine/repair/" + name))));
-    inputRoot.file(workingDirectory + "/request.json", store.putText(JSON.writeValueAsString(request)));
-    inputRoot.directory(workingDirectory + "/env", environment.directoryDigest());
+        inputRoot.addFile(workingDirectory + "/" + name, store.putText(Resource.text("engine/repair/" + name))));
+    inputRoot.addFile(workingDirectory + "/request.json", store.putText(JSON.writeValueAsString(request)));
+    inputRoot.addDirectory(workingDirectory + "/env", environment.directoryDigest());
     SortedMap<String, String> variables = actionFactory.variables().baseVariables(source.release(), variant);
     // auditwheel decodes RECORD with the locale's encoding.
     variables.put("PYTHONUTF8", "1");

@@ -120,7 +120,7 @@ public record WheelRepairer(
     Digest repairedDigest =
         response
             .result()
-            .output(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
+            .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
             .filter(_ -> fileName.endsWith(".whl"))
             .map(ActionResult.OutputFile::digest)
             .orElseThrow(() -> runner.repairError(source, "left no wheel", response.result()));
@@ -187,7 +187,7 @@ public record WheelRepairer(
               library.path("sha256").asString(""),
               toStrings(library.path("sonames")),
               systemLibraries
-                  .owner(path)
+                  .findOwner(path)
                   .map(owner ->
                       new BuildRecord.Owner(
                           owner.type(),

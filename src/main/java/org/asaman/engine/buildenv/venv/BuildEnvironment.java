@@ -106,8 +106,8 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
     for (Entry entry : entries) {
       switch (entry) {
         case Entry.File(String path, boolean executable, Digest content) ->
-            tree.file(path, content, executable);
-        case Entry.Symlink(String path, String target) -> tree.symlink(path, target);
+            tree.addFile(path, content, executable);
+        case Entry.Symlink(String path, String target) -> tree.addSymlink(path, target);
       }
     }
     return tree;

@@ -74,7 +74,7 @@ public final class BuildEnvironmentFactory {
 
       @Override
       public void storeFiles() {
-        if (!MerkleTreeBuilder.isWhole(prepared.directoryDigest(), store)) {
+        if (!MerkleTreeBuilder.isFullyCached(prepared.directoryDigest(), store)) {
           try (EnvironmentFileReader reader = openReader(subject, prepared.wheels())) {
             reader.cacheAllFiles(prepared.environment());
           }
@@ -83,7 +83,7 @@ public final class BuildEnvironmentFactory {
       }
 
       @Override
-      public Optional<Form> here() {
+      public Optional<LocalForm> localForm() {
         return Optional.of(materialize(subject, prepared.environment(), prepared.wheels()));
       }
     };

@@ -115,7 +115,7 @@ final class EnvironmentMaterializer {
       for (Path subfolder : staging.folders()) {
         FileTimeNormalizer.setFixedMtime(subfolder);
       }
-      Path folder = directoryCache(key).keep(staging.path(), key, subset.fileDigests(staging.path()));
+      Path folder = directoryCache(key).put(staging.path(), key, subset.fileDigests(staging.path()));
       bytecodeCache.registerForReuse(subset, folder);
       subset.entries().forEach(entry -> folderByEntry.putIfAbsent(entry, folder));
       return folder;

@@ -6,34 +6,36 @@ import java.time.Duration;
 import java.util.SortedMap;
 import org.asaman.formats.digest.Digest;
 
-/// Every input that can change a wheel's bytes, as REAPI's `Action`; its digest is the key of the
+/// A REAPI `Action`: every input that can change a wheel's bytes. Its digest is the key of the
 /// action cache.
 ///
-/// The `salt` holds what stands outside the input root: the interpreter's fingerprint and, for
-/// platform wheels, the toolchain's. The time limit is no part of the digest: it changes whether
-/// there is a result, never which.
+/// @param salt covers the inputs outside the input root: the fingerprint of the interpreter and,
+///   for platform wheels, of the toolchain
+/// @param timeouts excluded from the digest, because a timeout can prevent a result but never
+///   change it
 public record Action(
-    Digest command, Digest inputRoot, String salt, ExecutionProperties conditions, ActionTimeout limit) {
+    Digest command, Digest inputRoot, String salt, ExecutionProperties executionProperties, ActionTimeout timeouts) {
   public Action(
-      Digest command, Digest inputRoot, String salt, ExecutionProperties conditions, Duration timeout) {
-    this(command, inputRoot, salt, conditions, ActionTimeout.of(timeout));
+      Digest command, Digest inputRoot, String salt, ExecutionProperties executionProperties, Duration timeout) {
+    this(command, inputRoot, salt, executionProperties, ActionTimeout.of(timeout));
   }
 
-  /// The limit where nobody sees the output in time, as on a build server.
-  public Duration timeout() {
-    return limit.silent();
+  /// Returns the timeout to use where the log cannot be watched live, as on a remote execution
+  /// server.
+  public Duration remoteTimeout() {
+    return timeouts.silent();
   }
 
   public byte[] toBytes() {
-    return toBytes(conditions.properties());
+    return toBytes(executionProperties.overrides());
   }
 
-  /// The bytes of the same action with other platform properties.
+  /// Serializes this action with the given platform properties instead of its own.
   public byte[] toBytes(SortedMap<String, String> properties) {
     Reapi.Action.Builder message =
         Reapi.Action.newBuilder()
-            .setCommandDigest(DigestProtos.message(command))
-            .setInputRootDigest(DigestProtos.message(inputRoot))
+            .setCommandDigest(DigestProtos.toProto(command))
+            .setInputRootDigest(DigestProtos.toProto(inputRoot))
             .setSalt(ByteString.copyFromUtf8(salt));
     if (!properties.isEmpty()) {
       Reapi.Platform.Builder platform = Reapi.Platform.newBuilder();
@@ -49,11 +51,11 @@ public record Action(
     return Digest.of(toBytes());
   }
 
-  public Action withTimeout(Duration other) {
-    return new Action(command, inputRoot, salt, conditions, other);
+  public Action withTimeout(Duration timeout) {
+    return new Action(command, inputRoot, salt, executionProperties, timeout);
   }
 
-  public Action withSalt(String other) {
-    return new Action(command, inputRoot, other, conditions, limit);
+  public Action withSalt(String newSalt) {
+    return new Action(command, inputRoot, newSalt, executionProperties, timeouts);
   }
 }

@@ -4,10 +4,10 @@ import build.bazel.remote.execution.v2.Reapi;
 import java.util.List;
 import java.util.SortedMap;
 
-/// What an action runs, as REAPI's `ActionCommand`.
+/// A REAPI `Command`: the program that an action runs.
 ///
-/// `workingDirectory` and `outputPaths` are relative, to the input root and to the working
-/// directory.
+/// @param workingDirectory relative to the input root
+/// @param outputPaths relative to the working directory
 public record ActionCommand(
     List<String> arguments,
     SortedMap<String, String> environment,

@@ -1,40 +1,39 @@
 package org.asaman.engine.execution.action;
 
-/// Evaluates actions: here ([LocalExecutor]) or elsewhere, with the same result.
+/// Executes REAPI actions. Local and remote implementations produce the same result.
 public interface ActionExecutor {
 
-  /// Runs the action and returns what it gave; a failed command is a result with its exit code.
+  /// Executes an action and returns its result. A failed command does not throw, but yields a
+  /// result with its exit code.
   ///
-  /// What the action names is in the store, and so is what the result names.
+  /// The action's inputs must be in the cache, and its outputs are stored there.
   ///
-  /// @throws org.asaman.formats.problem.AsamanException when the action could not be run at all
-  /// @throws InterruptedException when the calling thread is interrupted; the action is ended first
+  /// @throws org.asaman.formats.problem.AsamanException if the action could not be run at all
+  /// @throws InterruptedException if the calling thread is interrupted; the action is stopped first
   ActionResult execute(Action action, Observer observer) throws InterruptedException;
 
-  /// Follows an action while it runs.
+  /// Receives progress updates from a running action.
   interface Observer {
-    /// Gets what happens to an action on its way to other machines and back: `upload`, `queue`,
-    /// [#RUNS] or `download`.
-    void phase(String word);
+    /// Called when a remote action enters a phase: `upload`, `queue`, [#BUILD_PHASE] or `download`.
+    void onPhase(String phase);
 
-    /// Gets the step that the log of a local action has reached.
-    default void step(BuildStepCount count) {}
+    /// Called with the latest progress parsed from the log of a local action.
+    default void onProgress(BuildStepCount progress) {}
   }
 
-  /// Makes an input ready for the actions to come.
-  default void offer(LazyInputDirectory input) {
+  /// Makes an input directory available to later actions.
+  default void registerInput(LazyInputDirectory input) {
     input.storeFiles();
   }
 
-  String RUNS = "build";
+  String BUILD_PHASE = "build";
 
-  /// The exit code of a result whose action was ended because its time was over; no command has it.
+  /// The exit code of an action that timed out. No real command exits with this code.
   int TIMED_OUT = 1124;
 
-  /// The exit code of a result whose action was ended because it wrote too much.
-  int TOO_MUCH_OUTPUT = 1125;
+  /// The exit code of an action whose log or output files exceeded their size limit.
+  int OUTPUT_LIMIT_EXCEEDED = 1125;
 
-  /// The exit code of a result whose action was ended because its processes together had too much
-  /// memory, or were too many.
-  int TOO_MUCH_USE = 1126;
+  /// The exit code of an action that was killed for using too much memory or too many processes.
+  int RESOURCE_LIMIT_EXCEEDED = 1126;
 }

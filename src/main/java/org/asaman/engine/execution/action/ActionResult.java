@@ -9,35 +9,35 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.digest.Digest;
 
-/// What an action gave, as REAPI's `ActionResult`: output files, exit code and the log.
+/// A REAPI `ActionResult`: the output files, exit code and log of an action.
 ///
-/// An output file's path is relative to the working directory; `log` is standard output and error
-/// as they came.
-///
-/// @param seconds how long it ran; 0 where that is not known
+/// @param outputs the output files, with paths relative to the working directory
+/// @param log the interleaved standard output and standard error
+/// @param worker the name of the sandbox that ran the action, or [#REMOTE_WORKER]
+/// @param seconds the run time, or 0 if unknown
 public record ActionResult(
     List<OutputFile> outputs, int exitCode, Digest log, String worker, long seconds) {
 
-  /// The worker of what came about elsewhere: what closed its box is for others to know.
-  public static final String ELSEWHERE = "remote";
+  /// The worker name of a result from another machine, whose sandbox is unknown.
+  public static final String REMOTE_WORKER = "remote";
 
-  /// A regular file that the action left in an output path.
+  /// A regular file that the action wrote to an output path.
   public record OutputFile(String path, Digest digest, boolean executable) {}
 
   public ActionResult {
     outputs = outputs.stream().sorted(Comparator.comparing(OutputFile::path)).toList();
   }
 
-  public Optional<OutputFile> output(String path) {
-    return outputs.stream().filter(o -> o.path().equals(path)).findFirst();
+  public Optional<OutputFile> findOutput(String path) {
+    return outputs.stream().filter(file -> file.path().equals(path)).findFirst();
   }
 
-  /// The form in which it is remembered, and shared with others.
-  public Reapi.ActionResult toMessage() {
+  /// Returns the protobuf message that is stored in local and shared caches.
+  public Reapi.ActionResult toProto() {
     Reapi.ActionResult.Builder message =
         Reapi.ActionResult.newBuilder()
             .setExitCode(exitCode)
-            .setStdoutDigest(DigestProtos.message(log))
+            .setStdoutDigest(DigestProtos.toProto(log))
             .setExecutionMetadata(
                 Reapi.ExecutedActionMetadata.newBuilder()
                     .setWorker(worker)
@@ -46,25 +46,25 @@ public record ActionResult(
       message.addOutputFiles(
           Reapi.OutputFile.newBuilder()
               .setPath(file.path())
-              .setDigest(DigestProtos.message(file.digest()))
+              .setDigest(DigestProtos.toProto(file.digest()))
               .setIsExecutable(file.executable()));
     }
     return message.build();
   }
 
-  public static ActionResult read(byte[] bytes) throws IOException {
+  public static ActionResult parse(byte[] bytes) throws IOException {
     Reapi.ActionResult message = Reapi.ActionResult.parseFrom(bytes);
     List<OutputFile> outputs = new ArrayList<>();
     for (Reapi.OutputFile file : message.getOutputFilesList()) {
       outputs.add(
           new OutputFile(
-              file.getPath(), DigestProtos.digest(file.getDigest()), file.getIsExecutable()));
+              file.getPath(), DigestProtos.fromProto(file.getDigest()), file.getIsExecutable()));
     }
     Reapi.ExecutedActionMetadata metadata = message.getExecutionMetadata();
     return new ActionResult(
         outputs,
         message.getExitCode(),
-        DigestProtos.digest(message.getStdoutDigest()),
+        DigestProtos.fromProto(message.getStdoutDigest()),
         metadata.getWorker(),
         metadata.getVirtualExecutionDuration().getSeconds());
   }

@@ -2,7 +2,7 @@ package org.asaman.engine.execution.action;
 
 import java.util.OptionalInt;
 
-/// How far a build is, as its log says.
+/// The progress of a build, as parsed from its log.
 ///
-/// @param total empty if the log does not say how many steps there are
+/// @param total empty if the log does not report the number of steps
 public record BuildStepCount(int done, OptionalInt total) {}

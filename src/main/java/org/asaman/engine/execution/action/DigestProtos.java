@@ -4,15 +4,15 @@ import build.bazel.remote.execution.v2.Reapi;
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.asaman.formats.digest.Digest;
 
-/// Digests as the messages of the protocol hold them.
+/// Converts digests to and from REAPI protobuf messages.
 public final class DigestProtos {
   private DigestProtos() {}
 
-  public static Reapi.Digest message(Digest digest) {
+  public static Reapi.Digest toProto(Digest digest) {
     return Reapi.Digest.newBuilder().setHash(digest.hash()).setSizeBytes(digest.size()).build();
   }
 
-  public static Digest digest(Reapi.Digest message) throws InvalidProtocolBufferException {
+  public static Digest fromProto(Reapi.Digest message) throws InvalidProtocolBufferException {
     try {
       return new Digest(message.getHash(), message.getSizeBytes());
     } catch (IllegalArgumentException e) {

@@ -4,74 +4,73 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The conditions under which an action's command runs, beside its files: REAPI's platform
-/// properties.
+/// The REAPI platform properties of an action, such as its network access, user and clock.
 ///
-/// @param properties those that are not the usual ones, by name
-public record ExecutionProperties(SortedMap<String, String> properties) {
-  /// What every build has: no network, and the same user on the same host.
-  public static final ExecutionProperties USUAL = new ExecutionProperties(new TreeMap<>());
+/// @param overrides the properties that differ from the defaults, by name
+public record ExecutionProperties(SortedMap<String, String> overrides) {
+  /// The properties of a regular build: no network, and a fixed user and host name.
+  public static final ExecutionProperties DEFAULT = new ExecutionProperties(new TreeMap<>());
 
-  /// A command that may use the network is no function of its inputs.
+  /// Allows network access, so the result no longer depends only on the action's inputs.
   public static final String NETWORK = "network";
 
   public static final String HOST_NAME = "host-name";
 
-  /// The name of the user and of the group, and the number of both: `build:1000`.
+  /// Sets the name and numeric ID of both the user and the group, as in `build:1000`.
   public static final String USER = "user";
 
-  /// What the command takes for the time, as libfaketime words it: `+400d`, or a moment at which it
-  /// stands still.
+  /// Sets a fake clock in libfaketime syntax: an offset such as `+400d`, or a timestamp at which
+  /// the clock is frozen.
   public static final String CLOCK = "clock";
 
   public static final String PROCESSORS = "processors";
 
-  /// The kernel calls itself Linux 2.6.
+  /// Makes `uname` report Linux 2.6.
   public static final String KERNEL = "kernel";
 
-  /// Whoever starts the sandbox has another umask, folder and environment.
+  /// Launches the sandbox from a process with a different umask, working directory and environment.
   public static final String CALLER = "caller";
 
-  /// Tells actions apart that are the same in all else.
-  public static final String TURN = "turn";
+  /// Gives otherwise identical actions different digests.
+  public static final String NONCE = "turn";
 
-  /// The root file system that the command sees; servers of the buildbox family know it.
-  public static final String ROOT = "chrootRootDigest";
+  /// Selects the root file system that the command sees. BuildBox servers support this property.
+  public static final String ROOTFS_DIGEST = "chrootRootDigest";
 
-  /// The same with one more property.
+  /// Returns a copy with `property` set to `value`.
   public ExecutionProperties with(String property, String value) {
-    SortedMap<String, String> more = new TreeMap<>(properties);
-    more.put(property, value);
-    return new ExecutionProperties(more);
+    SortedMap<String, String> copy = new TreeMap<>(overrides);
+    copy.put(property, value);
+    return new ExecutionProperties(copy);
   }
 
-  public boolean network() {
-    return properties.containsKey(NETWORK);
+  public boolean hasNetwork() {
+    return overrides.containsKey(NETWORK);
   }
 
   public String hostName() {
-    return properties.getOrDefault(HOST_NAME, "asaman");
+    return overrides.getOrDefault(HOST_NAME, "asaman");
   }
 
   public String userName() {
-    return userAndNumber()[0];
+    return userNameAndUid()[0];
   }
 
   public int uid() {
-    return Integer.parseInt(userAndNumber()[1]);
+    return Integer.parseInt(userNameAndUid()[1]);
   }
 
-  private String[] userAndNumber() {
-    return properties.getOrDefault(USER, "build:1000").split(":", 2);
+  private String[] userNameAndUid() {
+    return overrides.getOrDefault(USER, "build:1000").split(":", 2);
   }
 
-  /// Another clock than the machine's, if the command has one.
+  /// Returns the fake clock setting, or empty if the command uses the real clock.
   public Optional<String> clock() {
-    return Optional.ofNullable(properties.get(CLOCK));
+    return Optional.ofNullable(overrides.get(CLOCK));
   }
 
-  /// How many processors the command sees; 0 for those there are.
+  /// Returns the number of CPUs that the command sees, or 0 for the host's actual count.
   public int processors() {
-    return Integer.parseInt(properties.getOrDefault(PROCESSORS, "0"));
+    return Integer.parseInt(overrides.getOrDefault(PROCESSORS, "0"));
   }
 }

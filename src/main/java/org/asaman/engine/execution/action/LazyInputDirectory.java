@@ -5,24 +5,26 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.asaman.formats.digest.Digest;
 
-/// A folder of an action's inputs whose files need not be in the store one by one.
+/// An input directory of an action whose files are stored as individual blobs only on demand.
 public interface LazyInputDirectory {
   Digest directory();
 
-  /// Makes a blob of every file and folder, as a cluster needs them.
+  /// Stores every file and subdirectory as a blob in the cache, as remote execution requires.
   void storeFiles();
 
-  /// The quickest form for this machine; empty if there are only single blobs.
-  Optional<Form> here();
+  /// Returns the fastest representation for a local build, or empty if only individual blobs are
+  /// available.
+  Optional<LocalForm> localForm();
 
-  /// How a build on this machine gets the folder.
-  public sealed interface Form {}
+  /// A representation of the directory that a local build can use without individual blobs.
+  public sealed interface LocalForm {}
 
-  /// Read-only folders. They may hold more that makes no difference, such as bytecode.
+  /// A read-only directory on disk. It may contain extra files that do not affect the build, such
+  /// as bytecode.
   ///
-  /// @param mounts go over empty subfolders, by relative path
-  record OnDisk(Path folder, SortedMap<String, Path> mounts) implements Form {}
+  /// @param mounts directories to mount over empty subdirectories, by relative path
+  record OnDisk(Path folder, SortedMap<String, Path> mounts) implements LocalForm {}
 
-  /// A tar archive of the folder's content, which the sandbox unpacks into its own memory.
-  record Packed(Digest tar) implements Form {}
+  /// A tar archive of the directory's contents, which the sandbox extracts into its tmpfs.
+  record TarArchive(Digest tar) implements LocalForm {}
 }

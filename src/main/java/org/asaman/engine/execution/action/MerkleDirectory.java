@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.digest.Digest;
 
-/// One folder of an input root, as REAPI's `MerkleDirectory`: what is in it, by name.
+/// A REAPI `Directory`: the entries of one directory in a Merkle tree, by name.
 public record MerkleDirectory(SortedMap<String, Node> nodes) {
 
   public sealed interface Node {
@@ -17,7 +17,10 @@ public record MerkleDirectory(SortedMap<String, Node> nodes) {
       }
     }
 
-    /// A folder, by the digest of its own message.
+    /// A subdirectory.
+    ///
+    /// @param message the digest of the subdirectory's REAPI `Directory` message (this name is
+    ///   stored, and must not change)
     record Folder(Digest message) implements Node {}
 
     record Link(String target) implements Node {}
@@ -31,13 +34,13 @@ public record MerkleDirectory(SortedMap<String, Node> nodes) {
             directory.addFiles(
                 Reapi.FileNode.newBuilder()
                     .setName(name)
-                    .setDigest(DigestProtos.message(content))
+                    .setDigest(DigestProtos.toProto(content))
                     .setIsExecutable(executable));
-        case Node.Folder(Digest message) ->
+        case Node.Folder(Digest digest) ->
             directory.addDirectories(
                 Reapi.DirectoryNode.newBuilder()
                     .setName(name)
-                    .setDigest(DigestProtos.message(message)));
+                    .setDigest(DigestProtos.toProto(digest)));
         case Node.Link(String target) ->
             directory.addSymlinks(Reapi.SymlinkNode.newBuilder().setName(name).setTarget(target));
       }
@@ -45,15 +48,15 @@ public record MerkleDirectory(SortedMap<String, Node> nodes) {
     return directory.build().toByteArray();
   }
 
-  public static MerkleDirectory read(byte[] bytes) throws IOException {
+  public static MerkleDirectory parse(byte[] bytes) throws IOException {
     Reapi.Directory directory = Reapi.Directory.parseFrom(bytes);
     SortedMap<String, Node> nodes = new TreeMap<>();
     for (var file : directory.getFilesList()) {
-      Digest content = DigestProtos.digest(file.getDigest());
+      Digest content = DigestProtos.fromProto(file.getDigest());
       nodes.put(file.getName(), new Node.File(content, file.getIsExecutable()));
     }
     for (var folder : directory.getDirectoriesList()) {
-      nodes.put(folder.getName(), new Node.Folder(DigestProtos.digest(folder.getDigest())));
+      nodes.put(folder.getName(), new Node.Folder(DigestProtos.fromProto(folder.getDigest())));
     }
     directory
         .getSymlinksList()

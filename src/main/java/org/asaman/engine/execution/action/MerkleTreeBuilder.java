@@ -8,84 +8,85 @@ import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// A folder in the making, path by path, that becomes [MerkleDirectory] messages in the store.
+/// Builds a Merkle tree of [MerkleDirectory] messages, one path at a time.
 ///
-/// Paths are relative and '/'-separated; folders come to be with what is put into them.
+/// Paths are relative and '/'-separated. Parent directories are created implicitly.
 public final class MerkleTreeBuilder {
   private final SortedMap<String, Node> nodes = new TreeMap<>();
-  private final Map<String, MerkleTreeBuilder> folders = new TreeMap<>();
+  private final Map<String, MerkleTreeBuilder> subdirectories = new TreeMap<>();
 
   /// Adds a file that is not executable.
-  public void file(String path, Digest digest) {
-    file(path, digest, /* executable= */ false);
+  public void addFile(String path, Digest digest) {
+    addFile(path, digest, /* executable= */ false);
   }
 
-  public void file(String path, Digest digest, boolean executable) {
+  public void addFile(String path, Digest digest, boolean executable) {
     put(path, new Node.File(digest, executable));
   }
 
-  public void executableFile(String path, Digest digest) {
-    file(path, digest, /* executable= */ true);
+  public void addExecutable(String path, Digest digest) {
+    addFile(path, digest, /* executable= */ true);
   }
 
-  public void symlink(String path, String target) {
+  public void addSymlink(String path, String target) {
     put(path, new Node.Link(target));
   }
 
-  public void directory(String path) {
-    folder(path);
+  public void addDirectory(String path) {
+    getOrCreateDirectory(path);
   }
 
-  /// Puts a folder that is in the store already at a path.
-  public void directory(String path, Digest directory) {
+  /// Adds an already cached directory by its digest.
+  public void addDirectory(String path, Digest directory) {
     put(path, new Node.Folder(directory));
   }
 
-  /// Stores this folder with all that is in it and returns the digest of its message.
+  /// Stores all directory messages of this tree in the cache, and returns the root digest.
   public Digest store(CacheStore store) {
-    return fold(store::put);
+    return serializeTree(store::put);
   }
 
-  /// Stores only this folder's own message, so that its names can be looked up.
-  public Digest storeTop(CacheStore store) {
-    folders.forEach((name, tree) -> nodes.put(name, new Node.Folder(tree.digest())));
+  /// Stores only the root directory's message, so that its entries can be looked up, and returns
+  /// its digest.
+  public Digest storeTopLevel(CacheStore store) {
+    subdirectories.forEach((name, tree) -> nodes.put(name, new Node.Folder(tree.digest())));
     return store.put(new MerkleDirectory(nodes).toBytes());
   }
 
-  /// The digest of this folder's message, with nothing stored.
+  /// Computes the root digest without storing anything.
   public Digest digest() {
-    return fold(Digest::of);
+    return serializeTree(Digest::of);
   }
 
-  private Digest fold(Function<byte[], Digest> keep) {
-    folders.forEach((name, tree) -> nodes.put(name, new Node.Folder(tree.fold(keep))));
-    return keep.apply(new MerkleDirectory(nodes).toBytes());
+  private Digest serializeTree(Function<byte[], Digest> toDigest) {
+    subdirectories.forEach((name, tree) -> nodes.put(name, new Node.Folder(tree.serializeTree(toDigest))));
+    return toDigest.apply(new MerkleDirectory(nodes).toBytes());
   }
 
-  /// Whether a folder of the store is there with all that is in it.
-  public static boolean isWhole(Digest folder, CacheStore store) {
+  /// Returns true if the cache contains a directory and all files and subdirectories below it.
+  public static boolean isFullyCached(Digest folder, CacheStore store) {
     return store.has(folder)
-        && new MerkleTreeStore(store).read(folder).values().stream().allMatch(node -> isWhole(node, store));
+        && new MerkleTreeStore(store).readEntries(folder).values().stream().allMatch(node -> isFullyCached(node, store));
   }
 
-  private static boolean isWhole(Node node, CacheStore store) {
+  private static boolean isFullyCached(Node node, CacheStore store) {
     return switch (node) {
       case Node.File(Digest content, boolean _) -> store.has(content);
-      case Node.Folder(Digest inner) -> isWhole(inner, store);
+      case Node.Folder(Digest subdirectory) -> isFullyCached(subdirectory, store);
       case Node.Link _ -> true;
     };
   }
 
   private void put(String path, Node node) {
     int slash = path.lastIndexOf('/');
-    MerkleTreeBuilder parent = slash < 0 ? this : folder(path.substring(0, slash));
+    MerkleTreeBuilder parent = slash < 0 ? this : getOrCreateDirectory(path.substring(0, slash));
     parent.nodes.put(path.substring(slash + 1), node);
   }
 
-  private MerkleTreeBuilder folder(String path) {
+  private MerkleTreeBuilder getOrCreateDirectory(String path) {
     MerkleTreeBuilder tree = this;
     for (String name : path.split("/")) {
-      tree = tree.folders.computeIfAbsent(name, _ -> new MerkleTreeBuilder());
+      tree = tree.subdirectories.computeIfAbsent(name, _ -> new MerkleTreeBuilder());
     }
     return tree;
   }

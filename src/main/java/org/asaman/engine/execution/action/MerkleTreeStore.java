@@ -15,140 +15,145 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Folders of the store, looked into, changed and laid out; paths are relative and '/'-separated.
+/// Reads, edits and materializes the Merkle trees in the cache. Paths are relative and
+/// '/'-separated.
 public record MerkleTreeStore(CacheStore store) {
-  public Optional<Node> at(Digest folder, String path) {
-    Optional<Node> found = Optional.of(new Node.Folder(folder));
+  public Optional<Node> findNode(Digest folder, String path) {
+    Optional<Node> current = Optional.of(new Node.Folder(folder));
     for (String name : path.split("/")) {
-      found =
-          found.flatMap(node ->
-              node instanceof Node.Folder(Digest inner)
-                  ? Optional.ofNullable(read(inner).get(name))
+      current =
+          current.flatMap(node ->
+              node instanceof Node.Folder(Digest subdirectory)
+                  ? Optional.ofNullable(readEntries(subdirectory).get(name))
                   : Optional.empty());
     }
-    return found;
+    return current;
   }
 
-  public Optional<Digest> file(Digest folder, String path) {
-    return at(folder, path)
+  public Optional<Digest> findFile(Digest folder, String path) {
+    return findNode(folder, path)
         .flatMap(node ->
             node instanceof Node.File(Digest content, boolean _)
                 ? Optional.of(content)
                 : Optional.empty());
   }
 
-  /// The folder with one more file, in folders that are there already.
-  public Digest with(Digest folder, String path, Digest content) {
-    SortedMap<String, Node> nodes = read(folder);
+  /// Returns the digest of a copy of `folder` with a file added at `path`. The parent directories
+  /// must already exist.
+  public Digest withFile(Digest folder, String path, Digest content) {
+    SortedMap<String, Node> nodes = readEntries(folder);
     int slash = path.indexOf('/');
     if (slash < 0) {
       nodes.put(path, new Node.File(content));
     } else {
       String name = path.substring(0, slash);
-      if (!(nodes.get(name) instanceof Node.Folder(Digest inner))) {
+      if (!(nodes.get(name) instanceof Node.Folder(Digest subdirectory))) {
         throw new IllegalArgumentException("no folder " + name);
       }
-      nodes.put(name, new Node.Folder(with(inner, path.substring(slash + 1), content)));
+      nodes.put(name, new Node.Folder(withFile(subdirectory, path.substring(slash + 1), content)));
     }
     return store.put(new MerkleDirectory(nodes).toBytes());
   }
 
-  /// The folder with what `change` makes of each regular file, by its path and content; a file that
-  /// it makes nothing of is left out.
-  public Digest changed(Digest folder, BiFunction<String, Digest, Optional<Digest>> change) {
+  /// Returns the digest of a copy of `folder` with `transform` applied to the path and content of
+  /// each regular file. A file is dropped if `transform` returns empty. All files lose their
+  /// executable bit.
+  public Digest transformFiles(Digest folder, BiFunction<String, Digest, Optional<Digest>> transform) {
     SortedMap<String, Node> nodes = new TreeMap<>();
-    read(folder)
+    readEntries(folder)
         .forEach((name, node) -> {
           switch (node) {
             case Node.File(Digest content, boolean _) ->
-                change.apply(name, content).ifPresent(made -> nodes.put(name, new Node.File(made)));
-            case Node.Folder(Digest inner) ->
+                transform.apply(name, content).ifPresent(newContent -> nodes.put(name, new Node.File(newContent)));
+            case Node.Folder(Digest subdirectory) ->
                 nodes.put(
                     name,
                     new Node.Folder(
-                        changed(
-                            inner, (path, content) -> change.apply(name + "/" + path, content))));
+                        transformFiles(
+                            subdirectory, (path, content) -> transform.apply(name + "/" + path, content))));
             case Node.Link link -> nodes.put(name, link);
           }
         });
     return store.put(new MerkleDirectory(nodes).toBytes());
   }
 
-  /// Both folders in one. Where both have a file or a link, the upper one counts.
+  /// Merges two trees recursively, and returns the new digest. On a conflict, the entry of `upper`
+  /// wins.
   public Digest merge(Digest lower, Digest upper) {
-    SortedMap<String, Node> nodes = read(lower);
-    read(upper)
+    SortedMap<String, Node> nodes = readEntries(lower);
+    readEntries(upper)
         .forEach((name, node) ->
             nodes.put(
                 name,
-                nodes.get(name) instanceof Node.Folder(Digest first)
-                        && node instanceof Node.Folder(Digest second)
-                    ? new Node.Folder(merge(first, second))
+                nodes.get(name) instanceof Node.Folder(Digest lowerChild)
+                        && node instanceof Node.Folder(Digest upperChild)
+                    ? new Node.Folder(merge(lowerChild, upperChild))
                     : node));
     return store.put(new MerkleDirectory(nodes).toBytes());
   }
 
-  /// The paths of all regular files below a subfolder, which is empty for the top.
-  public List<String> files(Digest folder, String below) {
-    Optional<Node> start =
-        below.isEmpty() ? Optional.of(new Node.Folder(folder)) : at(folder, below);
+  /// Lists all regular files below `subpath`, relative to it. An empty `subpath` lists the whole
+  /// tree.
+  public List<String> listFiles(Digest folder, String subpath) {
+    Optional<Node> startNode =
+        subpath.isEmpty() ? Optional.of(new Node.Folder(folder)) : findNode(folder, subpath);
     List<String> paths = new ArrayList<>();
-    if (start.orElse(null) instanceof Node.Folder(Digest top)) {
-      forEachFile(top, (path, _) -> paths.add(path));
+    if (startNode.orElse(null) instanceof Node.Folder(Digest subdirectory)) {
+      forEachFile(subdirectory, (path, _) -> paths.add(path));
     }
     return paths;
   }
 
-  /// Visits all regular files in a folder and below it, each with its path.
+  /// Visits every regular file in a tree, with its relative path.
   public void forEachFile(Digest folder, BiConsumer<String, Node.File> visitor) {
-    read(folder)
+    readEntries(folder)
         .forEach((name, node) -> {
           switch (node) {
             case Node.File file -> visitor.accept(name, file);
-            case Node.Folder(Digest inner) ->
-                forEachFile(inner, (path, file) -> visitor.accept(name + "/" + path, file));
+            case Node.Folder(Digest subdirectory) ->
+                forEachFile(subdirectory, (path, file) -> visitor.accept(name + "/" + path, file));
             case Node.Link _ -> {}
           }
         });
   }
 
-  /// Lays a folder out on disk, in a new one.
+  /// Writes a tree to disk, into the new directory `target`.
   ///
-  /// Plain files are hard links into the store where the file system has them: what is made here is
-  /// to be read, never written.
-  public void write(Digest folder, Path target) throws IOException {
-    write(folder, target, store::materialize);
+  /// Files are hard-linked from the cache where possible, so they must never be modified.
+  public void materialize(Digest folder, Path target) throws IOException {
+    materialize(folder, target, store::materialize);
   }
 
-  /// Puts a file of the store at a path.
-  public interface Placer {
-    void place(Digest content, Path target, boolean executable) throws IOException;
+  /// Creates a file on disk from a cached blob.
+  public interface FileMaterializer {
+    void materialize(Digest content, Path target, boolean executable) throws IOException;
   }
 
-  /// The same, with another way to place files.
-  public void write(Digest folder, Path target, Placer files) throws IOException {
+  /// Writes a tree into the new directory `target`, using `materializer` to create each file.
+  public void materialize(Digest folder, Path target, FileMaterializer materializer) throws IOException {
     FilePermissions.createPublicFolder(target);
-    for (var node : read(folder).entrySet()) {
+    for (var node : readEntries(folder).entrySet()) {
       Path path = target.resolve(node.getKey());
       switch (node.getValue()) {
         case Node.File(Digest content, boolean executable) ->
-            files.place(content, path, executable);
-        case Node.Folder(Digest inner) -> write(inner, path, files);
-        case Node.Link(String to) -> Files.createSymbolicLink(path, Path.of(to));
+            materializer.materialize(content, path, executable);
+        case Node.Folder(Digest subdirectory) -> materialize(subdirectory, path, materializer);
+        case Node.Link(String linkTarget) -> Files.createSymbolicLink(path, Path.of(linkTarget));
       }
     }
   }
 
-  /// Whether the store has the listing of a folder, and of all folders below it.
-  public boolean hasListings(Digest folder) {
+  /// Returns true if the cache contains every directory message of a tree. File contents are not
+  /// checked.
+  public boolean hasAllDirectories(Digest folder) {
     return store.has(folder)
-        && read(folder).values().stream()
-            .allMatch(node -> !(node instanceof Node.Folder(Digest inner)) || hasListings(inner));
+        && readEntries(folder).values().stream()
+            .allMatch(node -> !(node instanceof Node.Folder(Digest subdirectory)) || hasAllDirectories(subdirectory));
   }
 
-  public SortedMap<String, Node> read(Digest folder) {
+  public SortedMap<String, Node> readEntries(Digest folder) {
     try {
-      return MerkleDirectory.read(store.read(folder)).nodes();
+      return MerkleDirectory.parse(store.read(folder)).nodes();
     } catch (IOException e) {
       throw new IllegalStateException("no folder: " + folder, e);
     }

@@ -18,47 +18,48 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Keeps unpacked folders in the store, and checks each before a run uses it.
+/// Caches extracted directories, and verifies each one before a run uses it.
 ///
-/// A build may take a broken compiler for a missing one, and leave out an extension without an
-/// error. So the check covers the names, contents, modes and links of all entries. A damaged folder
-/// is removed, and the caller unpacks it again.
+/// A build may mistake a corrupt compiler for a missing one, and silently omit an extension. The
+/// check therefore covers the names, contents, modes and symlink targets of all entries. A corrupt
+/// directory is removed, and the caller extracts it again.
 ///
-/// @param part the part of the store, such as `roots`
-public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCache digests) {
-  /// Returns a folder if it is as [#keep] left it, or if its name is the hash of its tree.
+/// @param section the subdirectory of the cache, such as `roots`
+public record VerifiedDirectoryCache(CacheStore store, String section, FileDigestCache digestCache) {
+  /// Returns a cached directory if it is unchanged since [#put], or if its tree hash equals `name`.
   public Optional<Path> find(String name) {
     Optional<Path> folder =
         find(
             name,
-            /* withFolders= */ true,
-            tree -> tree.hash().equals(name) || store.findValue(sealKey(name, tree)).isPresent());
-    digests.save();
+            /* includeDirectories= */ true,
+            treeDigest -> treeDigest.hash().equals(name) || store.findValue(integrityKey(name, treeDigest)).isPresent());
+    digestCache.save();
     return folder;
   }
 
-  /// Returns a folder if it has exactly the files and links of a tree. Empty subfolders and the
-  /// modes of subfolders do not count, so no build may see this folder itself.
-  public Optional<Path> findFiles(String name, Digest tree) {
-    return find(name, /* withFolders= */ false, tree::equals);
+  /// Returns a cached directory if its files and symlinks match `treeDigest` exactly. Empty
+  /// subdirectories and directory modes are not checked, so this directory must not be exposed to a
+  /// build directly.
+  public Optional<Path> findWithExactFiles(String name, Digest treeDigest) {
+    return find(name, /* includeDirectories= */ false, treeDigest::equals);
   }
 
-  private Optional<Path> find(String name, boolean withFolders, Predicate<Digest> isExpected) {
+  private Optional<Path> find(String name, boolean includeDirectories, Predicate<Digest> isExpected) {
     return store
-        .findFolder(part, name)
+        .findFolder(section, name)
         .filter(folder -> {
           Optional<Long> inode = inode(folder);
           try {
-            if (isExpected.test(new Scan(digests, Map.of(), withFolders).digest(folder))) {
+            if (isExpected.test(new TreeHasher(digestCache, Map.of(), includeDirectories).digest(folder))) {
               return true;
             }
           } catch (NoSuchFileException | NotDirectoryException | AccessDeniedException _) {
-            // This is damage too. Other errors, such as too many open files, say nothing of the
-            // folder.
+            // These errors also indicate corruption. Others, such as too many open files, do not.
           } catch (IOException e) {
             throw store.ioError(e);
           }
-          // Another run may have replaced the folder meanwhile, and be building in the new one.
+          // Keep the directory if another run has replaced it meanwhile, as that run may be
+          // building in it.
           if (inode.equals(inode(folder))) {
             store.removeFolder(folder);
           }
@@ -66,19 +67,21 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
         });
   }
 
-  /// Moves a new folder into the store, unless an intact one is there. Returns the one to use.
+  /// Moves a new directory into the cache, unless an intact copy is already there, and returns the
+  /// cached path.
   ///
-  /// @param contents the digests that the caller knows; other files are hashed
-  public Path keep(Path folder, String name, Map<Path, Digest> contents) throws IOException {
+  /// @param knownDigests the digests of files that need not be hashed again
+  public Path put(Path folder, String name, Map<Path, Digest> knownDigests) throws IOException {
     store.putValue(
-        sealKey(name, new Scan(digests, contents, /* withFolders= */ true).digest(folder)), "");
-    Optional<Path> existing = find(name);
-    return existing.isPresent() ? existing.get() : store.commitFolder(folder, part, name);
+        integrityKey(name, new TreeHasher(digestCache, knownDigests, /* includeDirectories= */ true).digest(folder)), "");
+    Optional<Path> cachedFolder = find(name);
+    return cachedFolder.isPresent() ? cachedFolder.get() : store.commitFolder(folder, section, name);
   }
 
-  /// The tree is part of the key, because concurrent runs may compile different bytecode.
-  private Digest sealKey(String name, Digest tree) {
-    return Digest.ofLines("folder seal 1", part, name, tree.toString());
+  /// Returns the cache key that marks `treeDigest` as valid content for `name`. A name can have
+  /// several valid trees, because concurrent runs may compile different bytecode.
+  private Digest integrityKey(String name, Digest treeDigest) {
+    return Digest.ofLines("folder seal 1", section, name, treeDigest.toString());
   }
 
   private static Optional<Long> inode(Path folder) {
@@ -86,20 +89,20 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
   }
 
   /// Computes the digest of a folder on disk, as [MerkleTreeBuilder] would.
-  private record Scan(FileDigestCache digests, Map<Path, Digest> contents, boolean withFolders) {
+  private record TreeHasher(FileDigestCache digestCache, Map<Path, Digest> knownDigests, boolean includeDirectories) {
     Digest digest(Path folder) throws IOException {
-      return digest(nodes(folder, FileStatus.of(folder)));
+      return digest(scanEntries(folder, FileStatus.of(folder)));
     }
 
     private static Digest digest(SortedMap<String, MerkleDirectory.Node> nodes) {
       return Digest.of(new MerkleDirectory(nodes).toBytes());
     }
 
-    private SortedMap<String, MerkleDirectory.Node> nodes(Path folder, FileStatus folderStatus)
+    private SortedMap<String, MerkleDirectory.Node> scanEntries(Path folder, FileStatus folderStatus)
         throws IOException {
       SortedMap<String, MerkleDirectory.Node> nodes = new TreeMap<>();
-      if (withFolders && !folderStatus.hasStandardMode()) {
-        addMode(nodes, "", folderStatus);
+      if (includeDirectories && !folderStatus.hasStandardMode()) {
+        addModeMarker(nodes, "", folderStatus);
       }
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
         for (Path entry : entries) {
@@ -108,17 +111,17 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
           if (status.isSymlink()) {
             nodes.put(name, new MerkleDirectory.Node.Link(Files.readSymbolicLink(entry).toString()));
           } else if (status.isDirectory()) {
-            SortedMap<String, MerkleDirectory.Node> children = nodes(entry, status);
-            if (withFolders || !children.isEmpty()) {
+            SortedMap<String, MerkleDirectory.Node> children = scanEntries(entry, status);
+            if (includeDirectories || !children.isEmpty()) {
               nodes.put(name, new MerkleDirectory.Node.Folder(digest(children)));
             }
           } else {
             if (status.isRegularFile()) {
               nodes.put(
-                  name, new MerkleDirectory.Node.File(content(entry, status), status.isExecutable()));
+                  name, new MerkleDirectory.Node.File(digestFile(entry, status), status.isExecutable()));
             }
             if (!status.isRegularFile() || !status.hasStandardMode()) {
-              addMode(nodes, name, status);
+              addModeMarker(nodes, name, status);
             }
           }
         }
@@ -126,17 +129,18 @@ public record VerifiedDirectoryCache(CacheStore store, String part, FileDigestCa
       return nodes;
     }
 
-    /// A [MerkleDirectory] cannot express an unusual mode, so that gets a name which no file can have.
-    private static void addMode(Map<String, MerkleDirectory.Node> nodes, String name, FileStatus status) {
+    /// Records an unusual file mode, which a [MerkleDirectory] cannot express, as an extra entry
+    /// whose name no real file can have.
+    private static void addModeMarker(Map<String, MerkleDirectory.Node> nodes, String name, FileStatus status) {
       nodes.put(name + "/mode", new MerkleDirectory.Node.Link(Integer.toOctalString(status.mode())));
     }
 
-    private Digest content(Path file, FileStatus status) throws IOException {
-      Digest content = contents.get(file);
+    private Digest digestFile(Path file, FileStatus status) throws IOException {
+      Digest content = knownDigests.get(file);
       if (content == null) {
-        return digests.digest(file, status);
+        return digestCache.digest(file, status);
       }
-      digests.put(status, content);
+      digestCache.put(status, content);
       return content;
     }
   }

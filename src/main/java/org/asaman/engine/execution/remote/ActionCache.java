@@ -26,14 +26,14 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) 
     // Every action of asaman has outputs, so a result without any is invalid.
     Optional<ActionResult> remoteResult =
         remote.get().get(action).filter(result -> !result.outputs().isEmpty());
-    remoteResult.ifPresent(result -> store.putValue(remoteResultKey(action), result.toMessage().toByteArray()));
+    remoteResult.ifPresent(result -> store.putValue(remoteResultKey(action), result.toProto().toByteArray()));
     return remoteResult;
   }
 
   public void put(Action action, ActionResult result) throws InterruptedException {
-    boolean ranLocally = !result.worker().equals(ActionResult.ELSEWHERE);
+    boolean ranLocally = !result.worker().equals(ActionResult.REMOTE_WORKER);
     Digest key = ranLocally ? action.digest() : remoteResultKey(action);
-    store.putValue(key, result.toMessage().toByteArray());
+    store.putValue(key, result.toProto().toByteArray());
     if (remote.isPresent()) {
       remote.get().put(action, result);
     }
@@ -52,6 +52,6 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) 
   }
 
   private static Optional<ActionResult> parse(byte[] bytes) {
-    return ExceptionTranslator.tryRead(() -> ActionResult.read(bytes));
+    return ExceptionTranslator.tryRead(() -> ActionResult.parse(bytes));
   }
 }

@@ -47,7 +47,7 @@ record ActionResultDownloader(CacheStore store, CasClient cas, GrpcRetrier retri
         List.copyOf(outputs.values()),
         remoteResult.getExitCode(),
         store.put(stdout.concat(stderr).toByteArray()),
-        ActionResult.ELSEWHERE,
+        ActionResult.REMOTE_WORKER,
         durationSeconds(remoteResult.getExecutionMetadata()));
   }
 
@@ -99,7 +99,7 @@ record ActionResultDownloader(CacheStore store, CasClient cas, GrpcRetrier retri
 
   private Digest parseDigest(Reapi.Digest digestProto) {
     try {
-      return DigestProtos.digest(digestProto);
+      return DigestProtos.fromProto(digestProto);
     } catch (InvalidProtocolBufferException _) {
       throw invalidResponse("a digest that is none");
     }

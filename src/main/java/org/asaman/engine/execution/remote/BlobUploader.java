@@ -75,7 +75,7 @@ final class BlobUploader {
       return;
     }
     blobs.add(UploadBlob.of(folder, store));
-    for (Node node : new MerkleTreeStore(store).read(folder).values()) {
+    for (Node node : new MerkleTreeStore(store).readEntries(folder).values()) {
       switch (node) {
         case Node.File(Digest content, boolean _) -> {
           Path path = pathsByDigest.get(content);

@@ -57,7 +57,7 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
     Set<Reapi.Digest> missingDigests = new HashSet<>();
     for (List<UploadBlob> batch : blobs.stream().gather(Gatherers.windowFixed(MAX_DIGESTS_PER_REQUEST)).toList()) {
       List<Reapi.Digest> digests =
-          batch.stream().map(blob -> DigestProtos.message(blob.digest())).toList();
+          batch.stream().map(blob -> DigestProtos.toProto(blob.digest())).toList();
       Reapi.FindMissingBlobsRequest request =
           Reapi.FindMissingBlobsRequest.newBuilder()
               .setInstanceName(connection.instance())
@@ -71,7 +71,7 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
       missingDigests.addAll(response.getMissingBlobDigestsList());
     }
     return blobs.stream()
-        .filter(blob -> missingDigests.contains(DigestProtos.message(blob.digest())))
+        .filter(blob -> missingDigests.contains(DigestProtos.toProto(blob.digest())))
         .toList();
   }
 
@@ -117,7 +117,7 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
       throw cacheReadError(e);
     }
     return Reapi.BatchUpdateBlobsRequest.Request.newBuilder()
-        .setDigest(DigestProtos.message(blob.digest()))
+        .setDigest(DigestProtos.toProto(blob.digest()))
         .setCompressor(compressed ? Reapi.Compressor.Value.ZSTD : Reapi.Compressor.Value.IDENTITY)
         .setData(data.toByteString())
         .build();
@@ -140,7 +140,7 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
 
   private void downloadBatch(List<Digest> digests) throws InterruptedException {
     Map<Reapi.Digest, Digest> pendingDigests = new HashMap<>();
-    digests.forEach(digest -> pendingDigests.put(DigestProtos.message(digest), digest));
+    digests.forEach(digest -> pendingDigests.put(DigestProtos.toProto(digest), digest));
     Reapi.BatchReadBlobsRequest.Builder request =
         Reapi.BatchReadBlobsRequest.newBuilder()
             .setInstanceName(connection.instance())

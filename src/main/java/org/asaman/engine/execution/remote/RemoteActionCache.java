@@ -79,7 +79,7 @@ public final class RemoteActionCache {
     Reapi.GetActionResultRequest request =
         Reapi.GetActionResultRequest.newBuilder()
             .setInstanceName(server.connection.instance())
-            .setActionDigest(DigestProtos.message(actionDigest))
+            .setActionDigest(DigestProtos.toProto(actionDigest))
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
             .build();
     return server.retrier.execute(
@@ -110,8 +110,8 @@ public final class RemoteActionCache {
     Reapi.UpdateActionResultRequest request =
         Reapi.UpdateActionResultRequest.newBuilder()
             .setInstanceName(server.connection.instance())
-            .setActionDigest(DigestProtos.message(actionBlob.digest()))
-            .setActionResult(result.toMessage())
+            .setActionDigest(DigestProtos.toProto(actionBlob.digest()))
+            .setActionResult(result.toProto())
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
             .build();
     try {

@@ -28,11 +28,11 @@ record RemoteExecutor(
   public ActionResult execute(Action action, ActionExecutor.Observer observer) throws InterruptedException {
     UploadBlob actionBlob = server.serializeAction(action);
     Optional<RootfsManifest> rootfsToUpload = rootfs.filter(_ -> server.needsRootfsUpload(action));
-    Duration timeout = action.timeout();
+    Duration timeout = action.remoteTimeout();
     boolean skipCacheLookup = cachePolicy == CachePolicy.REFRESH;
     for (int failures = 1; ; failures++) {
       try {
-        observer.phase("upload");
+        observer.onPhase("upload");
         server.uploader.uploadAction(action, actionBlob, rootfsToUpload);
         RemoteOperation operation =
             new RemoteOperation(
@@ -40,7 +40,7 @@ record RemoteExecutor(
         Optional<Reapi.ExecuteResponse> response = operation.run();
         if (response.isEmpty()) {
           Digest emptyLog = server.store.put(new byte[0]);
-          return new ActionResult(List.of(), TIMED_OUT, emptyLog, ActionResult.ELSEWHERE, 0);
+          return new ActionResult(List.of(), TIMED_OUT, emptyLog, ActionResult.REMOTE_WORKER, 0);
         }
         if (response.get().getResult().getExitCode() != 0
             && response.get().getCachedResult()
@@ -49,7 +49,7 @@ record RemoteExecutor(
           skipCacheLookup = true;
           continue;
         }
-        observer.phase("download");
+        observer.onPhase("download");
         ActionResult result = server.resultDownloader.download(response.get().getResult());
         actionCache.actionsCachedOnServer.add(actionBlob.digest());
         return result;

@@ -100,7 +100,7 @@ final class RemoteOperation {
         ? stub.execute(
             Reapi.ExecuteRequest.newBuilder()
                 .setInstanceName(connection.instance())
-                .setActionDigest(DigestProtos.message(actionDigest))
+                .setActionDigest(DigestProtos.toProto(actionDigest))
                 .setSkipCacheLookup(skipCacheLookup)
                 .build())
         : stub.waitExecution(Reapi.WaitExecutionRequest.newBuilder().setName(operationName).build());
@@ -160,11 +160,11 @@ final class RemoteOperation {
     String newPhase =
         switch (stage) {
           case CACHE_CHECK, QUEUED -> "queue";
-          default -> ActionExecutor.RUNS;
+          default -> ActionExecutor.BUILD_PHASE;
         };
     if (!newPhase.equals(phase)) {
       phase = newPhase;
-      observer.phase(newPhase);
+      observer.onPhase(newPhase);
     }
   }
 

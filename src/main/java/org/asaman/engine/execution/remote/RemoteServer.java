@@ -10,7 +10,7 @@ import org.asaman.engine.host.cache.CacheStore;
 /// that tracks which blobs it has.
 final class RemoteServer {
   /// The platform property that selects a container image on servers that do not support
-  /// [ExecutionProperties#ROOT].
+  /// [ExecutionProperties#ROOTFS_DIGEST].
   private static final String CONTAINER_IMAGE_PROPERTY = "container-image";
 
   final GrpcConnection connection;
@@ -38,9 +38,9 @@ final class RemoteServer {
 
   private SortedMap<String, String> platformProperties(Action action) {
     SortedMap<String, String> userProperties = connection.options.platformProperties();
-    SortedMap<String, String> properties = new TreeMap<>(action.conditions().properties());
+    SortedMap<String, String> properties = new TreeMap<>(action.executionProperties().overrides());
     if (userProperties.containsKey(CONTAINER_IMAGE_PROPERTY)) {
-      properties.remove(ExecutionProperties.ROOT);
+      properties.remove(ExecutionProperties.ROOTFS_DIGEST);
     }
     properties.putAll(userProperties);
     return properties;
@@ -49,6 +49,6 @@ final class RemoteServer {
   /// Returns true if the action has a rootfs and the user has not replaced it with a container
   /// image.
   boolean needsRootfsUpload(Action action) {
-    return platformProperties(action).containsKey(ExecutionProperties.ROOT);
+    return platformProperties(action).containsKey(ExecutionProperties.ROOTFS_DIGEST);
   }
 }

@@ -71,10 +71,10 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
               + " have a network: what a build loads from it is in no record");
     }
     Map<List<String>, String> outputsByCommand = new LinkedHashMap<>();
-    for (int i = 0; i < SystemToolchain.QUESTIONS.size(); i++) {
-      outputsByCommand.put(SystemToolchain.QUESTIONS.get(i), report.path("answers").path(i).asString(""));
+    for (int i = 0; i < SystemToolchain.PROBE_COMMANDS.size(); i++) {
+      outputsByCommand.put(SystemToolchain.PROBE_COMMANDS.get(i), report.path("answers").path(i).asString(""));
     }
-    return requirements.rootfs().isPresent() ? SystemToolchain.NONE : SystemToolchain.told(outputsByCommand);
+    return requirements.rootfs().isPresent() ? SystemToolchain.NONE : SystemToolchain.fromProbeOutputs(outputsByCommand);
   }
 
   /// Returns the SHA-256 of each file to compare, by path: the required files and an evenly spaced
@@ -96,13 +96,13 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
   private Action createProbeAction(WorkerRequirements requirements, SortedMap<String, String> hashesByPath) {
     Map<String, Object> request = new TreeMap<>();
     request.put("files", hashesByPath.keySet());
-    request.put("questions", requirements.rootfs().isPresent() ? List.of() : SystemToolchain.QUESTIONS);
+    request.put("questions", requirements.rootfs().isPresent() ? List.of() : SystemToolchain.PROBE_COMMANDS);
     String script = Resource.text("engine/remote/look.py");
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
-    inputRoot.file(WORK_FOLDER + "/look.py", server.store.putText(script));
+    inputRoot.addFile(WORK_FOLDER + "/look.py", server.store.putText(script));
     // Start Python through a symlink, as a build environment does.
-    inputRoot.symlink(WORK_FOLDER + "/python", requirements.interpreter());
-    inputRoot.file(WORK_FOLDER + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));
+    inputRoot.addSymlink(WORK_FOLDER + "/python", requirements.interpreter());
+    inputRoot.addFile(WORK_FOLDER + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));
     ActionCommand command =
         new ActionCommand(
             List.of("/" + WORK_FOLDER + "/python", "-I", "look.py"),
@@ -117,15 +117,15 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
         "",
         requirements
             .rootfs()
-            .map(rootfs -> ExecutionProperties.USUAL.with(ExecutionProperties.ROOT, rootfs.digest().toString()))
-            .orElse(ExecutionProperties.USUAL),
+            .map(rootfs -> ExecutionProperties.DEFAULT.with(ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString()))
+            .orElse(ExecutionProperties.DEFAULT),
         TIMEOUT);
   }
 
   private JsonNode readReport(ActionResult result) {
     try {
       return result
-          .output(OUTPUT_FOLDER + "/answer.json")
+          .findOutput(OUTPUT_FOLDER + "/answer.json")
           .filter(file -> file.digest().size() <= MAX_REPORT_BYTES)
           .map(file -> JSON.readTree(server.store.read(file.digest())))
           .orElseThrow(this::invalidReportError);

@@ -45,12 +45,12 @@ record RootfsManifest(RootfsDirectory rootfs, SortedMap<String, Digest> files, M
   private void add(Path file, MerkleTreeBuilder tree) throws IOException {
     String path = rootfs.folder().relativize(file).toString();
     if (Files.isSymbolicLink(file)) {
-      tree.symlink(path, Files.readSymbolicLink(file).toString());
+      tree.addSymlink(path, Files.readSymbolicLink(file).toString());
     } else if (Files.isDirectory(file)) {
-      tree.directory(path);
+      tree.addDirectory(path);
     } else {
       Digest digest = Digest.ofFile(file);
-      tree.file(path, digest, Files.isExecutable(file));
+      tree.addFile(path, digest, Files.isExecutable(file));
       files.put(path, digest);
       pathsByDigest.put(digest, file);
     }

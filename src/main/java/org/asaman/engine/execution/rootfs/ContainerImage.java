@@ -63,7 +63,7 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
     BlobSource blobSource = (sha256, _) -> findVerifiedBlob(imageRoot, sha256);
     Path manifest = folder.resolve("manifest.json");
     if (!isRegularFile(manifest)) {
-      return fromManifest(readJson(imageRoot.at("index.json")), blobSource);
+      return fromManifest(readJson(imageRoot.resolve("index.json")), blobSource);
     }
     JsonNode json = readJson(manifest);
     if (!json.isArray()) {
@@ -77,10 +77,10 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
         image.path("Layers").valueStream().map(layer -> layer.asString("")).toList();
     List<String> layerHashes = new ArrayList<>();
     for (String layer : layers) {
-      layerHashes.add(hashBlob(imageRoot.at(layer)));
+      layerHashes.add(hashBlob(imageRoot.resolve(layer)));
     }
-    Path configuration = imageRoot.at(image.path("Config").asString(""));
-    return create(configuration, layerHashes, layers, (layer, _) -> imageRoot.at(layer));
+    Path configuration = imageRoot.resolve(image.path("Config").asString(""));
+    return create(configuration, layerHashes, layers, (layer, _) -> imageRoot.resolve(layer));
   }
 
   private static ContainerImage create(
@@ -101,8 +101,8 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
   }
 
   private static Path findVerifiedBlob(RootfsDirectory imageRoot, String sha256) throws IOException {
-    Path blob = imageRoot.at("blobs/sha256/" + sha256);
-    Path file = isRegularFile(blob) ? blob : imageRoot.at(sha256);
+    Path blob = imageRoot.resolve("blobs/sha256/" + sha256);
+    Path file = isRegularFile(blob) ? blob : imageRoot.resolve(sha256);
     if (!hashBlob(file).equals(sha256)) {
       throw new IOException("its part sha256:" + sha256 + " is damaged");
     }
@@ -176,7 +176,7 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
   }
 
   /// Extracts the layers in order into an empty folder, as container engines do, and writes the
-  /// image's environment variables to [RootfsDirectory#VARIABLES].
+  /// image's environment variables to [RootfsDirectory#ENVIRONMENT_FILE].
   void unpack(Path folder) throws IOException {
     ArchiveLimits remainingLimits = RootfsArchiveReader.LIMITS;
     for (String layer : layers) {
@@ -187,7 +187,7 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
     if (!environment.isEmpty()) {
       byte[] text = (String.join("\n", environment) + "\n").getBytes(StandardCharsets.UTF_8);
       new ImageLayerExtractor(folder)
-          .file(RootfsDirectory.VARIABLES, /* executable= */ false, new ByteArrayInputStream(text));
+          .file(RootfsDirectory.ENVIRONMENT_FILE, /* executable= */ false, new ByteArrayInputStream(text));
     }
   }
 }

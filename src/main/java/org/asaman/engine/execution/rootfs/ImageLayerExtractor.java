@@ -43,7 +43,7 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   /// Resolves an entry's parent folders within the rootfs, since a lower layer may have made them
   /// symlinks. For example, `lib/a` becomes `usr/lib/a` if `lib` links to `usr/lib`.
   private String resolveParentSymlinks(String path) {
-    Path parent = rootfs.at(parentOf(path));
+    Path parent = rootfs.resolve(parentOf(path));
     return rootfs.folder().relativize(parent.resolve(fileName(path))).toString();
   }
 
@@ -78,7 +78,7 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   public void file(String path, boolean executable, InputStream content) throws IOException {
     String name = fileName(path);
     if (!name.startsWith(WHITEOUT_PREFIX)) {
-      try (OutputStream out = extractor.newFile(prepareDestination(path, /* directory= */ false), executable)) {
+      try (OutputStream out = extractor.createFile(prepareDestination(path, /* directory= */ false), executable)) {
         bytesWritten += content.transferTo(out);
       }
       return;

@@ -159,7 +159,7 @@ public record RootfsCache(CacheStore store) {
       Digest digest = tree.digest();
       FileTimeNormalizer.normalizeTree(stagingFolder);
       return new RootfsDirectory(
-          directoryCache(digest).keep(stagingFolder, digest.hash(), tree.fileDigests(stagingFolder)), digest);
+          directoryCache(digest).put(stagingFolder, digest.hash(), tree.fileDigests(stagingFolder)), digest);
     } finally {
       store.discard(stagingFolder);
     }

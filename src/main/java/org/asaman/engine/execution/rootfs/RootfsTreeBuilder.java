@@ -38,7 +38,7 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
   /// Returns true unless the path is inside an excluded top-level folder such as `proc` or `tmp`.
   static boolean isIncluded(String path) {
     int slash = path.indexOf('/');
-    return slash < 0 || !RootfsDirectory.NOT_SHOWN.contains(path.substring(0, slash));
+    return slash < 0 || !RootfsDirectory.EXCLUDED_DIRECTORIES.contains(path.substring(0, slash));
   }
 
   /// Returns the digest of each regular file, keyed by its path resolved against `folder`.
@@ -56,7 +56,7 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
   @Override
   public void directory(String path) {
     if (isIncluded(path)) {
-      tree.directory(path);
+      tree.addDirectory(path);
       extractor.ifPresent(writer -> writer.directory(path));
     }
   }
@@ -67,20 +67,20 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
       return;
     }
     try (OutputStream out =
-        extractor.isPresent() ? extractor.get().newFile(path, executable) : OutputStream.nullOutputStream()) {
+        extractor.isPresent() ? extractor.get().createFile(path, executable) : OutputStream.nullOutputStream()) {
       addFile(path, new Node.File(Digest.copy(content, out), executable));
     }
   }
 
   private void addFile(String path, Node.File file) {
     files.put(path, file);
-    tree.file(path, file.content(), file.executable());
+    tree.addFile(path, file.content(), file.executable());
   }
 
   @Override
   public void symlink(String path, String target) {
     if (isIncluded(path)) {
-      tree.symlink(path, target);
+      tree.addSymlink(path, target);
       extractor.ifPresent(writer -> writer.symlink(path, target));
     }
   }

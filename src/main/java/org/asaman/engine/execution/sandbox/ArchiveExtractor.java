@@ -12,7 +12,7 @@ import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.archive.ArchiveMemberSink;
 
-/// Writes the members of an archive to an empty folder, for everyone to read.
+/// Extracts archive members into an empty directory, and makes them world-readable.
 public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMemberSink {
 
   @Override
@@ -22,13 +22,13 @@ public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMembe
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    // Unwrapped, Java would copy files with a call that Wine lacks.
-    try (OutputStream out = new BufferedOutputStream(newFile(path, executable))) {
+    // Without the buffering wrapper, Java would copy files with a system call that Wine lacks.
+    try (OutputStream out = new BufferedOutputStream(createFile(path, executable))) {
       long _ = content.transferTo(out);
     }
   }
 
-  public OutputStream newFile(String path, boolean executable) throws IOException {
+  public OutputStream createFile(String path, boolean executable) throws IOException {
     Path file = folder.prepareFile(path);
     OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
     FilePermissions.set(file, executable ? "rwxr-xr-x" : "rw-r--r--");
@@ -41,7 +41,7 @@ public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMembe
   }
 
   @Override
-  public void hardLink(String path, String existing) {
-    Uncheck.run(() -> Files.createLink(folder.prepareFile(path), folder.path().resolve(existing)));
+  public void hardLink(String path, String existingPath) {
+    Uncheck.run(() -> Files.createLink(folder.prepareFile(path), folder.path().resolve(existingPath)));
   }
 }

@@ -5,56 +5,57 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 
-/// The sandbox made by bubblewrap.
+/// A sandbox that uses bubblewrap (`bwrap`).
 ///
-/// Started with `--as-pid-1`, bubblewrap ends only when the kernel has ended everything inside.
-record BubblewrapSandbox(Path program, SandboxLimits limits, ProcMount proc) implements Sandbox {
+/// With `--as-pid-1`, bubblewrap exits only after the kernel has killed every process in the
+/// sandbox.
+record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcMount procMount) implements Sandbox {
 
   @Override
-  public String form() {
-    return proc == ProcMount.HOST ? "bwrap, host /proc" : "bwrap";
+  public String name() {
+    return procMount == ProcMount.HOST ? "bwrap, host /proc" : "bwrap";
   }
 
   @Override
   public List<String> commandLine(
-      HostMounts system, SandboxSpec box, Path scratch, UnaryOperator<Path> reached) {
-    String uid = "" + box.conditions().uid();
-    List<String> line =
-        new ArrayList<>(List.of(program.toString(), "--die-with-parent", "--new-session"));
-    line.addAll(List.of("--unshare-user", "--uid", uid, "--gid", uid));
-    line.addAll(List.of("--unshare-pid", "--as-pid-1", "--unshare-ipc", "--unshare-uts"));
-    line.add("--unshare-cgroup-try");
-    if (!box.conditions().network()) {
-      line.add("--unshare-net");
+      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+    String uid = "" + spec.properties().uid();
+    List<String> command =
+        new ArrayList<>(List.of(executable.toString(), "--die-with-parent", "--new-session"));
+    command.addAll(List.of("--unshare-user", "--uid", uid, "--gid", uid));
+    command.addAll(List.of("--unshare-pid", "--as-pid-1", "--unshare-ipc", "--unshare-uts"));
+    command.add("--unshare-cgroup-try");
+    if (!spec.properties().hasNetwork()) {
+      command.add("--unshare-net");
     }
-    line.addAll(List.of("--seccomp", "" + UnprivilegedSandbox.FILTER));
-    line.addAll(List.of("--hostname", box.conditions().hostName()));
-    line.addAll(List.of("--clearenv", "--setenv", "PATH", TRUSTED_PATH));
-    line.addAll(List.of("--dev", "/dev", "--remount-ro", "/dev"));
-    line.addAll(List.of("--perms", "1777", "--size", "" + limits.sharedMemory()));
-    line.addAll(List.of("--tmpfs", "/dev/shm", "--perms", "1777"));
-    line.addAll(List.of("--size", "" + limits.files(), "--tmpfs", "/tmp"));
-    system.parents().forEach(parent -> line.addAll(List.of("--dir", parent)));
-    system.binds().forEach(bind -> line.addAll(bind(bind, reached)));
-    system.symlinks().forEach((link, target) -> line.addAll(List.of("--symlink", target, link)));
-    line.addAll(
-        proc == ProcMount.HOST
+    command.addAll(List.of("--seccomp", "" + SandboxLauncher.SECCOMP_FD));
+    command.addAll(List.of("--hostname", spec.properties().hostName()));
+    command.addAll(List.of("--clearenv", "--setenv", "PATH", TRUSTED_PATH));
+    command.addAll(List.of("--dev", "/dev", "--remount-ro", "/dev"));
+    command.addAll(List.of("--perms", "1777", "--size", "" + limits.sharedMemoryBytes()));
+    command.addAll(List.of("--tmpfs", "/dev/shm", "--perms", "1777"));
+    command.addAll(List.of("--size", "" + limits.totalFileBytes(), "--tmpfs", "/tmp"));
+    hostMounts.parentDirectories().forEach(parent -> command.addAll(List.of("--dir", parent)));
+    hostMounts.binds().forEach(bind -> command.addAll(bindArguments(bind, toAccessiblePath)));
+    hostMounts.symlinks().forEach((link, target) -> command.addAll(List.of("--symlink", target, link)));
+    command.addAll(
+        procMount == ProcMount.HOST
             ? List.of("--ro-bind", "/proc", "/proc")
             : List.of("--proc", "/proc"));
-    if (Files.exists(KEYS)) {
-      line.addAll(List.of("--ro-bind", "/dev/null", KEYS.toString()));
+    if (Files.exists(PROC_KEYS)) {
+      command.addAll(List.of("--ro-bind", "/dev/null", PROC_KEYS.toString()));
     }
-    line.addAll(List.of("--remount-ro", "/proc"));
-    line.addAll(List.of("--perms", "0777", "--dir", box.workingDirectory()));
-    box.binds().forEach(bind -> line.addAll(bind(bind, reached)));
-    line.addAll(List.of("--chdir", box.workingDirectory(), "--remount-ro", "/", "--"));
-    line.addAll(box.words(limits));
-    return line;
+    command.addAll(List.of("--remount-ro", "/proc"));
+    command.addAll(List.of("--perms", "0777", "--dir", spec.workingDirectory()));
+    spec.inputBinds().forEach(bind -> command.addAll(bindArguments(bind, toAccessiblePath)));
+    command.addAll(List.of("--chdir", spec.workingDirectory(), "--remount-ro", "/", "--"));
+    command.addAll(spec.innerCommand(limits));
+    return command;
   }
 
-  private static List<String> bind(Bind bind, UnaryOperator<Path> reached) {
-    return List.of("--ro-bind", reached.apply(bind.source()).toString(), bind.target());
+  private static List<String> bindArguments(BindMount bind, UnaryOperator<Path> toAccessiblePath) {
+    return List.of("--ro-bind", toAccessiblePath.apply(bind.source()).toString(), bind.target());
   }
 }

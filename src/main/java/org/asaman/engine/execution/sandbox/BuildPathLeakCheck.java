@@ -14,43 +14,47 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Refuses a wheel that depends on the random folder of its build: other machines build another. A
-/// search for the name would miss its hash, as in a build ID.
+/// Rejects a wheel that depends on the path of a random build directory, because other machines
+/// could not reproduce it.
+///
+/// The check compares two builds from different directories. Searching the wheel for the path would
+/// miss a hash of the path, such as a build ID.
 final class BuildPathLeakCheck {
   private BuildPathLeakCheck() {}
 
   static boolean hasWheel(ActionResult result) {
-    return wheel(result).isPresent();
+    return findWheel(result).isPresent();
   }
 
-  /// The order and the times of the files do not count, as the canonical form drops them.
-  static void requireSameWheel(ActionResult one, ActionResult other, CacheStore store)
+  /// Throws if the wheels of two builds differ in content. File order and timestamps are ignored,
+  /// because canonicalization removes them.
+  static void requireSameWheel(ActionResult firstBuild, ActionResult secondBuild, CacheStore store)
       throws IOException {
-    if (!hasWheel(other)) {
+    if (!hasWheel(secondBuild)) {
       return;
     }
-    OutputFile wheel = wheel(one).orElseThrow();
-    Map<String, Long> first = checksums(wheel, store);
-    Map<String, Long> second = checksums(wheel(other).orElseThrow(), store);
-    Optional<String> changed =
-        Stream.concat(first.keySet().stream(), second.keySet().stream())
+    OutputFile wheel = findWheel(firstBuild).orElseThrow();
+    Map<String, Long> firstChecksums = readChecksums(wheel, store);
+    Map<String, Long> secondChecksums = readChecksums(findWheel(secondBuild).orElseThrow(), store);
+    Optional<String> changedFile =
+        Stream.concat(firstChecksums.keySet().stream(), secondChecksums.keySet().stream())
             .filter(name -> !name.endsWith(".dist-info/RECORD"))
-            .filter(name -> !Objects.equals(first.get(name), second.get(name)))
+            .filter(name -> !Objects.equals(firstChecksums.get(name), secondChecksums.get(name)))
             .findFirst();
-    if (changed.isPresent()) {
+    if (changedFile.isPresent()) {
       throw new AsamanException(
           new Problem.BadWheel(
               wheel.path().substring(wheel.path().indexOf('/') + 1),
-              changed.get(),
+              changedFile.get(),
               "changes with the folder of its build, and another user has the usual one, /tmp/pip-wheel-build; try again when that is gone"));
     }
   }
 
-  private static Optional<OutputFile> wheel(ActionResult result) {
+  private static Optional<OutputFile> findWheel(ActionResult result) {
     return result.outputs().stream().filter(file -> file.path().endsWith(".whl")).findFirst();
   }
 
-  private static Map<String, Long> checksums(OutputFile wheel, CacheStore store) throws IOException {
+  private static Map<String, Long> readChecksums(OutputFile wheel, CacheStore store) throws IOException {
     try (ZipArchive archive = ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
       Map<String, Long> checksums = new TreeMap<>();
       archive.members().forEach(member -> checksums.put(member.name(), member.crc()));

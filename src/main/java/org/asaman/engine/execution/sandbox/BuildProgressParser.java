@@ -6,67 +6,67 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds the steps of Ninja, Cargo, CMake, make and setuptools in a log. A build writes its own
-/// log, so this takes only numbers from it.
+/// Parses the progress output of Ninja, Cargo, CMake, make and setuptools from a build log. The log
+/// is untrusted, so only numbers are extracted.
 final class BuildProgressParser {
-  /// A line is searched only this far.
-  private static final int START = 120;
+  /// Longer log lines are truncated before they are matched.
+  private static final int MAX_LINE_LENGTH = 120;
 
-  private static final int SHORTEST = "[1%] ".length();
-  private static final int PERCENT = 100;
-  private static final Pattern COUNT =
+  private static final int MIN_LINE_LENGTH = "[1%] ".length();
+  private static final int PERCENT_TOTAL = 100;
+  private static final Pattern STEP_COUNT_PATTERN =
       Pattern.compile(
           "\\[ *+(\\d{1,7})/(\\d{1,7})] .*| *+Building \\[[ =>]*+] (\\d{1,7})/(\\d{1,7})\\b.*",
           Pattern.DOTALL);
-  private static final Pattern SHARE = Pattern.compile("\\[ *+(\\d{1,3})%] .*", Pattern.DOTALL);
-  private static final Pattern COMPILATION =
+  private static final Pattern PERCENTAGE_PATTERN = Pattern.compile("\\[ *+(\\d{1,3})%] .*", Pattern.DOTALL);
+  private static final Pattern COMPILATION_PATTERN =
       Pattern.compile(
           " ++(Compiling [\\w-]++ v\\d|(CC|CXX|FC) ).*|(libtool: compile: ++)?(\\S*[/-])?(cc|gcc|clang|(c|g|clang)\\+\\+|gfortran) .*",
           Pattern.DOTALL);
-  private static final Pattern COLOUR = Pattern.compile("\\e\\[[\\d;]*+[mK]");
+  private static final Pattern ANSI_ESCAPE_PATTERN = Pattern.compile("\\e\\[[\\d;]*+[mK]");
 
   private final StringBuilder line = new StringBuilder();
-  private int compilations;
-  private volatile Optional<BuildStepCount> latest = Optional.empty();
+  private int compilationCount;
+  private volatile Optional<BuildStepCount> progress = Optional.empty();
 
-  void read(byte[] bytes, int length) {
+  void feed(byte[] bytes, int length) {
     for (int i = 0; i < length; i++) {
       if (bytes[i] == '\n' || bytes[i] == '\r') {
-        if (line.length() >= SHORTEST) {
-          readLine(COLOUR.matcher(line).replaceAll(""));
+        if (line.length() >= MIN_LINE_LENGTH) {
+          parseLine(ANSI_ESCAPE_PATTERN.matcher(line).replaceAll(""));
         }
         line.setLength(0);
-      } else if (line.length() < START) {
+      } else if (line.length() < MAX_LINE_LENGTH) {
         line.append((char) (bytes[i] & 0xff));
       }
     }
   }
 
-  Optional<BuildStepCount> latest() {
-    return latest;
+  Optional<BuildStepCount> progress() {
+    return progress;
   }
 
-  private void readLine(String text) {
-    Matcher count = COUNT.matcher(text);
-    Matcher share = SHARE.matcher(text);
-    if (count.matches()) {
-      int first = count.group(1) == null ? 3 : 1;
-      keep(Integer.parseInt(count.group(first)), Integer.parseInt(count.group(first + 1)));
-    } else if (share.matches()) {
-      keep(Integer.parseInt(share.group(1)), PERCENT);
-    } else if (!hasStepsLeft() && COMPILATION.matcher(text).matches()) {
-      // Plain make and setuptools print each compilation, but no total. So may Cargo.
-      latest = Optional.of(new BuildStepCount(++compilations, OptionalInt.empty()));
+  private void parseLine(String text) {
+    Matcher stepCount = STEP_COUNT_PATTERN.matcher(text);
+    Matcher percentage = PERCENTAGE_PATTERN.matcher(text);
+    if (stepCount.matches()) {
+      int doneGroup = stepCount.group(1) == null ? 3 : 1;
+      updateProgress(Integer.parseInt(stepCount.group(doneGroup)), Integer.parseInt(stepCount.group(doneGroup + 1)));
+    } else if (percentage.matches()) {
+      updateProgress(Integer.parseInt(percentage.group(1)), PERCENT_TOTAL);
+    } else if (!hasStepsLeft() && COMPILATION_PATTERN.matcher(text).matches()) {
+      // Plain make, setuptools and sometimes Cargo print each compilation but no total.
+      progress = Optional.of(new BuildStepCount(++compilationCount, OptionalInt.empty()));
     }
   }
 
   private boolean hasStepsLeft() {
-    return latest.filter(step -> step.done() < step.total().orElse(0)).isPresent();
+    return progress.filter(step -> step.done() < step.total().orElse(0)).isPresent();
   }
 
-  private void keep(int done, int total) {
+  private void updateProgress(int done, int total) {
     if (done <= total && total > 0) {
-      latest = Optional.of(new BuildStepCount(done, OptionalInt.of(total)));
+      progress = Optional.of(new BuildStepCount(done, OptionalInt.of(total)));
     }
   }
 }

@@ -8,20 +8,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.files.WindowsFileRetry;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
-/// The Landlock sandbox around a root of pinned packages. It copies what others would mount into a
-/// folder, which `emulated_root.py` shows as the root. Only `/usr` is linked.
+/// A Landlock sandbox that emulates a root file system made of pinned packages.
+///
+/// Landlock cannot mount, so the files to mount are copied into a directory, which
+/// `emulated_root.py` presents to the build as `/`. Only `/usr` is symlinked instead of copied.
 record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
-  private static final String SYSTEM = "/usr";
+  private static final String USR_DIRECTORY = "/usr";
 
   @Override
-  public String form() {
-    return landlock.form();
+  public String name() {
+    return landlock.name();
   }
 
   @Override
@@ -36,55 +38,55 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
 
   @Override
   public List<String> commandLine(
-      HostMounts system, SandboxSpec box, Path scratch, UnaryOperator<Path> reached) {
+      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     try {
       Path folder = FilePermissions.createPublicFolder(scratch.resolve("files")).toRealPath();
       FilePermissions.set(FilePermissions.createPublicFolder(folder.resolve("programs")), "rwxrwxrwx");
-      Path root = FilePermissions.createPublicFolder(folder.resolve("root"));
-      Path work = at(root, box.workingDirectory());
-      for (Path writable : List.of(root.resolve("tmp"), work)) {
-        FilePermissions.set(folders(writable), "rwxrwxrwx");
+      Path rootfs = FilePermissions.createPublicFolder(folder.resolve("root"));
+      Path workingDirectory = resolveInRootfs(rootfs, spec.workingDirectory());
+      for (Path writableDirectory : List.of(rootfs.resolve("tmp"), workingDirectory)) {
+        FilePermissions.set(createDirectories(writableDirectory), "rwxrwxrwx");
       }
-      for (Bind bind : Stream.concat(system.binds().stream(), box.binds().stream()).toList()) {
-        place(bind, root);
+      for (BindMount bind : Stream.concat(hostMounts.binds().stream(), spec.inputBinds().stream()).toList()) {
+        emulateBindMount(bind, rootfs);
       }
-      for (var link : system.symlinks().entrySet()) {
-        Files.createSymbolicLink(at(root, link.getKey()), Path.of(link.getValue()));
+      for (var link : hostMounts.symlinks().entrySet()) {
+        Files.createSymbolicLink(resolveInRootfs(rootfs, link.getKey()), Path.of(link.getValue()));
       }
-      LandlockSandbox.addStandIns(work);
+      LandlockSandbox.installPythonShims(workingDirectory);
       return landlock.commandLine(
-          new LandlockSandbox.Order(
-              box.words(),
+          new LandlockSandbox.SupervisorRequest(
+              spec.innerCommand(),
               Map.of("PATH", TRUSTED_PATH),
               folder,
-              List.of(at(root, SYSTEM).toRealPath().toString(), folder.toString()),
+              List.of(resolveInRootfs(rootfs, USR_DIRECTORY).toRealPath().toString(), folder.toString()),
               Map.of(
                   "start_in_root",
-                  List.of(box.workingDirectory()),
+                  List.of(spec.workingDirectory()),
                   "user_in_root",
-                  List.of(box.conditions().uid()))),
-          box.conditions(),
+                  List.of(spec.properties().uid()))),
+          spec.properties(),
           scratch);
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "cannot be written", e, "");
     }
   }
 
-  private static void place(Bind bind, Path root) throws IOException {
+  private static void emulateBindMount(BindMount bind, Path rootfs) throws IOException {
     Path source = bind.source().toRealPath();
-    Path target = at(root, bind.target());
-    if (bind.target().equals(SYSTEM)) {
+    Path target = resolveInRootfs(rootfs, bind.target());
+    if (bind.target().equals(USR_DIRECTORY)) {
       Files.createSymbolicLink(target, source);
       return;
     }
-    folders(Objects.requireNonNull(target.getParent()));
+    createDirectories(Objects.requireNonNull(target.getParent()));
     for (Path file : FolderListing.walk(source)) {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isSymbolicLink(file)) {
-        String to = RootfsDirectory.target(file);
-        Files.createSymbolicLink(copy, to.startsWith("/") ? at(root, to) : Path.of(to));
+        String linkTarget = RootfsDirectory.readSymlink(file);
+        Files.createSymbolicLink(copy, linkTarget.startsWith("/") ? resolveInRootfs(rootfs, linkTarget) : Path.of(linkTarget));
       } else if (Files.isDirectory(file)) {
-        folders(copy);
+        createDirectories(copy);
       } else {
         Files.deleteIfExists(copy);
         WindowsFileRetry.copy(file, copy);
@@ -92,16 +94,17 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
     }
   }
 
-  /// Makes a folder with those above it. Nothing is written through a link of a build tool.
-  private static Path folders(Path folder) throws IOException {
+  /// Creates a directory and its parents. Never writes through a symlink, which a build tool could
+  /// have supplied.
+  private static Path createDirectories(Path folder) throws IOException {
     if (Files.exists(folder) && folder.toRealPath().equals(folder)) {
       return folder;
     }
-    folders(Objects.requireNonNull(folder.getParent()));
+    createDirectories(Objects.requireNonNull(folder.getParent()));
     return FilePermissions.createPublicFolder(folder);
   }
 
-  private static Path at(Path root, String path) {
-    return Path.of(root + path);
+  private static Path resolveInRootfs(Path rootfs, String path) {
+    return Path.of(rootfs + path);
   }
 }

@@ -45,126 +45,137 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FolderListing;
 
-/// The fixed build path on the host itself, for a build without mounts: private, under a lock, gone
-/// afterwards. `leftovers.py` removes those of killed runs.
+/// A working directory on the host, for builds that run without mounts. The directory is private to
+/// the user, locked while in use, and deleted on close. `leftovers.py` removes directories left by
+/// killed runs.
 ///
-/// On Windows it lies in the user's own temporary folder: anyone may write to `C:\tmp`.
-record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel lock)
+/// On Windows the directory is in the user's temporary directory, because anyone can write to
+/// `C:\tmp`.
+///
+/// @param actionPath the absolute working directory that the action specifies
+/// @param folder the directory that is actually used
+record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, FileChannel lock)
     implements AutoCloseable {
-  /// Root's builds run as other users, who must get through to their own folders.
-  private static final String PASSABLE = "rwx--x--x";
+  /// Other users may traverse the parent directory, because builds started by root run as another
+  /// user.
+  private static final String PARENT_PERMISSIONS = "rwx--x--x";
 
-  /// The folder of all ordinary builds.
-  private static final String BUILDS = "/tmp/pip-wheel-build/";
+  /// The parent directory of all regular builds.
+  private static final String FIXED_PATH_PREFIX = "/tmp/pip-wheel-build/";
 
-  /// How the folders with a random name begin.
-  private static final String RANDOM = "/tmp/asaman-box-";
+  private static final String RANDOM_PATH_PREFIX = "/tmp/asaman-box-";
 
-  private static final String MOUNT = "mount it writable, with the option exec";
+  private static final String MOUNT_HINT = "mount it writable, with the option exec";
 
-  /// File locks hold between processes; builds of this one wait for each other here.
-  private static final ConcurrentHashMap<Path, Semaphore> TURNS = new ConcurrentHashMap<>();
+  /// One semaphore per build directory. File locks only exclude other processes, so builds in this
+  /// process wait for each other here.
+  private static final ConcurrentHashMap<Path, Semaphore> SEMAPHORES = new ConcurrentHashMap<>();
 
-  /// Waits for the lock of a working directory, then makes it.
+  /// Waits for the lock on a working directory, then creates the directory.
   ///
-  /// @param place its absolute path, as the action names it
-  static HostBuildDirectory enter(String place) throws IOException, InterruptedException {
+  /// @param actionPath the absolute working directory that the action specifies
+  static HostBuildDirectory acquire(String actionPath) throws IOException, InterruptedException {
     Path folder =
         OperatingSystem.isWindows()
             ? Path.of(System.getProperty("java.io.tmpdir"))
                 .toRealPath()
-                .resolve(place.replaceFirst("^/(tmp/)?", ""))
-            : Path.of(place);
-    return enter(place, folder);
+                .resolve(actionPath.replaceFirst("^/(tmp/)?", ""))
+            : Path.of(actionPath);
+    return acquire(actionPath, folder);
   }
 
-  /// The same where another user cannot get in the way: the build then runs in a folder with a
-  /// random name.
-  static HostBuildDirectory enterAnywhere(String place) throws IOException, InterruptedException {
+  /// Like [#acquire], but falls back to a random directory so that another user cannot block the
+  /// build. A path outside [#FIXED_PATH_PREFIX] always gets a random directory.
+  static HostBuildDirectory acquireWithFallback(String actionPath) throws IOException, InterruptedException {
     try {
-      return place.startsWith(BUILDS) ? enter(place) : enterPrivate(place);
+      return actionPath.startsWith(FIXED_PATH_PREFIX) ? acquire(actionPath) : acquireRandom(actionPath);
     } catch (AsamanException | IOException _) {
-      return enterPrivate(place);
+      return acquireRandom(actionPath);
     }
   }
 
-  static HostBuildDirectory enterPrivate(String place) throws IOException, InterruptedException {
-    String name = RANDOM + UUID.randomUUID().toString().substring(0, 8);
-    return enter(place, Path.of(name).resolve(Path.of(place).getFileName()));
+  static HostBuildDirectory acquireRandom(String actionPath) throws IOException, InterruptedException {
+    String randomParent = RANDOM_PATH_PREFIX + UUID.randomUUID().toString().substring(0, 8);
+    return acquire(actionPath, Path.of(randomParent).resolve(Path.of(actionPath).getFileName()));
   }
 
-  /// Whether a random folder stands in for the one in which everybody else builds.
-  boolean standsIn() {
-    return place.startsWith(BUILDS) && !folder.startsWith(BUILDS);
+  /// Returns true if a random directory replaces the fixed build path that other machines use.
+  boolean isFallback() {
+    return actionPath.startsWith(FIXED_PATH_PREFIX) && !folder.startsWith(FIXED_PATH_PREFIX);
   }
 
-  private static HostBuildDirectory enter(String place, Path folder) throws IOException, InterruptedException {
+  private static HostBuildDirectory acquire(String actionPath, Path folder) throws IOException, InterruptedException {
     if (folder.startsWith("/tmp") && !Files.isWritable(Path.of("/tmp"))) {
       throw new AsamanException(
-          new Problem.SandboxUnavailable("builds run in /tmp, which cannot be written", MOUNT));
+          new Problem.SandboxUnavailable("builds run in /tmp, which cannot be written", MOUNT_HINT));
     }
-    Semaphore turn =
-        folder.toString().startsWith(RANDOM)
+    Semaphore semaphore =
+        folder.toString().startsWith(RANDOM_PATH_PREFIX)
             ? new Semaphore(1)
-            : TURNS.computeIfAbsent(folder, _ -> new Semaphore(1));
-    turn.acquire();
-    HostBuildDirectory entered;
+            : SEMAPHORES.computeIfAbsent(folder, _ -> new Semaphore(1));
+    semaphore.acquire();
+    HostBuildDirectory buildDirectory;
     try {
-      entered = new HostBuildDirectory(place, folder, turn, lock(folder));
+      buildDirectory = new HostBuildDirectory(actionPath, folder, semaphore, acquireFileLock(folder));
     } catch (IOException | InterruptedException | RuntimeException e) {
-      turn.release();
+      semaphore.release();
       throw e;
     }
     try {
-      RecursiveDeleter.delete(folder); // what a killed run left
-      NoexecMountCheck.refuse(FilePermissions.createPrivateFolder(folder), "/tmp", MOUNT);
-      return entered;
+      RecursiveDeleter.delete(folder); // Remove the leftovers of a killed run.
+      NoexecMountCheck.requireExecAllowed(FilePermissions.createPrivateFolder(folder), "/tmp", MOUNT_HINT);
+      return buildDirectory;
     } catch (IOException | AsamanException e) {
-      entered.close();
+      buildDirectory.close();
       throw e;
     }
   }
 
-  /// Waits for the lock file beside the folder. Whoever had it last deletes it with all that is
-  /// empty then, so that other users can build too: the lock counts if the file is still there.
-  private static FileChannel lock(Path folder) throws IOException, InterruptedException {
+  /// Waits for the lock on the lock file next to `folder`.
+  ///
+  /// Each holder deletes the lock file on release, and its parent directory if empty, so that other
+  /// users can build too. This method therefore retries until the file it has locked still exists.
+  private static FileChannel acquireFileLock(Path folder) throws IOException, InterruptedException {
     Path file = lockFile(folder);
     while (true) {
       try {
-        claim(parent(folder));
+        ensurePrivateParent(parent(folder));
         FileChannel lock =
             FileChannel.open(
                 file,
                 Set.of(
                     StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
                 FilePermissions.modeAttributes(file, "rw-------"));
-        boolean held = false;
+        boolean isLocked = false;
         try {
-          held = locks(lock, file);
-          if (held) {
+          isLocked = lockAndVerify(lock, file);
+          if (isLocked) {
             return lock;
           }
         } finally {
-          if (!held) {
+          if (!isLocked) {
             lock.close();
           }
         }
       } catch (NoSuchFileException _) {
-        // Deleted meanwhile, with the folder or alone.
+        // The previous holder deleted the lock file or its directory, so retry.
       }
     }
   }
 
-  /// Waits for the lock of an open file. Whether that is still the file of this name shows in its
-  /// size, which becomes a random one: numbers of files are used again, and to open it once more
-  /// would end the lock.
-  static boolean locks(FileChannel open, Path file) throws IOException, InterruptedException {
-    var _ = FileLocks.acquire(open);
-    requirePrivate(parent(file)); // it may have been deleted meanwhile, and made by somebody else
-    int size = ThreadLocalRandom.current().nextInt(1, 1 << 17);
-    int _ = open.truncate(0).write(ByteBuffer.allocate(1), size - 1L);
+  /// Waits for the lock on `channel`, and returns true if `file` still refers to the locked file.
+  ///
+  /// The check gives the locked file a random size and reads the size back by path. Comparing inode
+  /// numbers is unreliable because they are reused, and reopening the file would release the POSIX
+  /// lock.
+  static boolean lockAndVerify(FileChannel channel, Path file) throws IOException, InterruptedException {
+    var _ = FileLocks.acquire(channel);
+    // Another user may have recreated the parent directory during the wait.
+    requirePrivate(parent(file));
+    int randomSize = ThreadLocalRandom.current().nextInt(1, 1 << 17);
+    int _ = channel.truncate(0).write(ByteBuffer.allocate(1), randomSize - 1L);
     return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).size()
-        == size;
+        == randomSize;
   }
 
   private static Path parent(Path folder) {
@@ -175,12 +186,13 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
     return parent(folder).resolve(folder.getFileName() + ".lock");
   }
 
-  /// The box of a command, with the real folder in place of the action's.
-  SandboxSpec box(List<String> arguments, Map<String, String> environment, ExecutionProperties conditions)
+  /// Returns the spec for running a command in this directory. Replaces `actionPath` with the
+  /// actual path in the arguments, the environment and the Cargo configuration file.
+  SandboxSpec prepareSpec(List<String> arguments, Map<String, String> environment, ExecutionProperties properties)
       throws IOException {
     SortedMap<String, String> variables = new TreeMap<>();
-    environment.forEach((name, value) -> variables.put(name, moved(value)));
-    // Only the folder can be written, whereas a sandbox with mounts has a whole /tmp.
+    environment.forEach((name, value) -> variables.put(name, rewritePaths(value)));
+    // Without mounts the build has no writable /tmp, so move these paths into the build directory.
     Stream.of("HOME", "TMPDIR")
         .forEach(name ->
             variables.computeIfPresent(
@@ -190,56 +202,57 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
                         ? folder + value
                         : value));
     if (OperatingSystem.isWindows()) {
-      // The names under which Windows has the same settings.
+      // Also set the Windows equivalents of HOME, TMPDIR and USER.
       Map.of("USERPROFILE", "HOME", "TEMP", "TMPDIR", "TMP", "TMPDIR", "USERNAME", "USER")
-          .forEach((name, usual) -> variables.computeIfAbsent(name, _ -> variables.get(usual)));
+          .forEach((name, unixName) -> variables.computeIfAbsent(name, _ -> variables.get(unixName)));
       variables.put("PYTHONUTF8", "1");
     }
-    Path cargo = folder.resolve(".cargo/config.toml");
-    if (Files.isRegularFile(cargo)) {
-      Files.writeString(cargo, moved(Files.readString(cargo)));
+    Path cargoConfig = folder.resolve(".cargo/config.toml");
+    if (Files.isRegularFile(cargoConfig)) {
+      Files.writeString(cargoConfig, rewritePaths(Files.readString(cargoConfig)));
     }
     return SandboxSpec.of(
-        folder.toString(), variables, arguments.stream().map(this::moved).toList(), conditions);
+        folder.toString(), variables, arguments.stream().map(this::rewritePaths).toList(), properties);
   }
 
-  /// The process of a box without any sandbox.
-  ProcessBuilder processBuilder(SandboxSpec box) {
-    List<String> command = new ArrayList<>(box.arguments());
+  /// Returns a process builder that runs the command of `spec` without any sandbox.
+  ProcessBuilder processBuilder(SandboxSpec spec) {
+    List<String> command = new ArrayList<>(spec.arguments());
     if (!command.getFirst().matches("(?s).*[/\\\\].*")) {
-      ExecutableSearchPath.of(box.environment())
+      ExecutableSearchPath.of(spec.environment())
           .find(command.getFirst())
           .ifPresent(program -> command.set(0, program.toString()));
     }
-    return OperatingSystem.current().newProcessBuilder(command, box.environment()).directory(folder.toFile());
+    return OperatingSystem.current().newProcessBuilder(command, spec.environment()).directory(folder.toFile());
   }
 
-  /// The text with the real folder in place of the action's.
-  private String moved(String text) {
-    return Pattern.compile(Pattern.quote(place) + "([\\w./-]*)")
+  /// Replaces `actionPath` in `text` with the path of the actual directory.
+  private String rewritePaths(String text) {
+    return Pattern.compile(Pattern.quote(actionPath) + "([\\w./-]*)")
         .matcher(text)
-        .replaceAll(path ->
-            Matcher.quoteReplacement(folder + path.group(1).replace('/', File.separatorChar)));
+        .replaceAll(match ->
+            Matcher.quoteReplacement(folder + match.group(1).replace('/', File.separatorChar)));
   }
 
-  /// Stores the regular files that lie directly in the output folder, unless they are too large.
-  Optional<List<OutputFile>> outputs(String output, long mostBytes, CacheStore store)
+  /// Caches and returns the regular files directly in the output directory. Returns an empty
+  /// `Optional` if their total size exceeds `maxBytes`.
+  Optional<List<OutputFile>> collectOutputs(String outputDirectory, long maxBytes, CacheStore store)
       throws IOException {
-    if (!Files.isDirectory(folder.resolve(output), LinkOption.NOFOLLOW_LINKS)) {
+    if (!Files.isDirectory(folder.resolve(outputDirectory), LinkOption.NOFOLLOW_LINKS)) {
       return Optional.of(List.of());
     }
     List<Path> files =
-        FolderListing.listUntracked(folder.resolve(output)).stream()
+        FolderListing.listUntracked(folder.resolve(outputDirectory)).stream()
             .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
             .toList();
-    if (files.stream().mapToLong(file -> file.toFile().length()).sum() > mostBytes) {
+    if (files.stream().mapToLong(file -> file.toFile().length()).sum() > maxBytes) {
       return Optional.empty();
     }
     List<OutputFile> outputs = new ArrayList<>();
     for (Path file : files) {
       outputs.add(
           new OutputFile(
-              output + "/" + file.getFileName(),
+              outputDirectory + "/" + file.getFileName(),
               store.putFile(file),
               FilePermissions.isExecutable(file)));
     }
@@ -250,44 +263,47 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
   public void close() throws IOException {
     try (lock) {
       RecursiveDeleter.delete(folder);
-      // On Windows the parent is the user's own, and cannot be deleted while another build uses it.
+      // On Windows the parent directory is per user, and cannot be deleted while another build uses
+      // it.
       if (!OperatingSystem.isWindows()) {
         Files.deleteIfExists(lockFile(folder));
         Files.deleteIfExists(parent(folder));
       }
     } catch (DirectoryNotEmptyException _) {
-      // Another build of this user's is under way.
+      // Another build of this user is still using the parent directory.
     } finally {
-      turn.release();
+      semaphore.release();
     }
   }
 
-  /// Closes beside the next build: to delete a folder, some disks need as long as a small build.
-  void closeSoon() throws IOException {
-    CompletableFuture<Void> closed = new CompletableFuture<>();
-    ShutdownHook waiting;
+  /// Calls [#close] on a background thread, so that the next build need not wait. On some disks,
+  /// deleting a directory takes as long as a small build.
+  void closeInBackground() throws IOException {
+    CompletableFuture<Void> completion = new CompletableFuture<>();
+    ShutdownHook shutdownHook;
     try {
-      waiting = new ShutdownHook(closed::join);
+      shutdownHook = new ShutdownHook(completion::join);
     } catch (CancellationException _) {
       close();
       return;
     }
     Thread.ofPlatform()
         .start(() -> {
-          try (waiting) {
+          try (shutdownHook) {
             close();
           } catch (IOException _) {
-            // What resists stays, as after a killed run.
+            // Files that cannot be deleted are left behind, as after a killed run.
           } finally {
-            closed.complete(null);
+            completion.complete(null);
           }
         });
   }
 
-  /// Takes the folder of all builds, or finds it taken by this very user before.
-  private static void claim(Path parent) throws IOException {
+  /// Creates the parent of the build directories. If it already exists, it must be private to the
+  /// current user.
+  private static void ensurePrivateParent(Path parent) throws IOException {
     try {
-      FilePermissions.set(FilePermissions.createPrivateFolder(parent), PASSABLE);
+      FilePermissions.set(FilePermissions.createPrivateFolder(parent), PARENT_PERMISSIONS);
     } catch (FileAlreadyExistsException _) {
       requirePrivate(parent);
     }
@@ -297,14 +313,14 @@ record HostBuildDirectory(String place, Path folder, Semaphore turn, FileChannel
     if (OperatingSystem.isWindows()) {
       return;
     }
-    PosixFileAttributes there =
+    PosixFileAttributes attributes =
         Files.readAttributes(parent, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    if (!there.isDirectory()
-        || !there.owner().equals(FilePermissions.currentUser())
-        || !PosixFilePermissions.fromString(PASSABLE).containsAll(there.permissions())) {
+    if (!attributes.isDirectory()
+        || !attributes.owner().equals(FilePermissions.currentUser())
+        || !PosixFilePermissions.fromString(PARENT_PERMISSIONS).containsAll(attributes.permissions())) {
       throw AsamanException.badFile(
           parent,
-          "is another user's or open to others (owner " + there.owner().getName() + ")",
+          "is another user's or open to others (owner " + attributes.owner().getName() + ")",
           "build in a sandbox: leave out --sandbox none");
     }
   }

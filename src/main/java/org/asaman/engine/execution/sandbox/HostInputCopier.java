@@ -31,36 +31,38 @@ import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.FolderListing;
 
-/// Lays out what a sandbox would mount, as copies in the folder of a [HostBuildDirectory].
+/// Copies the inputs of an action into a [HostBuildDirectory], for builds that cannot mount them.
 ///
-/// Windows has neither executable files nor, for most users, links. There the file `executables`
-/// lists the former, and a link becomes a copy of what it leads to.
+/// Windows has no executable bit, and most users cannot create symlinks. On Windows, executables
+/// are therefore listed in a file named `executables`, and each symlink becomes a copy of its
+/// target.
 final class HostInputCopier {
-  private static final ArchiveLimits LIMITS = new ArchiveLimits(Long.MAX_VALUE, Integer.MAX_VALUE, 1000);
+  private static final ArchiveLimits ARCHIVE_LIMITS = new ArchiveLimits(Long.MAX_VALUE, Integer.MAX_VALUE, 1000);
 
-  /// Links can lead to folders with links, so that copies multiply.
-  private static final int MOST_LINKED = 100_000;
+  /// Limits the files copied in place of symlinks. A symlink can point to a directory with more
+  /// symlinks, so the copies can multiply.
+  private static final int MAX_SYMLINK_COPIES = 100_000;
 
   private final CacheStore store;
   private final Path folder;
   private final boolean isWindows;
   private final Set<Path> executables = new TreeSet<>();
-  private int linked;
+  private int symlinkCopyCount;
 
-  HostInputCopier(CacheStore store, Path folder, OperatingSystem system) {
+  HostInputCopier(CacheStore store, Path folder, OperatingSystem operatingSystem) {
     this.store = store;
     this.folder = folder;
-    this.isWindows = system == OperatingSystem.WINDOWS;
+    this.isWindows = operatingSystem == OperatingSystem.WINDOWS;
   }
 
-  /// Writes the content of a folder of an action.
-  void write(Digest inputs, Map<Digest, LazyInputDirectory> offered) throws IOException {
-    for (var input : new MerkleTreeStore(store).read(inputs).entrySet()) {
+  /// Copies the contents of the Merkle directory `inputs` into the build directory.
+  void copyInputs(Digest inputs, Map<Digest, LazyInputDirectory> lazyInputs) throws IOException {
+    for (var input : new MerkleTreeStore(store).readEntries(inputs).entrySet()) {
       Path target = folder.resolve(input.getKey());
       switch (input.getValue()) {
         case Node.File(Digest content, boolean _) -> WindowsFileRetry.copy(store.verifiedPath(content), target);
         case Node.Folder(Digest directory) ->
-            write(directory, Optional.ofNullable(offered.get(directory)), target);
+            materializeDirectory(directory, Optional.ofNullable(lazyInputs.get(directory)), target);
         case Node.Link _ -> {}
       }
     }
@@ -71,71 +73,71 @@ final class HostInputCopier {
     }
   }
 
-  private void write(Digest directory, Optional<LazyInputDirectory> input, Path target)
+  private void materializeDirectory(Digest directory, Optional<LazyInputDirectory> lazyInput, Path target)
       throws IOException {
-    Members members = new Members(new ArchiveExtractor(new ConfinedDirectory(FilePermissions.createPublicFolder(target))));
-    switch (input.flatMap(LazyInputDirectory::here).orElse(null)) {
+    InputSink sink = new InputSink(new ArchiveExtractor(new ConfinedDirectory(FilePermissions.createPublicFolder(target))));
+    switch (lazyInput.flatMap(LazyInputDirectory::localForm).orElse(null)) {
       case LazyInputDirectory.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
-        copy(source, target);
+        copyTree(source, target);
         for (var mount : mounts.entrySet()) {
-          copy(mount.getValue(), target.resolve(mount.getKey()));
+          copyTree(mount.getValue(), target.resolve(mount.getKey()));
         }
       }
-      case LazyInputDirectory.Packed(Digest tar) -> {
+      case LazyInputDirectory.TarArchive(Digest tar) -> {
         try (InputStream archive = new BufferedInputStream(Files.newInputStream(store.verifiedPath(tar)))) {
-          RootfsArchiveReader.readTarStream(archive, "the source", LIMITS, members);
+          RootfsArchiveReader.readTarStream(archive, "the source", ARCHIVE_LIMITS, sink);
         }
       }
       case null -> {
-        input.ifPresent(LazyInputDirectory::storeFiles);
-        send(directory, "", members);
+        lazyInput.ifPresent(LazyInputDirectory::storeFiles);
+        streamTree(directory, "", sink);
       }
     }
-    copyLinks(members.links, target);
+    copySymlinkTargets(sink.pendingSymlinks, target);
   }
 
-  private void send(Digest directory, String above, ArchiveMemberSink sink) throws IOException {
-    for (var node : new MerkleTreeStore(store).read(directory).entrySet()) {
-      String path = above + node.getKey();
+  private void streamTree(Digest directory, String prefix, ArchiveMemberSink sink) throws IOException {
+    for (var node : new MerkleTreeStore(store).readEntries(directory).entrySet()) {
+      String path = prefix + node.getKey();
       switch (node.getValue()) {
         case Node.File(Digest content, boolean executable) -> {
           try (InputStream in = Files.newInputStream(store.verifiedPath(content))) {
             sink.file(path, executable, in);
           }
         }
-        case Node.Folder(Digest inner) -> {
+        case Node.Folder(Digest subdirectory) -> {
           sink.directory(path);
-          send(inner, path + "/", sink);
+          streamTree(subdirectory, path + "/", sink);
         }
         case Node.Link(String target) -> sink.symlink(path, target);
       }
     }
   }
 
-  /// A link waits for the links in its target. One that leads nowhere, outside or in a circle is
-  /// left out.
-  private void copyLinks(SortedMap<Path, Path> links, Path top) throws IOException {
-    for (int before = -1; before != links.size(); ) {
-      before = links.size();
-      for (Path link : List.copyOf(links.keySet())) {
-        Path target = Objects.requireNonNull(links.get(link));
-        if (target.startsWith(top)
+  /// Materializes each symlink as a copy of its target, once the symlinks inside that target are
+  /// done. Skips symlinks that dangle, form a cycle or point outside `inputDirectory`.
+  private void copySymlinkTargets(SortedMap<Path, Path> pendingSymlinks, Path inputDirectory) throws IOException {
+    for (int previousCount = -1; previousCount != pendingSymlinks.size(); ) {
+      previousCount = pendingSymlinks.size();
+      for (Path link : List.copyOf(pendingSymlinks.keySet())) {
+        Path target = Objects.requireNonNull(pendingSymlinks.get(link));
+        if (target.startsWith(inputDirectory)
             && Files.exists(target)
-            && links.keySet().stream().noneMatch(other -> other.startsWith(target))) {
-          linked += copy(target, link);
-          links.remove(link);
+            && pendingSymlinks.keySet().stream().noneMatch(pendingLink -> pendingLink.startsWith(target))) {
+          symlinkCopyCount += copyTree(target, link);
+          pendingSymlinks.remove(link);
         }
-        if (linked > MOST_LINKED) {
-          throw new IOException("its links stand for more than " + MOST_LINKED + " files");
+        if (symlinkCopyCount > MAX_SYMLINK_COPIES) {
+          throw new IOException("its links stand for more than " + MAX_SYMLINK_COPIES + " files");
         }
       }
     }
   }
 
-  /// Returns the number of files and folders.
-  private int copy(Path source, Path target) throws IOException {
-    List<Path> all = FolderListing.walk(source);
-    for (Path file : all) {
+  /// Copies `source` recursively, and returns the number of files and directories copied.
+  private int copyTree(Path source, Path target) throws IOException {
+    List<Path> files = FolderListing.walk(source);
+    for (Path file : files) {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
         if (!Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)) {
@@ -148,49 +150,49 @@ final class HostInputCopier {
         executables.add(copy);
       }
     }
-    return all.size();
+    return files.size();
   }
 
-  private final class Members implements ArchiveMemberSink {
-    private final ArchiveExtractor writer;
-    private final SortedMap<Path, Path> links = new TreeMap<>();
+  private final class InputSink implements ArchiveMemberSink {
+    private final ArchiveExtractor extractor;
+    private final SortedMap<Path, Path> pendingSymlinks = new TreeMap<>();
 
-    Members(ArchiveExtractor writer) {
-      this.writer = writer;
+    InputSink(ArchiveExtractor extractor) {
+      this.extractor = extractor;
     }
 
     @Override
     public void directory(String path) {
-      writer.directory(path);
+      extractor.directory(path);
     }
 
     @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
-      writer.file(path, executable, content);
+      extractor.file(path, executable, content);
       if (executable) {
-        executables.add(writer.folder().path().resolve(path));
+        executables.add(extractor.folder().path().resolve(path));
       }
     }
 
     @Override
     public void symlink(String path, String target) {
       if (!isWindows) {
-        writer.symlink(path, target);
+        extractor.symlink(path, target);
         return;
       }
       try {
-        Path link = writer.folder().prepareFile(path);
-        links.put(link, link.resolveSibling(target).normalize());
+        Path link = extractor.folder().prepareFile(path);
+        pendingSymlinks.put(link, link.resolveSibling(target).normalize());
       } catch (InvalidPathException _) {
-        // No file has that name here.
+        // The path is invalid on Windows, so treat the symlink as dangling.
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
     }
 
     @Override
-    public void hardLink(String path, String existing) {
-      writer.hardLink(path, existing);
+    public void hardLink(String path, String existingPath) {
+      extractor.hardLink(path, existingPath);
     }
   }
 }

@@ -16,33 +16,38 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
-/// What every box shows, read-only: of the host the system folders, of /etc only what toolchains
-/// read, and the [parts][#PARTS] of an interpreter and of toolchains that lie elsewhere; or all of
-/// a root.
+/// The read-only system mounts that every sandbox gets.
 ///
-/// @param network what is shown beside that in a box with a network: names and certificates
-/// @param fakeTime the libfaketime of a root, if it has one
+/// For the host, these are the system directories, the files in `/etc` that toolchains read, and
+/// parts of interpreters and toolchains installed elsewhere (see [#PREFIX_GLOBS]). A rootfs is
+/// mounted whole.
+///
+/// @param networkBinds DNS configuration and certificates, mounted only if the sandbox has network
+///   access
+/// @param libfaketime the libfaketime library of the rootfs, if it has one
 record HostMounts(
-    List<Bind> binds, List<Bind> network, Map<String, String> symlinks, Optional<Path> fakeTime) {
-  private static final List<String> FOLDERS =
+    List<BindMount> binds, List<BindMount> networkBinds, Map<String, String> symlinks, Optional<Path> libfaketime) {
+  private static final List<String> SYSTEM_DIRECTORIES =
       List.of("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32");
 
   private static final Path ETC = Path.of("/etc");
 
-  /// Linker and compiler configuration, and what Debian's Python and Perl read when they start.
-  private static final String CONFIGURATION =
+  /// Matches the linker and compiler configuration in `/etc`, and the files that Debian's Python
+  /// and Perl read at startup.
+  private static final String TOOLCHAIN_CONFIG_GLOB =
       "{alternatives,ld.so.cache,ld.so.conf,ld.so.conf.d,debian_version,os-release,perl,python3,python3.[0-9]*}";
 
-  private static final String NETWORK = "{resolv.conf,ssl,pki,ca-certificates}";
+  private static final String NETWORK_CONFIG_GLOB = "{resolv.conf,ssl,pki,ca-certificates}";
 
-  /// What is shown of a folder that Python, PyPy, conda or Rust is installed to, by subfolder. Such
-  /// a folder may be a project or somebody's home, which hold much that is no build's business.
-  private static final Map<String, String> PARTS =
+  /// The entries to mount from the installation prefix of Python, PyPy, conda or Rust, as a glob
+  /// per subdirectory. A prefix can be a project or home directory, whose other files a build must
+  /// not see.
+  private static final Map<String, String> PREFIX_GLOBS =
       Map.of(
           "",
           "{bin,lib,lib64,include,libexec,pyvenv.cfg,lib-python,lib_pypy,pypy,compiler_compat,"
@@ -52,102 +57,105 @@ record HostMounts(
           "ssl",
           "{cacert.pem,cert.pem,openssl.cnf}");
 
-  /// What a box may have its own of in `/etc`.
-  private static final List<String> OWN_ETC =
+  /// The files in `/etc` that a sandbox may replace with its own version.
+  private static final List<String> OVERRIDABLE_ETC_FILES =
       List.of("passwd group hosts nsswitch.conf resolv.conf ld.so.preload faketimerc".split(" "));
 
-  /// The system of this machine, with the parts of `roots` that are not below a system folder. They
-  /// keep their real paths, and the links that lead to them are links in the sandbox too.
-  static HostMounts of(List<Path> roots) {
-    List<SymlinkChain> linked = roots.stream().distinct().map(SymlinkChain::of).toList();
-    Stream<Path> parts =
-        linked.stream()
-            .map(SymlinkChain::real)
+  /// Returns the mounts for the host system, plus the needed parts of any installation `prefixes`
+  /// outside the system directories. Prefixes are mounted at their real paths, and the symlinks
+  /// that lead to them are recreated in the sandbox.
+  static HostMounts forHost(List<Path> prefixes) {
+    List<SymlinkChain> chains = prefixes.stream().distinct().map(SymlinkChain::resolve).toList();
+    Stream<Path> prefixEntries =
+        chains.stream()
+            .map(SymlinkChain::realPath)
             .filter(Files::isDirectory)
-            .flatMap(root ->
-                PARTS.entrySet().stream()
-                    .flatMap(part -> entries(root.resolve(part.getKey()), part.getValue())))
-            .filter(part -> FOLDERS.stream().noneMatch(part::startsWith))
+            .flatMap(prefix ->
+                PREFIX_GLOBS.entrySet().stream()
+                    .flatMap(glob -> listMatching(prefix.resolve(glob.getKey()), glob.getValue())))
+            .filter(entry -> SYSTEM_DIRECTORIES.stream().noneMatch(entry::startsWith))
             .distinct()
             .sorted();
     return of(
-            FOLDERS.stream().map(Path::of),
-            same(Stream.concat(entries(ETC, CONFIGURATION), parts)),
-            same(entries(ETC, NETWORK)),
+            SYSTEM_DIRECTORIES.stream().map(Path::of),
+            bindAtSamePaths(Stream.concat(listMatching(ETC, TOOLCHAIN_CONFIG_GLOB), prefixEntries)),
+            bindAtSamePaths(listMatching(ETC, NETWORK_CONFIG_GLOB)),
             Optional.empty())
-        .withLinks(linked);
+        .withSymlinks(chains);
   }
 
-  private HostMounts withLinks(List<SymlinkChain> paths) {
-    Map<String, String> all = new TreeMap<>(symlinks);
-    paths.stream()
-        .flatMap(path -> path.links().stream())
-        .filter(link -> !link.equals(Path.of("/tmp"))) // a sandbox has its own
+  private HostMounts withSymlinks(List<SymlinkChain> chains) {
+    Map<String, String> mergedSymlinks = new TreeMap<>(symlinks);
+    chains.stream()
+        .flatMap(chain -> chain.links().stream())
+        .filter(link -> !link.equals(Path.of("/tmp"))) // The sandbox has its own /tmp.
         .filter(link -> binds.stream().noneMatch(bind -> link.startsWith(bind.target())))
-        .forEach(link -> all.put(link.toString(), RootfsDirectory.target(link)));
-    return new HostMounts(binds, network, all, fakeTime);
+        .forEach(link -> mergedSymlinks.put(link.toString(), RootfsDirectory.readSymlink(link)));
+    return new HostMounts(binds, networkBinds, mergedSymlinks, libfaketime);
   }
 
-  /// The system that a root is; of this machine boxes with a network show where names are asked.
+  /// Returns the mounts for a rootfs. The only host file is `resolv.conf`, for sandboxes with
+  /// network access.
   ///
-  /// @param etc a folder that is made for the `/etc` of the boxes
-  static HostMounts ofRoot(Path etc, RootfsDirectory root) throws IOException {
-    copyEtc(root.folder().resolve("etc"), FilePermissions.createPublicFolder(etc));
+  /// @param etcCopy a directory to create, which is mounted as `/etc`
+  static HostMounts forRootfs(Path etcCopy, RootfsDirectory rootfs) throws IOException {
+    copyEtc(rootfs.folder().resolve("etc"), FilePermissions.createPublicFolder(etcCopy));
     return of(
-        entries(root.folder(), "*")
+        listMatching(rootfs.folder(), "*")
             .filter(entry -> !entry.endsWith("etc"))
-            .filter(entry -> !RootfsDirectory.NOT_SHOWN.contains(String.valueOf(entry.getFileName()))),
-        List.of(new Bind(etc, "/etc")),
-        same(entries(ETC, "resolv.conf")),
-        Libfaketime.in(root));
+            .filter(entry -> !RootfsDirectory.EXCLUDED_DIRECTORIES.contains(String.valueOf(entry.getFileName()))),
+        List.of(new BindMount(etcCopy, "/etc")),
+        bindAtSamePaths(listMatching(ETC, "resolv.conf")),
+        Libfaketime.findInRootfs(rootfs));
   }
 
-  /// Copies a root's own `/etc`, but for an empty file in place of each that boxes have their own
-  /// of: a file can be bound over one that is there, and none made in a folder that is read-only.
-  private static void copyEtc(Path original, Path folder) throws IOException {
-    if (Files.isDirectory(original, LinkOption.NOFOLLOW_LINKS)) {
-      try (Stream<Path> all = Files.walk(original)) {
-        for (Path file : all.skip(1).toList()) {
-          Path path = original.relativize(file);
-          if (!OWN_ETC.contains(path.getName(0).toString())) {
-            copy(file, folder.resolve(path));
+  /// Copies the `/etc` of a rootfs, with an empty placeholder for each of [#OVERRIDABLE_ETC_FILES].
+  /// A bind mount needs an existing mount point, and none can be created once `/etc` is read-only.
+  private static void copyEtc(Path source, Path target) throws IOException {
+    if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
+      try (Stream<Path> files = Files.walk(source)) {
+        for (Path file : files.skip(1).toList()) {
+          Path relativePath = source.relativize(file);
+          if (!OVERRIDABLE_ETC_FILES.contains(relativePath.getName(0).toString())) {
+            copy(file, target.resolve(relativePath));
           }
         }
       }
     }
-    for (String name : OWN_ETC) {
-      FilePermissions.makeWorldReadable(Files.createFile(folder.resolve(name)));
+    for (String name : OVERRIDABLE_ETC_FILES) {
+      FilePermissions.makeWorldReadable(Files.createFile(target.resolve(name)));
     }
   }
 
-  private static void copy(Path from, Path to) throws IOException {
+  private static void copy(Path source, Path target) throws IOException {
     Path _ =
-        Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS)
-            ? FilePermissions.createPublicFolder(to)
-            : Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+        Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)
+            ? FilePermissions.createPublicFolder(target)
+            : Files.copy(source, target, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
   }
 
-  /// @param top what is at the top of the system, which may be links
+  /// Creates mounts that place each of `topLevelEntries` directly under `/`. An entry that is a
+  /// symlink stays a symlink.
   private static HostMounts of(
-      Stream<Path> top, List<Bind> others, List<Bind> network, Optional<Path> fakeTime) {
-    List<Bind> binds = new ArrayList<>();
+      Stream<Path> topLevelEntries, List<BindMount> extraBinds, List<BindMount> networkBinds, Optional<Path> libfaketime) {
+    List<BindMount> binds = new ArrayList<>();
     Map<String, String> symlinks = new TreeMap<>();
-    top.forEach(entry -> {
-      String name = "/" + entry.getFileName();
+    topLevelEntries.forEach(entry -> {
+      String mountPoint = "/" + entry.getFileName();
       if (Files.isSymbolicLink(entry)) {
-        symlinks.put(name, RootfsDirectory.target(entry));
+        symlinks.put(mountPoint, RootfsDirectory.readSymlink(entry));
       } else if (Files.exists(entry)) {
-        binds.add(new Bind(entry, name));
+        binds.add(new BindMount(entry, mountPoint));
       }
     });
-    binds.addAll(others);
-    return new HostMounts(binds, network, symlinks, fakeTime);
+    binds.addAll(extraBinds);
+    return new HostMounts(binds, networkBinds, symlinks, libfaketime);
   }
 
-  /// What a folder has by these names, if it is there.
-  static Stream<Path> entries(Path folder, String names) {
+  /// Lists the entries of `folder` that match `glob`, or nothing if the folder does not exist.
+  static Stream<Path> listMatching(Path folder, String glob) {
     try {
-      return FolderListing.glob(folder, names).stream();
+      return FolderListing.glob(folder, glob).stream();
     } catch (NoSuchFileException | NotDirectoryException _) {
       return Stream.empty();
     } catch (IOException e) {
@@ -155,26 +163,27 @@ record HostMounts(
     }
   }
 
-  private static List<Bind> same(Stream<Path> paths) {
-    return paths.filter(Files::exists).map(path -> new Bind(path, path.toString())).toList();
+  private static List<BindMount> bindAtSamePaths(Stream<Path> paths) {
+    return paths.filter(Files::exists).map(path -> new BindMount(path, path.toString())).toList();
   }
 
-  /// What one box shows.
+  /// Returns these mounts plus the system files specific to one sandbox.
   ///
-  /// @param folder a folder of this box, for files that are its own
-  HostMounts shownTo(SandboxSpec box, Path folder) throws IOException {
-    List<Bind> shown = new ArrayList<>(binds);
-    if (box.conditions().network()) {
-      shown.addAll(network);
+  /// @param scratch a directory for generated files such as `/etc/passwd`
+  HostMounts forSandbox(SandboxSpec spec, Path scratch) throws IOException {
+    List<BindMount> sandboxBinds = new ArrayList<>(binds);
+    if (spec.properties().hasNetwork()) {
+      sandboxBinds.addAll(networkBinds);
     }
-    shown.addAll(new SimulatedMachine(box.conditions()).binds(folder, fakeTime));
-    shown.addAll(box.system());
-    return new HostMounts(shown, List.of(), symlinks, fakeTime);
+    sandboxBinds.addAll(new SimulatedMachine(spec.properties()).writeSystemFiles(scratch, libfaketime));
+    sandboxBinds.addAll(spec.systemBinds());
+    return new HostMounts(sandboxBinds, List.of(), symlinks, libfaketime);
   }
 
-  /// The folders that hold what is bound in; bubblewrap would make them for root alone.
-  SortedSet<String> parents() {
-    return Stream.concat(binds.stream().map(Bind::target), symlinks.keySet().stream())
+  /// Returns the parent directories of all mount points and symlinks. They must be created
+  /// explicitly, because bubblewrap would make them accessible only to root.
+  SortedSet<String> parentDirectories() {
+    return Stream.concat(binds.stream().map(BindMount::target), symlinks.keySet().stream())
         .map(path -> String.valueOf(Path.of(path).getParent()))
         .filter(parent -> !parent.equals("/"))
         .collect(Collectors.toCollection(TreeSet::new));

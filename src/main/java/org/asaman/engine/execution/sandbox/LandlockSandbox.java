@@ -21,16 +21,17 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.resource.Resource;
 
-/// The sandbox for machines without user namespaces: Landlock, a filter of system calls, and a
-/// supervisor in Python. It has no mounts, so its working directory is a [HostBuildDirectory].
+/// A sandbox for machines without user namespaces. It combines Landlock, a seccomp filter and a
+/// supervisor written in Python. It cannot mount anything, so builds run in a [HostBuildDirectory].
 ///
-/// @param python runs the supervisor; it is the user's, and no build's
-/// @param program a folder for the supervisor, where Python compiles it once for all builds
-/// @param newest the newest version of Landlock to use
+/// @param python the user's interpreter, which runs the supervisor; never one supplied by a build
+/// @param scriptDirectory holds the supervisor's scripts, so that Python compiles them once for all
+///   builds
+/// @param maxAbiVersion the highest Landlock ABI version to use
 record LandlockSandbox(
-    Path python, Path program, Map<String, String> environment, SandboxLimits limits, int newest)
+    Path python, Path scriptDirectory, Map<String, String> environment, SandboxLimits limits, int maxAbiVersion)
     implements Sandbox {
-  private static final List<String> PROGRAM =
+  private static final List<String> SUPERVISOR_SCRIPTS =
       List.of(
           "confine.py",
           "keeper.py",
@@ -41,8 +42,8 @@ record LandlockSandbox(
           "supervisor.py",
           "emulated_root.py");
 
-  /// Of `/proc`, what tells nothing of other processes.
-  private static final List<String> FACTS =
+  /// Files in `/proc` that a build may read, because they reveal nothing about other processes.
+  private static final List<String> READABLE_PROC_FILES =
       List.of(
           "/proc/self/maps",
           "/proc/self/status",
@@ -50,18 +51,19 @@ record LandlockSandbox(
           "/proc/meminfo",
           "/proc/sys/vm/overcommit_memory");
 
-  private static final List<String> PROCESSORS = List.of("/proc/cpuinfo", "/proc/stat");
-  private static final List<String> NAMES = List.of("/etc/hosts", "/etc/nsswitch.conf");
+  private static final List<String> CPU_INFO_FILES = List.of("/proc/cpuinfo", "/proc/stat");
+  private static final List<String> NAME_RESOLUTION_FILES = List.of("/etc/hosts", "/etc/nsswitch.conf");
 
-  /// With the Python that started asaman, or else that on PATH.
-  static Optional<LandlockSandbox> find(Path program, Map<String, String> environment, SandboxLimits limits) {
+  /// Returns a sandbox whose supervisor runs on the Python that launched asaman, or else on
+  /// `python3` from PATH. Returns empty if neither exists.
+  static Optional<LandlockSandbox> find(Path scriptDirectory, Map<String, String> environment, SandboxLimits limits) {
     return Interpreter.launcher()
         .or(() -> ExecutableSearchPath.of(environment).find("python3"))
-        .map(python -> new LandlockSandbox(python, program, environment, limits, Integer.MAX_VALUE));
+        .map(python -> new LandlockSandbox(python, scriptDirectory, environment, limits, Integer.MAX_VALUE));
   }
 
   @Override
-  public String form() {
+  public String name() {
     return "landlock";
   }
 
@@ -76,137 +78,139 @@ record LandlockSandbox(
   }
 
   @Override
-  public Sandbox forPinnedRoot() {
+  public Sandbox forPinnedRootfs() {
     return new EmulatedRootSandbox(this);
   }
 
   @Override
   public void prepare() {
-    for (String file : PROGRAM) {
+    for (String script : SUPERVISOR_SCRIPTS) {
       ExceptionTranslator.write(
-          program,
+          scriptDirectory,
           "",
-          () -> Files.writeString(program.resolve(file), Resource.text("engine/exec/" + file)));
+          () -> Files.writeString(scriptDirectory.resolve(script), Resource.text("engine/exec/" + script)));
     }
   }
 
   @Override
   public List<String> commandLine(
-      HostMounts system, SandboxSpec box, Path scratch, UnaryOperator<Path> reached) {
-    List<String> readable = new ArrayList<>();
-    system.binds().stream()
+      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+    List<String> readablePaths = new ArrayList<>();
+    hostMounts.binds().stream()
         .filter(bind -> bind.source().toString().equals(bind.target()))
-        .forEach(bind -> readable.add(bind.target()));
-    readable.addAll(box.conditions().network() ? NAMES : List.of());
-    Map<String, String> variables = new TreeMap<>(box.environment());
-    box.conditions()
+        .forEach(bind -> readablePaths.add(bind.target()));
+    readablePaths.addAll(spec.properties().hasNetwork() ? NAME_RESOLUTION_FILES : List.of());
+    Map<String, String> variables = new TreeMap<>(spec.environment());
+    spec.properties()
         .clock()
         .ifPresent(clock ->
             variables.putAll(
                 Map.of(
-                    "LD_PRELOAD", Libfaketime.library().orElseThrow().toString(), "FAKETIME", clock)));
+                    "LD_PRELOAD", Libfaketime.findOnHost().orElseThrow().toString(), "FAKETIME", clock)));
     try {
-      Path folder = Path.of(box.workingDirectory());
-      addStandIns(folder);
-      List<String> passable = new ArrayList<>(system.symlinks().keySet());
-      passable.add(box.workingDirectory());
+      Path workingDirectory = Path.of(spec.workingDirectory());
+      installPythonShims(workingDirectory);
+      List<String> traversablePaths = new ArrayList<>(hostMounts.symlinks().keySet());
+      traversablePaths.add(spec.workingDirectory());
       return commandLine(
-          new Order(box.arguments(), variables, folder, readable, Map.of("passable", passable)),
-          box.conditions(),
+          new SupervisorRequest(spec.arguments(), variables, workingDirectory, readablePaths, Map.of("passable", traversablePaths)),
+          spec.properties(),
           scratch);
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "cannot be written", e, "");
     }
   }
 
-  /// What the supervisor is to run.
+  /// A command for the supervisor to run, with the paths that the command may access.
   ///
-  /// @param folder the only one that can be written
-  /// @param more further entries of the request
-  record Order(
+  /// @param writableDirectory the only directory that the command can write to
+  /// @param extraEntries additional `key=value` entries for the request file
+  record SupervisorRequest(
       List<String> command,
       Map<String, String> variables,
-      Path folder,
-      List<String> readable,
-      Map<String, List<?>> more) {}
+      Path writableDirectory,
+      List<String> readablePaths,
+      Map<String, List<?>> extraEntries) {}
 
-  List<String> commandLine(Order order, ExecutionProperties conditions, Path scratch) throws IOException {
-    Path request = Files.writeString(scratch.resolve("request"), request(order, conditions));
-    List<String> line = new ArrayList<>(List.of("env"));
-    // What a Python may need to start, also behind a shim.
+  List<String> commandLine(SupervisorRequest request, ExecutionProperties properties, Path scratch) throws IOException {
+    Path requestFile = Files.writeString(scratch.resolve("request"), serializeRequest(request, properties));
+    List<String> command = new ArrayList<>(List.of("env"));
+    // Pass on the variables that Python, or a shim in front of it, may need to start.
     Stream.of("PATH", "HOME", "LD_LIBRARY_PATH")
         .filter(environment::containsKey)
-        .forEach(name -> line.add(name + "=" + environment.get(name)));
-    line.addAll(
+        .forEach(name -> command.add(name + "=" + environment.get(name)));
+    command.addAll(
         List.of(
             python.toString(),
             "-ISc",
             "import sys; sys.path.insert(0, sys.argv[1]); import confine; confine.run(sys.argv[2])",
-            program.toString(),
-            request.toString()));
-    return line;
+            scriptDirectory.toString(),
+            requestFile.toString()));
+    return command;
   }
 
-  /// Entries `key=value` that end with a zero byte. To import `json` would double the time that
-  /// Python needs to start.
-  private String request(Order order, ExecutionProperties conditions) throws IOException {
-    List<String> readable = new ArrayList<>(FACTS);
-    readable.addAll(order.readable());
-    readable.addAll(conditions.processors() == 0 ? PROCESSORS : List.of());
-    StringBuilder request = new StringBuilder();
-    BiConsumer<String, Object> add =
+  /// Serializes a request as NUL-terminated `key=value` entries. JSON is avoided because importing
+  /// `json` would double Python's startup time.
+  private String serializeRequest(SupervisorRequest request, ExecutionProperties properties) throws IOException {
+    List<String> readablePaths = new ArrayList<>(READABLE_PROC_FILES);
+    readablePaths.addAll(request.readablePaths());
+    readablePaths.addAll(properties.processors() == 0 ? CPU_INFO_FILES : List.of());
+    StringBuilder text = new StringBuilder();
+    BiConsumer<String, Object> addEntry =
         (key, value) -> {
           if (value.toString().contains("\0")) {
             throw new IllegalArgumentException("a zero byte in " + key);
           }
-          request.append(key + "=" + value + "\0");
+          text.append(key + "=" + value + "\0");
         };
-    order.command().forEach(word -> add.accept("command", word));
-    order.variables().forEach((name, value) -> add.accept("variable", name + "=" + value));
-    readable.forEach(path -> add.accept("readable", path));
-    add.accept("folder", order.folder().toRealPath());
-    order.more().forEach((key, values) -> values.forEach(value -> add.accept(key, value)));
-    add.accept("network", conditions.network());
-    add.accept("host_name", conditions.hostName());
-    add.accept("processors", conditions.processors());
-    add.accept("processes", limits.processes());
-    add.accept("most_bytes", limits.files());
-    add.accept("user", UnprivilegedSandbox.isRoot() ? UnprivilegedSandbox.stranger() : 0);
-    add.accept("newest", newest);
-    return request.toString();
+    request.command().forEach(argument -> addEntry.accept("command", argument));
+    request.variables().forEach((name, value) -> addEntry.accept("variable", name + "=" + value));
+    readablePaths.forEach(path -> addEntry.accept("readable", path));
+    addEntry.accept("folder", request.writableDirectory().toRealPath());
+    request.extraEntries().forEach((key, values) -> values.forEach(value -> addEntry.accept(key, value)));
+    addEntry.accept("network", properties.hasNetwork());
+    addEntry.accept("host_name", properties.hostName());
+    addEntry.accept("processors", properties.processors());
+    addEntry.accept("processes", limits.maxProcesses());
+    addEntry.accept("most_bytes", limits.totalFileBytes());
+    addEntry.accept("user", SandboxLauncher.isRoot() ? SandboxLauncher.randomUnusedUid() : 0);
+    addEntry.accept("newest", maxAbiVersion);
+    return text.toString();
   }
 
-  /// Adds to the build environment a module that each of its Pythons runs at the start.
-  static void addStandIns(Path folder) throws IOException {
-    Path programs = folder.resolve("env/bin");
-    if (!Files.isDirectory(programs, LinkOption.NOFOLLOW_LINKS)) {
+  /// Installs a startup module into the build environment. The module emulates in Python what other
+  /// sandboxes provide through mounts, such as the build user's passwd entry.
+  static void installPythonShims(Path workingDirectory) throws IOException {
+    Path binDirectory = workingDirectory.resolve("env/bin");
+    if (!Files.isDirectory(binDirectory, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
-    if (Files.notExists(folder.resolve("env/lib"), LinkOption.NOFOLLOW_LINKS)) {
-      for (Path python : HostMounts.entries(programs, "python3.*").toList()) {
-        Path library = FilePermissions.createPublicFolder(folder.resolve("env/lib")).resolve(python.getFileName());
-        Path _ = FilePermissions.createPublicFolder(FilePermissions.createPublicFolder(library).resolve("site-packages"));
+    if (Files.notExists(workingDirectory.resolve("env/lib"), LinkOption.NOFOLLOW_LINKS)) {
+      for (Path python : HostMounts.listMatching(binDirectory, "python3.*").toList()) {
+        Path libDirectory = FilePermissions.createPublicFolder(workingDirectory.resolve("env/lib")).resolve(python.getFileName());
+        Path _ = FilePermissions.createPublicFolder(FilePermissions.createPublicFolder(libDirectory).resolve("site-packages"));
       }
     }
-    for (Path library : HostMounts.entries(folder.resolve("env/lib"), "*").toList()) {
-      Path packages = library.resolve("site-packages");
-      if (Files.isDirectory(packages) && packages.toRealPath().startsWith(folder.toRealPath())) {
-        write(
-            packages.resolve("_asaman_stand_ins.py"),
-            RootfsDirectory.listings() + Resource.text("engine/exec/stand_ins.py"));
-        write(packages.resolve("_asaman_stand_ins.pth"), "import _asaman_stand_ins\n");
+    for (Path libDirectory : HostMounts.listMatching(workingDirectory.resolve("env/lib"), "*").toList()) {
+      Path sitePackages = libDirectory.resolve("site-packages");
+      if (Files.isDirectory(sitePackages) && sitePackages.toRealPath().startsWith(workingDirectory.toRealPath())) {
+        replaceFile(
+            sitePackages.resolve("_asaman_stand_ins.py"),
+            RootfsDirectory.sortedListingsScript() + Resource.text("engine/exec/stand_ins.py"));
+        replaceFile(sitePackages.resolve("_asaman_stand_ins.pth"), "import _asaman_stand_ins\n");
       }
     }
   }
 
-  /// A build tool may have brought a link of that name.
-  private static void write(Path file, String text) throws IOException {
+  /// Writes `file` after deleting any existing entry, which could be a symlink planted by a build
+  /// tool.
+  private static void replaceFile(Path file, String text) throws IOException {
     Files.deleteIfExists(file);
     FilePermissions.makeWorldReadable(Files.writeString(file, text, StandardOpenOption.CREATE_NEW));
   }
 
   @Override
   public String toString() {
-    return form(); // the environment may hold passwords
+    return name(); // Omit the environment, which may contain passwords.
   }
 }

@@ -5,32 +5,32 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// libfaketime, with which a box can have another clock.
+/// Locates libfaketime, which gives a sandbox a fake clock.
 ///
-/// Programs that are not linked dynamically, and file times, which the kernel sets, go on with the
-/// machine's clock. Rust's compiler hangs with it.
+/// Statically linked programs still see the real clock, and the kernel still sets real file
+/// timestamps. The Rust compiler hangs under libfaketime.
 public final class Libfaketime {
-  private static final String LIBRARY = "libfaketimeMT.so.1";
+  private static final String LIBRARY_NAME = "libfaketimeMT.so.1";
 
   private Libfaketime() {}
 
-  /// Why this machine cannot show another clock.
-  public static Optional<String> missing() {
-    return library().isPresent() ? Optional.empty() : Optional.of("install libfaketime");
+  /// Returns an installation hint if the host lacks libfaketime, and otherwise empty.
+  public static Optional<String> unavailableReason() {
+    return findOnHost().isPresent() ? Optional.empty() : Optional.of("install libfaketime");
   }
 
-  /// The library that a root of conda's packages has.
-  static Optional<Path> in(RootfsDirectory root) {
-    return Optional.of(root.at("/usr/lib/faketime/" + LIBRARY)).filter(Files::isRegularFile);
+  /// Finds libfaketime in a rootfs made of conda packages.
+  static Optional<Path> findInRootfs(RootfsDirectory rootfs) {
+    return Optional.of(rootfs.resolve("/usr/lib/faketime/" + LIBRARY_NAME)).filter(Files::isRegularFile);
   }
 
-  public static Optional<Path> library() {
+  public static Optional<Path> findOnHost() {
     return Stream.of("/usr/lib", "/usr/lib64", "/usr/local/lib")
         .map(Path::of)
         .flatMap(
-            folder -> Stream.concat(Stream.of(folder), HostMounts.entries(folder, "*-linux-*")))
+            folder -> Stream.concat(Stream.of(folder), HostMounts.listMatching(folder, "*-linux-*")))
         .flatMap(folder ->
-            Stream.of(folder.resolve("faketime").resolve(LIBRARY), folder.resolve(LIBRARY)))
+            Stream.of(folder.resolve("faketime").resolve(LIBRARY_NAME), folder.resolve(LIBRARY_NAME)))
         .filter(Files::isRegularFile)
         .findFirst();
   }

@@ -30,15 +30,17 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Evaluates actions on this machine, each in a box of its own.
+/// Executes actions on this machine, each in its own sandbox.
 ///
-/// An action's working directory holds what is read-only in the box; the files of its first output
-/// path are sent out when the command has ended. Must be called from a platform thread that lives
-/// as long as the call: the sandbox ends with the thread that started it.
+/// The inputs in an action's working directory are read-only in the sandbox. The files in its first
+/// output path are collected after the command exits.
+///
+/// Call this executor from a platform thread that lives as long as the call, because a sandbox is
+/// killed when the thread that started it ends.
 public final class LocalExecutor implements ActionExecutor {
-  private static final long LOOK_EVERY_MILLIS = 500;
+  private static final long POLL_INTERVAL_MILLIS = 500;
 
-  private static final Map<String, String> OTHER_ENVIRONMENT =
+  private static final Map<String, String> VARIED_CALLER_ENVIRONMENT =
       Map.of(
           "HOME", "/nonexistent/caller",
           "USER", "caller",
@@ -53,67 +55,68 @@ public final class LocalExecutor implements ActionExecutor {
 
   private final CacheStore store;
 
-  /// Where builds find Rust, if it is no part of the system.
-  private final Optional<Path> rust;
+  /// The Rust installation whose `bin` directory is appended to the PATH of builds.
+  private final Optional<Path> rustSysroot;
 
-  /// Empty where builds run on the host itself.
-  private final Optional<UnprivilegedSandbox> sandbox;
+  /// Empty if builds run without a sandbox.
+  private final Optional<SandboxLauncher> launcher;
 
   private final SandboxLimits limits;
-  private final Map<Digest, LazyInputDirectory> offered = new ConcurrentHashMap<>();
+  private final Map<Digest, LazyInputDirectory> lazyInputs = new ConcurrentHashMap<>();
 
   private LocalExecutor(
-      CacheStore store, Optional<Path> rust, Optional<UnprivilegedSandbox> sandbox, SandboxLimits limits) {
+      CacheStore store, Optional<Path> rustSysroot, Optional<SandboxLauncher> launcher, SandboxLimits limits) {
     this.store = store;
-    this.rust = rust;
-    this.sandbox = sandbox;
+    this.rustSysroot = rustSysroot;
+    this.launcher = launcher;
     this.limits = limits;
   }
 
-  /// An executor with the strongest sandbox that `choice` allows and this machine has.
+  /// Creates an executor with the strongest sandbox that `kind` allows and this machine supports.
   ///
-  /// `interpreterRoots` and Rust are shown in every box where they are no part of the system.
-  public static LocalExecutor start(
+  /// The `interpreterPrefixes` and the Rust sysroot are visible in every sandbox, even if they are
+  /// outside the system directories.
+  public static LocalExecutor create(
       CacheStore store,
-      SandboxKind choice,
-      List<Path> interpreterRoots,
-      SystemToolchain toolchains,
+      SandboxKind kind,
+      List<Path> interpreterPrefixes,
+      SystemToolchain toolchain,
       Map<String, String> environment) {
-    return start(
-        store, choice, interpreterRoots, toolchains, environment, SandboxLimits.ofThisMachine());
+    return create(
+        store, kind, interpreterPrefixes, toolchain, environment, SandboxLimits.forHost());
   }
 
-  static LocalExecutor start(
+  static LocalExecutor create(
       CacheStore store,
-      SandboxKind choice,
-      List<Path> interpreterRoots,
-      SystemToolchain toolchains,
+      SandboxKind kind,
+      List<Path> interpreterPrefixes,
+      SystemToolchain toolchain,
       Map<String, String> environment,
       SandboxLimits limits) {
-    if (choice == SandboxKind.NONE) {
-      return new LocalExecutor(store, toolchains.rust(), Optional.empty(), limits);
+    if (kind == SandboxKind.NONE) {
+      return new LocalExecutor(store, toolchain.rustSysroot(), Optional.empty(), limits);
     }
-    List<Path> roots = new ArrayList<>(interpreterRoots);
-    toolchains.rust().ifPresent(roots::add);
+    List<Path> prefixes = new ArrayList<>(interpreterPrefixes);
+    toolchain.rustSysroot().ifPresent(prefixes::add);
     SandboxProbe probe =
-        new SandboxProbe(store, HostMounts.of(roots), /* trusted= */ true, limits, environment);
-    return new LocalExecutor(store, toolchains.rust(), Optional.of(probe.choose(choice)), limits);
+        new SandboxProbe(store, HostMounts.forHost(prefixes), /* isSystemTrusted= */ true, limits, environment);
+    return new LocalExecutor(store, toolchain.rustSysroot(), Optional.of(probe.selectSandbox(kind)), limits);
   }
 
-  /// An executor whose boxes show a root instead of this machine.
-  public static LocalExecutor start(CacheStore store, RootfsExecutionContext root) {
+  /// Creates an executor whose builds see a rootfs instead of the host system.
+  public static LocalExecutor create(CacheStore store, RootfsExecutionContext rootfsContext) {
     return new LocalExecutor(
-        store, Optional.empty(), Optional.of(root.sandbox()), SandboxLimits.ofThisMachine());
+        store, Optional.empty(), Optional.of(rootfsContext.launcher()), SandboxLimits.forHost());
   }
 
-  /// Whether a build can have a terminal of its own.
-  public boolean hasTerminals() {
-    return sandbox.map(one -> one.sandbox().hasNamespaces()).orElse(true);
+  /// Returns true if a build can open its own pseudo-terminal.
+  public boolean canAllocateTerminal() {
+    return launcher.map(sandboxLauncher -> sandboxLauncher.sandbox().hasNamespaces()).orElse(true);
   }
 
   @Override
-  public void offer(LazyInputDirectory input) {
-    offered.put(input.directory(), input);
+  public void registerInput(LazyInputDirectory input) {
+    lazyInputs.put(input.directory(), input);
   }
 
   @Override
@@ -121,129 +124,132 @@ public final class LocalExecutor implements ActionExecutor {
     return execute(action, "", observer);
   }
 
-  /// Runs an action whose command reads `input`, which may hold passwords: unlike all that an
-  /// action names it is not stored, and unlike arguments no other user sees it.
-  public ActionResult execute(Action action, String input) throws InterruptedException {
-    return execute(action, input, _ -> {});
+  /// Executes an action with the given standard input. Use `stdin` for credentials: unlike the
+  /// action's inputs it is not cached, and unlike arguments it is hidden from other users.
+  public ActionResult execute(Action action, String stdin) throws InterruptedException {
+    return execute(action, stdin, _ -> {});
   }
 
-  private ActionResult execute(Action action, String input, Observer observer)
+  private ActionResult execute(Action action, String stdin, Observer observer)
       throws InterruptedException {
-    Path folder = store.createTempFolder("action");
+    Path scratch = store.createTempFolder("action");
     try {
       Reapi.Command command = Reapi.Command.parseFrom(store.read(action.command()));
       SortedMap<String, String> environment = new TreeMap<>();
       command
           .getEnvironmentVariablesList()
           .forEach(variable -> environment.put(variable.getName(), variable.getValue()));
-      rust.ifPresent(
-          root -> environment.merge("PATH", root + "/bin", (own, bin) -> own + ":" + bin));
-      String place = command.getWorkingDirectory();
-      String output = command.getOutputPaths(0);
-      if (!(new MerkleTreeStore(store).at(action.inputRoot(), place).orElse(null)
-          instanceof Node.Folder(Digest files))) {
-        throw new IOException("no folder " + place + " in the input root");
+      rustSysroot.ifPresent(
+          sysroot -> environment.merge("PATH", sysroot + "/bin", (path, rustBin) -> path + ":" + rustBin));
+      String workingDirectory = command.getWorkingDirectory();
+      String outputDirectory = command.getOutputPaths(0);
+      if (!(new MerkleTreeStore(store).findNode(action.inputRoot(), workingDirectory).orElse(null)
+          instanceof Node.Folder(Digest inputDirectory))) {
+        throw new IOException("no folder " + workingDirectory + " in the input root");
       }
-      if (sandbox.filter(one -> one.sandbox().hasMounts()).isEmpty()) {
-        Step step =
-            new Step(
-                action, command.getArgumentsList(), environment, input, files, output, observer);
-        return onHost(step, "/" + place, folder);
+      if (launcher.filter(sandboxLauncher -> sandboxLauncher.sandbox().hasMounts()).isEmpty()) {
+        ParsedAction parsedAction =
+            new ParsedAction(
+                action, command.getArgumentsList(), environment, stdin, inputDirectory, outputDirectory, observer);
+        return executeInHostDirectory(parsedAction, "/" + workingDirectory, scratch);
       }
       SandboxInputs inputs =
-          new SandboxInputs(store, offered, FilePermissions.createPublicFolder(folder.resolve("inputs")));
-      inputs.add(files, place);
-      SandboxSpec box =
+          new SandboxInputs(store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
+      inputs.add(inputDirectory, workingDirectory);
+      SandboxSpec spec =
           new SandboxSpec(
-              "/" + place,
+              "/" + workingDirectory,
               inputs.archives,
               inputs.binds,
               environment,
               command.getArgumentsList(),
-              output,
-              action.conditions());
-      Process process = inSandbox(box, folder).start();
-      SandboxOutput sent =
+              outputDirectory,
+              action.executionProperties());
+      Process process = sandboxedProcessBuilder(spec, scratch).start();
+      SandboxOutput sandboxOutput =
           new SandboxOutput(
-              process, process.getErrorStream(), process.getInputStream(), output, limits, store);
-      return run(process, sent, input, action, observer, () -> Optional.of(sent.outputs()));
+              process, process.getErrorStream(), process.getInputStream(), outputDirectory, limits, store);
+      return awaitResult(process, sandboxOutput, stdin, action, observer, () -> Optional.of(sandboxOutput.awaitOutputs()));
     } catch (IOException e) {
-      throw AsamanException.badFile(folder, "the build cannot be run", e, "");
+      throw AsamanException.badFile(scratch, "the build cannot be run", e, "");
     } finally {
-      store.discard(folder);
+      store.discard(scratch);
     }
   }
 
-  /// An action as it was read.
-  private record Step(
+  /// An action with its decoded REAPI command and everything else needed to run it.
+  private record ParsedAction(
       Action action,
       List<String> arguments,
       SortedMap<String, String> environment,
-      String input,
-      Digest files,
-      String output,
+      String stdin,
+      Digest inputDirectory,
+      String outputDirectory,
       Observer observer) {}
 
-  /// What is built in a folder that stands in for the usual one is built in a second one too.
-  private ActionResult onHost(Step step, String place, Path scratch)
+  /// Executes an action without mounts. If a wheel had to be built in a random fallback directory,
+  /// builds it again in another one, to check that the path does not affect the wheel.
+  private ActionResult executeInHostDirectory(ParsedAction parsedAction, String workingDirectory, Path scratch)
       throws IOException, InterruptedException {
-    if (sandbox.isEmpty()) {
-      try (HostBuildDirectory host = HostBuildDirectory.enter(place)) {
-        return run(step, host, scratch);
+    if (launcher.isEmpty()) {
+      try (HostBuildDirectory buildDirectory = HostBuildDirectory.acquire(workingDirectory)) {
+        return runInDirectory(parsedAction, buildDirectory, scratch);
       }
     }
     ActionResult result;
-    HostBuildDirectory host = HostBuildDirectory.enterAnywhere(place);
+    HostBuildDirectory buildDirectory = HostBuildDirectory.acquireWithFallback(workingDirectory);
     try {
-      result = run(step, host, scratch);
+      result = runInDirectory(parsedAction, buildDirectory, scratch);
     } finally {
-      host.closeSoon();
+      buildDirectory.closeInBackground();
     }
-    if (!host.standsIn() || !BuildPathLeakCheck.hasWheel(result)) {
+    if (!buildDirectory.isFallback() || !BuildPathLeakCheck.hasWheel(result)) {
       return result;
     }
-    try (HostBuildDirectory other = HostBuildDirectory.enterPrivate(place)) {
-      ActionResult again = run(step, other, FilePermissions.createPublicFolder(scratch.resolve("again")));
-      BuildPathLeakCheck.requireSameWheel(result, again, store);
-      return again;
+    try (HostBuildDirectory secondDirectory = HostBuildDirectory.acquireRandom(workingDirectory)) {
+      ActionResult secondResult = runInDirectory(parsedAction, secondDirectory, FilePermissions.createPublicFolder(scratch.resolve("again")));
+      BuildPathLeakCheck.requireSameWheel(result, secondResult, store);
+      return secondResult;
     }
   }
 
-  private ActionResult run(Step step, HostBuildDirectory host, Path scratch)
+  private ActionResult runInDirectory(ParsedAction parsedAction, HostBuildDirectory buildDirectory, Path scratch)
       throws IOException, InterruptedException {
-    new HostInputCopier(store, host.folder(), OperatingSystem.current()).write(step.files, offered);
-    // Root's build runs as another user. Nobody else gets into the folder around it.
-    FilePermissions.set(Files.createDirectories(host.folder().resolve(step.output)), "rwxrwxrwx");
-    SandboxSpec box = host.box(step.arguments, step.environment, step.action.conditions());
+    new HostInputCopier(store, buildDirectory.folder(), OperatingSystem.current()).copyInputs(parsedAction.inputDirectory, lazyInputs);
+    // A build started by root runs as another user, who must be able to write here. The enclosing
+    // directory keeps everyone else out.
+    FilePermissions.set(Files.createDirectories(buildDirectory.folder().resolve(parsedAction.outputDirectory)), "rwxrwxrwx");
+    SandboxSpec spec = buildDirectory.prepareSpec(parsedAction.arguments, parsedAction.environment, parsedAction.action.executionProperties());
     Process process =
-        (sandbox.isEmpty() ? host.processBuilder(box) : inSandbox(box, scratch))
+        (launcher.isEmpty() ? buildDirectory.processBuilder(spec) : sandboxedProcessBuilder(spec, scratch))
             .redirectErrorStream(true)
             .start();
-    SandboxOutput sent =
+    SandboxOutput sandboxOutput =
         new SandboxOutput(
             process,
             process.getInputStream(),
             InputStream.nullInputStream(),
-            step.output,
+            parsedAction.outputDirectory,
             limits,
             store);
-    return run(
+    return awaitResult(
         process,
-        sent,
-        step.input,
-        step.action,
-        step.observer,
-        () -> host.outputs(step.output, limits.output(), store));
+        sandboxOutput,
+        parsedAction.stdin,
+        parsedAction.action,
+        parsedAction.observer,
+        () -> buildDirectory.collectOutputs(parsedAction.outputDirectory, limits.outputBytes(), store));
   }
 
-  private ProcessBuilder inSandbox(SandboxSpec box, Path scratch) throws IOException {
-    List<String> line = sandbox.orElseThrow().commandLine(box, scratch);
-    return box.conditions().properties().containsKey(ExecutionProperties.CALLER)
-        ? otherCaller(line)
-        : processBuilder(line);
+  private ProcessBuilder sandboxedProcessBuilder(SandboxSpec spec, Path scratch) throws IOException {
+    List<String> command = launcher.orElseThrow().commandLine(spec, scratch);
+    return spec.properties().overrides().containsKey(ExecutionProperties.CALLER)
+        ? variedCallerProcessBuilder(command)
+        : processBuilder(command);
   }
 
-  /// A process with next to no environment.
+  /// Returns a process builder that runs in `/`, with a trusted PATH as its only environment
+  /// variable.
   static ProcessBuilder processBuilder(List<String> commandLine) {
     ProcessBuilder builder = new ProcessBuilder(commandLine);
     builder.environment().clear();
@@ -251,58 +257,58 @@ public final class LocalExecutor implements ActionExecutor {
     return builder.directory(Path.of("/").toFile());
   }
 
-  /// Starts a box as if someone else had: with another umask, priority, folder and environment.
-  ///
-  /// None of it may reach the build; whether it does is what is tried.
-  private static ProcessBuilder otherCaller(List<String> commandLine) {
-    List<String> line =
+  /// Returns a process builder that launches the sandbox with a different umask, priority, working
+  /// directory and environment. This tests that none of the caller's state leaks into the build.
+  private static ProcessBuilder variedCallerProcessBuilder(List<String> commandLine) {
+    List<String> command =
         new ArrayList<>(List.of("sh", "-c", "umask 0077; exec nice -n 5 \"$@\"", "sh"));
-    line.addAll(commandLine);
-    ProcessBuilder builder = processBuilder(line);
-    builder.environment().putAll(OTHER_ENVIRONMENT);
+    command.addAll(commandLine);
+    ProcessBuilder builder = processBuilder(command);
+    builder.environment().putAll(VARIED_CALLER_ENVIRONMENT);
     return builder.directory(Path.of("/usr").toFile());
   }
 
-  /// Empty if they are too large.
-  private interface Outputs {
-    Optional<List<OutputFile>> read() throws IOException, InterruptedException;
+  /// Collects the output files of a finished command, or returns empty if they exceed the size
+  /// limit.
+  private interface OutputCollector {
+    Optional<List<OutputFile>> collect() throws IOException, InterruptedException;
   }
 
-  private ActionResult run(
-      Process process, SandboxOutput sent, String input, Action action, Observer observer, Outputs made)
+  private ActionResult awaitResult(
+      Process process, SandboxOutput sandboxOutput, String stdin, Action action, Observer observer, OutputCollector outputCollector)
       throws IOException, InterruptedException {
-    long began = System.nanoTime();
-    ChildProcess.writeStdin(process, input);
-    int exitCode = await(process, sent, action.limit(), observer);
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-    Optional<List<OutputFile>> outputs = exitCode == 0 ? made.read() : Optional.of(List.of());
-    String form = sandbox.map(one -> one.sandbox().form()).orElse("none");
+    long startNanos = System.nanoTime();
+    ChildProcess.writeStdin(process, stdin);
+    int exitCode = awaitExitCode(process, sandboxOutput, action.timeouts(), observer);
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+    Optional<List<OutputFile>> outputs = exitCode == 0 ? outputCollector.collect() : Optional.of(List.of());
+    String sandboxName = launcher.map(sandboxLauncher -> sandboxLauncher.sandbox().name()).orElse("none");
     return new ActionResult(
         outputs.orElse(List.of()),
-        outputs.isPresent() ? exitCode : TOO_MUCH_OUTPUT,
-        sent.log(),
-        form,
+        outputs.isPresent() ? exitCode : OUTPUT_LIMIT_EXCEEDED,
+        sandboxOutput.storeLog(),
+        sandboxName,
         seconds);
   }
 
-  private int await(Process process, SandboxOutput sent, ActionTimeout limit, Observer observer)
+  private int awaitExitCode(Process process, SandboxOutput sandboxOutput, ActionTimeout timeout, Observer observer)
       throws InterruptedException {
-    long deadline = System.nanoTime() + limit.total().toNanos();
+    long deadline = System.nanoTime() + timeout.total().toNanos();
     try {
-      while (!process.waitFor(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
-        sent.step().ifPresent(observer::step);
-        if (System.nanoTime() > deadline || sent.silence().compareTo(limit.silent()) > 0) {
+      while (!process.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+        sandboxOutput.progress().ifPresent(observer::onProgress);
+        if (System.nanoTime() > deadline || sandboxOutput.idleTime().compareTo(timeout.silent()) > 0) {
           return TIMED_OUT;
         }
-        if (sent.isTooMuch()) {
-          return TOO_MUCH_OUTPUT;
+        if (sandboxOutput.exceedsLimit()) {
+          return OUTPUT_LIMIT_EXCEEDED;
         }
-        if (sandbox.isPresent() && limits.areExceededBy(process)) {
-          return TOO_MUCH_USE;
+        if (launcher.isPresent() && limits.areExceededBy(process)) {
+          return RESOURCE_LIMIT_EXCEEDED;
         }
       }
       ChildProcess.awaitInterruptIfSigint(process.exitValue());
-      return sent.isTooMuch() ? TOO_MUCH_OUTPUT : process.exitValue();
+      return sandboxOutput.exceedsLimit() ? OUTPUT_LIMIT_EXCEEDED : process.exitValue();
     } finally {
       ChildProcess.killTree(process);
     }

@@ -8,25 +8,27 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Refuses a disk where build tools cannot load machine code. Many builds would go on without such
-/// a tool, and make another wheel.
+/// Rejects a file system mounted `noexec`, where build tools cannot load native code. Many builds
+/// would continue without the affected tool, and produce a different wheel.
 final class NoexecMountCheck {
   private NoexecMountCheck() {}
 
-  /// @param folder a private one on that disk
-  /// @param name what the user calls the place
-  static void refuse(Path folder, String name, String hint) throws IOException {
+  /// Throws if files in `folder` cannot be executed.
+  ///
+  /// @param folder a private directory on the file system to check
+  /// @param displayName names the location in the error message
+  static void requireExecAllowed(Path folder, String displayName, String hint) throws IOException {
     if (OperatingSystem.isWindows()) {
       return;
     }
-    Path program = Files.createFile(folder.resolve("program"));
-    FilePermissions.set(program, "rwx------");
-    boolean runs = Files.isExecutable(program);
-    Files.delete(program);
-    if (!runs) {
+    Path probeFile = Files.createFile(folder.resolve("program"));
+    FilePermissions.set(probeFile, "rwx------");
+    boolean isExecutable = Files.isExecutable(probeFile);
+    Files.delete(probeFile);
+    if (!isExecutable) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              name + " is mounted noexec, so build tools cannot run there", hint));
+              displayName + " is mounted noexec, so build tools cannot run there", hint));
     }
   }
 }

@@ -1,9 +1,9 @@
 package org.asaman.engine.execution.sandbox;
 
-/// Which `/proc` a sandbox mounts.
+/// Selects which `/proc` a sandbox mounts.
 enum ProcMount {
-  /// A new one, which lists only the processes of the sandbox.
+  /// A fresh `/proc` that lists only the processes in the sandbox.
   PRIVATE,
-  /// That of the host, for containers that forbid mounting a new one.
+  /// The host's `/proc`, for containers that forbid mounting a fresh one.
   HOST
 }

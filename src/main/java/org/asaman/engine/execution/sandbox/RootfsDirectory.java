@@ -20,54 +20,57 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.resource.Resource;
 
-/// A root file system, laid out as a folder of this machine that nobody writes to.
+/// A root file system, extracted to a host directory that is never modified.
 ///
-/// @param folder the folder; links in it mean what they mean where it is the root
-/// @param digest of its tree, as REAPI's `Directory`
+/// @param folder the directory; symlinks in it are interpreted as if it were `/`
+/// @param digest the digest of the tree as a REAPI `Directory`
 public record RootfsDirectory(Path folder, Digest digest) {
-  /// What a root has no part in: the kernel's file systems and what belongs to a running machine.
-  public static final List<String> NOT_SHOWN =
+  /// Top-level directories that are never taken from a rootfs: kernel file systems and the state of
+  /// a running machine.
+  public static final List<String> EXCLUDED_DIRECTORIES =
       List.of("proc", "sys", "dev", "run", "tmp", "home", "root");
 
-  /// As many links as the kernel follows.
-  private static final int MOST_LINKS = 40;
+  /// The kernel's limit on symlinks followed while resolving one path.
+  private static final int MAX_SYMLINKS = 40;
 
-  /// Where a root has the variables that its programs need, `NAME=VALUE` in each line; an image
-  /// brings its own.
-  public static final String VARIABLES = "etc/asaman/environment";
+  /// The file in a rootfs that lists the environment variables its programs need, one `NAME=VALUE`
+  /// per line. For a container image, these are the image's variables.
+  public static final String ENVIRONMENT_FILE = "etc/asaman/environment";
 
-  /// Where a root of conda's packages lists its libraries, `PATH PACKAGE VERSION` in each line.
-  public static final String LIBRARIES = "etc/asaman/libraries";
+  /// The file in a rootfs of conda packages that lists its libraries, one `PATH PACKAGE VERSION`
+  /// per line.
+  public static final String LIBRARIES_FILE = "etc/asaman/libraries";
 
-  /// The folders that programs of the root are looked up in, if it does not say.
-  static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  /// The PATH to use if the rootfs does not define one.
+  static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-  private static final int MOST_FOLDERS = 100;
+  private static final int MAX_PATH_ENTRIES = 100;
 
-  /// The kernel starts no program with more.
-  private static final long MOST_VARIABLES = 1L << 20;
+  /// The kernel would not start a program with a larger environment.
+  private static final long MAX_ENVIRONMENT_BYTES = 1L << 20;
 
-  private static final Pattern VARIABLE = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*)=(.*)");
+  private static final Pattern VARIABLE_PATTERN = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*)=(.*)");
 
-  /// A Python module that makes the order of listings independent of the disk.
-  public static String listings() {
+  /// Returns the source of a Python module that makes the order of directory listings independent
+  /// of the file system.
+  public static String sortedListingsScript() {
     return Resource.text("engine/exec/listings.py");
   }
 
-  /// The variables that its programs need beside the usual ones.
-  public SortedMap<String, String> variables() {
+  /// Reads the additional environment variables that the programs of this rootfs need.
+  public SortedMap<String, String> readEnvironment() {
     SortedMap<String, String> variables = new TreeMap<>();
-    Path file = at(VARIABLES);
+    Path file = resolve(ENVIRONMENT_FILE);
     if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
       try {
-        if (Files.size(file) > MOST_VARIABLES) {
+        if (Files.size(file) > MAX_ENVIRONMENT_BYTES) {
           throw AsamanException.badFile(file, "is longer than variables can be", "");
         }
         Files.readString(file)
             .lines()
-            .map(VARIABLE::matcher)
+            .map(VARIABLE_PATTERN::matcher)
             .filter(Matcher::matches)
-            .forEach(line -> variables.put(line.group(1), line.group(2)));
+            .forEach(match -> variables.put(match.group(1), match.group(2)));
       } catch (IOException e) {
         throw AsamanException.unreadable(file, e);
       }
@@ -75,54 +78,54 @@ public record RootfsDirectory(Path folder, Digest digest) {
     return variables;
   }
 
-  /// The file or folder at a path of the root, all links followed as they lead there; nothing need
-  /// be there. Whatever the path and the links, it lies in the folder.
-  public Path at(String path) {
-    Deque<String> left = parts(path);
-    Path found = folder;
-    int links = 0;
-    while (!left.isEmpty()) {
-      String part = left.pop();
-      if (part.equals("..")) {
-        found = found.equals(folder) ? folder : Objects.requireNonNull(found.getParent());
+  /// Resolves a path in the rootfs to a host path, following symlinks as in a chroot. The result
+  /// need not exist, and never escapes `folder`.
+  public Path resolve(String path) {
+    Deque<String> pendingSegments = splitPath(path);
+    Path current = folder;
+    int symlinkCount = 0;
+    while (!pendingSegments.isEmpty()) {
+      String segment = pendingSegments.pop();
+      if (segment.equals("..")) {
+        current = current.equals(folder) ? folder : Objects.requireNonNull(current.getParent());
         continue;
       }
-      Path next = found.resolve(part);
+      Path next = current.resolve(segment);
       if (!Files.isSymbolicLink(next)) {
-        found = next;
+        current = next;
         continue;
       }
-      if (++links > MOST_LINKS) {
-        return folder.resolve(".too-many-links"); // which is not there
+      if (++symlinkCount > MAX_SYMLINKS) {
+        return folder.resolve(".too-many-links"); // This path does not exist.
       }
-      String target = target(next);
-      Deque<String> more = parts(target);
-      while (!more.isEmpty()) {
-        left.push(more.removeLast());
+      String target = readSymlink(next);
+      Deque<String> targetSegments = splitPath(target);
+      while (!targetSegments.isEmpty()) {
+        pendingSegments.push(targetSegments.removeLast());
       }
-      found = target.startsWith("/") ? folder : found;
+      current = target.startsWith("/") ? folder : current;
     }
-    return found;
+    return current;
   }
 
-  /// The file of a program that can be started by its name.
-  public Optional<Path> program(String name) {
-    return Stream.of(variables().getOrDefault("PATH", PATH).split(":"))
+  /// Searches the PATH of this rootfs for an executable, and returns its host path.
+  public Optional<Path> findProgram(String name) {
+    return Stream.of(readEnvironment().getOrDefault("PATH", DEFAULT_PATH).split(":"))
         .distinct()
-        .limit(MOST_FOLDERS)
-        .map(folder -> at(folder + "/" + name))
+        .limit(MAX_PATH_ENTRIES)
+        .map(directory -> resolve(directory + "/" + name))
         .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
         .filter(Files::isExecutable)
         .findFirst();
   }
 
-  static String target(Path link) {
-    // A link that cannot be read leads nowhere.
+  static String readSymlink(Path link) {
+    // An unreadable symlink is treated as having no target.
     return ExceptionTranslator.tryRead(() -> Files.readSymbolicLink(link).toString()).orElse("");
   }
 
-  private static Deque<String> parts(String path) {
+  private static Deque<String> splitPath(String path) {
     return new ArrayDeque<>(
-        Arrays.stream(path.split("/")).filter(p -> !p.isEmpty() && !p.equals(".")).toList());
+        Arrays.stream(path.split("/")).filter(segment -> !segment.isEmpty() && !segment.equals(".")).toList());
   }
 }

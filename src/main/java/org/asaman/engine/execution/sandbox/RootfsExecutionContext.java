@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.host.process.ExecutionContext.Mount;
@@ -32,29 +32,28 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// A root file system as the place where builds and their tools run: each of them in a box that
-/// shows the root and nothing of this machine.
-///
-/// @param sandbox what makes the boxes
-public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, UnprivilegedSandbox sandbox) implements ExecutionContext {
-  /// What runs a command within its limits and sends out its files, so that it has to be in the
-  /// root.
-  private static final List<String> PROGRAMS = List.of("sh", "env", "tar", "cp");
+/// Runs builds and their tools in a root file system. Each program gets its own sandbox, which
+/// contains the rootfs instead of the host system.
+public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher) implements ExecutionContext {
+  /// Programs that the rootfs must contain, because the sandbox uses them to apply limits, start
+  /// the command and return its output files.
+  private static final List<String> REQUIRED_PROGRAMS = List.of("sh", "env", "tar", "cp");
 
-  private static final String HINT = "check that coreutils and tar work in it";
+  private static final String BROKEN_ROOTFS_HINT = "check that coreutils and tar work in it";
 
-  /// Where a program sees what it is shown.
-  private static final String SHOWN = "/tmp/shown/";
+  /// The sandbox directory in which a program sees the host paths shared with it.
+  private static final String SHARED_PATH_PREFIX = "/tmp/shown/";
 
-  /// Where it finds what it may change, to copy from.
-  private static final String GIVEN = "/tmp/given/";
+  /// The sandbox directory for the read-only originals of writable paths. The program works on
+  /// copies of them.
+  private static final String ORIGINALS_PREFIX = "/tmp/given/";
 
-  /// What a program prints, as a file beside the folders that it may change.
-  private static final String PRINTED = "printed";
+  /// The file that captures a program's standard output, next to its writable directories.
+  private static final String STDOUT_FILE = "printed";
 
-  /// Runs a program on copies of the folders that it may change, and sends them out with what it
-  /// printed.
-  private static final String RUN =
+  /// A shell script that runs a program on copies of its writable directories. It then writes a tar
+  /// archive of the copies and the program's captured output to standard output.
+  private static final String RUN_ON_COPIES_SCRIPT =
       """
       folders=$1
       shift
@@ -64,96 +63,99 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
       tar -C %2$s -cf - %3$s $folders || exit
       exit $code
       """
-          .formatted(GIVEN, SHOWN, PRINTED);
+          .formatted(ORIGINALS_PREFIX, SHARED_PATH_PREFIX, STDOUT_FILE);
 
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration CLOCK_PROBE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Prepares boxes with the root, in the strongest sandbox that `choice` allows and this machine
-  /// has.
+  /// Creates a context for `rootfs`, with the strongest sandbox that `kind` allows and this machine
+  /// supports.
   ///
-  /// @param name what the user calls the root, for messages
-  public static RootfsExecutionContext start(
+  /// @param displayName names the rootfs in error messages
+  public static RootfsExecutionContext create(
       CacheStore store,
-      RootfsDirectory root,
-      String name,
-      SandboxKind choice,
+      RootfsDirectory rootfs,
+      String displayName,
+      SandboxKind kind,
       Map<String, String> environment) {
-    requirePrograms(root, name, "install coreutils and tar in it");
-    SandboxProbe probe = SandboxProbe.forRoot(store, shown(store, root), environment);
+    requirePrograms(rootfs, displayName, "install coreutils and tar in it");
+    SandboxProbe probe = SandboxProbe.forRootfs(store, prepareMounts(store, rootfs), environment);
     try {
-      return new RootfsExecutionContext(store, root, probe.choose(choice));
+      return new RootfsExecutionContext(store, rootfs, probe.selectSandbox(kind));
     } catch (AsamanException e) {
-      if (!machine(root.program("sh").orElseThrow()).equals(machine(Path.of("/proc/self/exe")))) {
+      if (!readElfMachine(rootfs.findProgram("sh").orElseThrow()).equals(readElfMachine(Path.of("/proc/self/exe")))) {
         throw AsamanException.badFile(
-            name, "is for a different processor", "pass an image for this machine with --root");
+            displayName, "is for a different processor", "pass an image for this machine with --root");
       }
-      throw e.problem() instanceof Problem.SandboxUnavailable(String what, _, _)
-          ? new AsamanException(new Problem.SandboxUnavailable(name + ": " + what, HINT), e)
+      throw e.problem() instanceof Problem.SandboxUnavailable(String message, _, _)
+          ? new AsamanException(new Problem.SandboxUnavailable(displayName + ": " + message, BROKEN_ROOTFS_HINT), e)
           : e;
     }
   }
 
-  private static void requirePrograms(RootfsDirectory root, String name, String hint) {
-    for (String program : PROGRAMS) {
-      if (root.program(program).isEmpty()) {
+  private static void requirePrograms(RootfsDirectory rootfs, String displayName, String hint) {
+    for (String program : REQUIRED_PROGRAMS) {
+      if (rootfs.findProgram(program).isEmpty()) {
         throw AsamanException.badFile(
-            name, "has no program " + program + ", which every build needs", hint);
+            displayName, "has no program " + program + ", which every build needs", hint);
       }
     }
   }
 
-  /// The same for a root of pinned packages, which every sandbox can show.
-  public static RootfsExecutionContext startPinned(
-      CacheStore store, RootfsDirectory root, SandboxKind choice, Map<String, String> environment) {
-    requirePrograms(root, "the hermetic lock", "renew it with asaman lock --upgrade");
-    SandboxProbe probe = SandboxProbe.forRoot(store, shown(store, root), environment);
-    return new RootfsExecutionContext(store, root, probe.choose(choice, Sandbox::forPinnedRoot));
+  /// Like [#create], but for a rootfs made of pinned packages, which every kind of sandbox
+  /// supports.
+  public static RootfsExecutionContext createPinned(
+      CacheStore store, RootfsDirectory rootfs, SandboxKind kind, Map<String, String> environment) {
+    requirePrograms(rootfs, "the hermetic lock", "renew it with asaman lock --upgrade");
+    SandboxProbe probe = SandboxProbe.forRootfs(store, prepareMounts(store, rootfs), environment);
+    return new RootfsExecutionContext(store, rootfs, probe.selectSandbox(kind, Sandbox::forPinnedRootfs));
   }
 
-  /// Another root of the same kind, in the same sandbox.
-  public RootfsExecutionContext with(RootfsDirectory other) {
-    return other.equals(root)
+  /// Returns a context that uses the same sandbox with another rootfs. The new rootfs must be of
+  /// the same kind, pinned or not.
+  public RootfsExecutionContext withRootfs(RootfsDirectory newRootfs) {
+    return newRootfs.equals(rootfs)
         ? this
-        : new RootfsExecutionContext(store, other, sandbox.showing(shown(store, other)));
+        : new RootfsExecutionContext(store, newRootfs, launcher.withMounts(prepareMounts(store, newRootfs)));
   }
 
-  private static HostMounts shown(CacheStore store, RootfsDirectory root) {
+  private static HostMounts prepareMounts(CacheStore store, RootfsDirectory rootfs) {
     Path folder = store.createTempFolder("etc");
     try {
-      return HostMounts.ofRoot(folder.resolve("etc"), root);
+      return HostMounts.forRootfs(folder.resolve("etc"), rootfs);
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot prepare the sandbox", e, "");
     }
   }
 
-  /// The kind of machine that a program is for, as its ELF header tells; empty for a script.
-  private static String machine(Path program) {
+  /// Returns the CPU architecture field (`e_machine`) of a program's ELF header in hex, or an empty
+  /// string for a script.
+  private static String readElfMachine(Path program) {
     try (InputStream in = Files.newInputStream(program)) {
       byte[] header = in.readNBytes(20);
-      boolean elf = header.length == 20 && header[0] == 0x7f && header[1] == 'E';
-      return elf ? HexFormat.of().formatHex(header, 18, 20) : "";
+      boolean isElf = header.length == 20 && header[0] == 0x7f && header[1] == 'E';
+      return isElf ? HexFormat.of().formatHex(header, 18, 20) : "";
     } catch (IOException _) {
-      return ""; // then whatever failed before tells more
+      return ""; // The caller's original error is more informative than this one.
     }
   }
 
-  /// Why boxes with the root cannot have another clock: its own libfaketime or this machine's is
-  /// tried.
-  public Optional<String> noClock() {
-    Optional<String> missing = Libfaketime.missing().filter(_ -> Libfaketime.in(root).isEmpty());
-    if (missing.isPresent()) {
-      return missing;
+  /// Returns the reason why the clock cannot be faked in this rootfs, or empty if it can. Tests the
+  /// libfaketime of the rootfs, or else the host's.
+  public Optional<String> fakeClockUnavailableReason() {
+    Optional<String> reason = Libfaketime.unavailableReason().filter(_ -> Libfaketime.findInRootfs(rootfs).isEmpty());
+    if (reason.isPresent()) {
+      return reason;
     }
     try {
-      ChildProcess.ProcessResult ended =
+      ChildProcess.ProcessResult result =
           run(
-              new ChildProcess(List.of("date", "+%s"), Map.of(), Path.of("/"), "", LIMIT),
+              new ChildProcess(List.of("date", "+%s"), Map.of(), Path.of("/"), "", CLOCK_PROBE_TIMEOUT),
               List.of(),
-              ExecutionProperties.USUAL.with(ExecutionProperties.CLOCK, "+400d"));
-      String later = "" + Instant.now().plus(Duration.ofDays(399)).getEpochSecond();
-      String told = ended.stdout().strip();
-      boolean works = told.length() == later.length() && told.compareTo(later) > 0;
-      return works
+              ExecutionProperties.DEFAULT.with(ExecutionProperties.CLOCK, "+400d"));
+      String minTimestamp = "" + Instant.now().plus(Duration.ofDays(399)).getEpochSecond();
+      String reportedTimestamp = result.stdout().strip();
+      boolean isClockShifted = reportedTimestamp.length() == minTimestamp.length() && reportedTimestamp.compareTo(minTimestamp) > 0;
+      return isClockShifted
           ? Optional.empty()
           : Optional.of("this machine's libfaketime does not run in the root");
     } catch (IOException | TimeoutException e) {
@@ -162,96 +164,98 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory root, Unp
   }
 
   @Override
-  public ChildProcess.ProcessResult run(ChildProcess process, List<Mount> shown)
+  public ChildProcess.ProcessResult run(ChildProcess process, List<Mount> sharedPaths)
       throws IOException, TimeoutException {
-    return run(process, shown, ExecutionProperties.USUAL);
+    return run(process, sharedPaths, ExecutionProperties.DEFAULT);
   }
 
-  private ChildProcess.ProcessResult run(ChildProcess process, List<Mount> shown, ExecutionProperties conditions)
+  private ChildProcess.ProcessResult run(ChildProcess process, List<Mount> sharedPaths, ExecutionProperties properties)
       throws IOException, TimeoutException {
-    List<Path> writable = shown.stream().filter(Mount::writable).map(Mount::path).toList();
-    try (ScratchFolder folder = store.createScratchFolder("box")) {
-      List<Bind> binds = new ArrayList<>();
-      for (Mount one : shown) {
-        if (Files.isDirectory(one.path())) {
-          FilePermissions.makeTraversable(one.path()); // the user of a box is another where root starts it
+    List<Path> writablePaths = sharedPaths.stream().filter(Mount::writable).map(Mount::path).toList();
+    try (ScratchFolder scratch = store.createScratchFolder("box")) {
+      List<BindMount> binds = new ArrayList<>();
+      for (Mount sharedPath : sharedPaths) {
+        if (Files.isDirectory(sharedPath.path())) {
+          // A sandbox started by root runs as another user, who needs access.
+          FilePermissions.makeTraversable(sharedPath.path());
         }
-        binds.add(new Bind(one.path(), (one.writable() ? GIVEN : SHOWN) + name(one.path())));
+        binds.add(new BindMount(sharedPath.path(), (sharedPath.writable() ? ORIGINALS_PREFIX : SHARED_PATH_PREFIX) + mountName(sharedPath.path())));
       }
-      SandboxSpec box =
+      SandboxSpec spec =
           SandboxSpec.of(
                   "/tmp/work",
                   new TreeMap<>(process.environment()),
-                  writable.isEmpty() ? process.command() : onCopies(process.command(), writable),
-                  conditions)
-              .withSystem(binds);
-      ChildProcess sandboxed =
-          sandbox.process(box, folder.path(), process.input(), process.timeout());
-      Predicate<Process> usesTooMuch = sandbox.limits()::areExceededBy;
-      if (writable.isEmpty()) {
-        return sandboxed.run(ChildProcess::readTruncated, usesTooMuch);
+                  writablePaths.isEmpty() ? process.command() : wrapToRunOnCopies(process.command(), writablePaths),
+                  properties)
+              .withSystemBinds(binds);
+      ChildProcess sandboxedProcess =
+          launcher.createProcess(spec, scratch.path(), process.input(), process.timeout());
+      Predicate<Process> exceedsLimits = launcher.limits()::areExceededBy;
+      if (writablePaths.isEmpty()) {
+        return sandboxedProcess.run(ChildProcess::readTruncated, exceedsLimits);
       }
-      Path changed = FilePermissions.createPublicFolder(folder.resolve("changed"));
-      ChildProcess.ProcessResult ended = sandboxed.run(archive -> unpack(archive, changed), usesTooMuch);
-      for (Path path : writable) {
-        Path sent = changed.resolve(name(path));
-        if (Files.isDirectory(sent, LinkOption.NOFOLLOW_LINKS)) { // else it stays as it was
+      Path outputDirectory = FilePermissions.createPublicFolder(scratch.resolve("changed"));
+      ChildProcess.ProcessResult result = sandboxedProcess.run(archive -> extractOutput(archive, outputDirectory), exceedsLimits);
+      for (Path path : writablePaths) {
+        Path modifiedCopy = outputDirectory.resolve(mountName(path));
+        // Otherwise, keep the original.
+        if (Files.isDirectory(modifiedCopy, LinkOption.NOFOLLOW_LINKS)) {
           store.discard(path);
-          Files.move(sent, path);
+          Files.move(modifiedCopy, path);
         }
       }
-      return ended;
+      return result;
     }
   }
 
-  private static List<String> onCopies(List<String> command, List<Path> folders) {
-    String names = folders.stream().map(RootfsExecutionContext::name).collect(Collectors.joining(" "));
-    List<String> words = new ArrayList<>(List.of("sh", "-c", RUN, "sh", names));
-    words.addAll(command);
-    return words;
+  private static List<String> wrapToRunOnCopies(List<String> command, List<Path> folders) {
+    String names = folders.stream().map(RootfsExecutionContext::mountName).collect(Collectors.joining(" "));
+    List<String> arguments = new ArrayList<>(List.of("sh", "-c", RUN_ON_COPIES_SCRIPT, "sh", names));
+    arguments.addAll(command);
+    return arguments;
   }
 
-  /// Unpacks what a program sent, and gives what it printed; a sandbox that did not start it sends
-  /// nothing.
-  private static String unpack(InputStream archive, Path folder) throws IOException {
-    PushbackInputStream sent = new PushbackInputStream(archive);
-    int first = sent.read();
-    if (first < 0) {
+  /// Extracts the archive from [#RUN_ON_COPIES_SCRIPT], and returns the program's standard output.
+  /// The stream is empty if the sandbox failed to start the program.
+  private static String extractOutput(InputStream archive, Path folder) throws IOException {
+    PushbackInputStream in = new PushbackInputStream(archive);
+    int firstByte = in.read();
+    if (firstByte < 0) {
       return "";
     }
-    sent.unread(first);
-    ArchiveExtractor writer = new ArchiveExtractor(new ConfinedDirectory(folder));
-    RootfsArchiveReader.readTarStream(sent, "what a program of the root made", RootfsArchiveReader.LIMITS, writer);
-    try (InputStream printed =
-        Files.newInputStream(folder.resolve(PRINTED), LinkOption.NOFOLLOW_LINKS)) {
-      return ChildProcess.readTruncated(printed);
+    in.unread(firstByte);
+    ArchiveExtractor extractor = new ArchiveExtractor(new ConfinedDirectory(folder));
+    RootfsArchiveReader.readTarStream(in, "what a program of the root made", RootfsArchiveReader.LIMITS, extractor);
+    try (InputStream stdout =
+        Files.newInputStream(folder.resolve(STDOUT_FILE), LinkOption.NOFOLLOW_LINKS)) {
+      return ChildProcess.readTruncated(stdout);
     }
   }
 
   @Override
-  public Path toGuestPath(Path shown) {
-    return Path.of(SHOWN + name(shown));
+  public Path toGuestPath(Path hostPath) {
+    return Path.of(SHARED_PATH_PREFIX + mountName(hostPath));
   }
 
-  private static String name(Path shown) {
-    return Digest.ofUtf8(shown.toString()).hash().substring(0, 16);
-  }
-
-  @Override
-  public Path toHostPath(Path seen) {
-    return root.at(seen.toString());
+  private static String mountName(Path hostPath) {
+    return Digest.ofUtf8(hostPath.toString()).hash().substring(0, 16);
   }
 
   @Override
-  public Map<String, String> environment(Map<String, String> caller) {
-    SortedMap<String, String> variables = root.variables();
-    variables.putIfAbsent("PATH", RootfsDirectory.PATH);
+  public Path toHostPath(Path sandboxPath) {
+    return rootfs.resolve(sandboxPath.toString());
+  }
+
+  @Override
+  public Map<String, String> environment(Map<String, String> callerEnvironment) {
+    SortedMap<String, String> variables = rootfs.readEnvironment();
+    variables.putIfAbsent("PATH", RootfsDirectory.DEFAULT_PATH);
     variables.put("HOME", "/tmp");
     return variables;
   }
 
   @Override
   public String fingerprint() {
-    return "root " + root.digest();
+    return "root " + rootfs.digest();
   }
 }

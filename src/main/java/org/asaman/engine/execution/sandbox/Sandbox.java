@@ -4,49 +4,53 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// A way for an ordinary user to start a command in a [SandboxSpec].
+/// An isolation mechanism with which an unprivileged user can run the command of a [SandboxSpec].
 interface Sandbox {
-  /// Where the programs are that make a sandbox: system folders, which no build can write.
+  /// The PATH for the programs that set up a sandbox. It has only system directories, which no
+  /// build can write to.
   String TRUSTED_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
-  /// Where the kernel lists the keys of the user outside.
-  Path KEYS = Path.of("/proc/keys");
+  /// The kernel's list of the host user's keyring keys, which sandboxes must hide.
+  Path PROC_KEYS = Path.of("/proc/keys");
 
-  /// How the record names this form.
-  String form();
+  /// Returns the name of this sandbox as it appears in build records.
+  String name();
 
-  /// Whether it can show files at other paths. If not, the box's working directory must be a folder
-  /// of this machine.
+  /// Returns true if this sandbox can mount files at other paths. Otherwise the working directory
+  /// must be a real directory on the host.
   default boolean hasMounts() {
     return true;
   }
 
-  /// Whether an ordinary user makes it in new namespaces.
+  /// Returns true if this sandbox uses Linux namespaces, created by an unprivileged user.
   default boolean hasNamespaces() {
     return true;
   }
 
-  /// The form of it that shows pinned packages as the whole system, and trusts none of them.
-  default Sandbox forPinnedRoot() {
+  /// Returns the variant of this sandbox that uses pinned packages as its rootfs, without trusting
+  /// any of them.
+  default Sandbox forPinnedRootfs() {
     return this;
   }
 
-  /// Whether the last steps that close the box are made by programs of the system in it. Then that
-  /// system must be this machine's.
+  /// Returns true if the last isolation steps are run by programs of the system inside the sandbox.
+  /// That system must then be the host's, and not an untrusted rootfs.
   default boolean trustsSystem() {
     return !hasMounts();
   }
 
-  /// Does what this process must do before it starts a first box.
+  /// Performs the setup that this process needs before it launches the first sandbox.
   default void prepare() {}
 
-  /// The command line that starts the box.
+  /// Returns the command line that runs `spec` in this sandbox.
   ///
-  /// The program that it starts ends after everything in the box has ended, unless it is killed
-  /// itself. It puts the filter of system calls that is open as [UnprivilegedSandbox#FILTER] on the build.
+  /// Unless it is killed, the launched process exits only after every process in the sandbox has
+  /// ended. It applies the seccomp filter from file descriptor [SandboxLauncher#SECCOMP_FD] to the
+  /// build.
   ///
-  /// @param system what the box shows beside its working directory
-  /// @param scratch an empty folder of this box on the host
-  /// @param reached where the user reaches a file or folder of the host
-  List<String> commandLine(HostMounts system, SandboxSpec box, Path scratch, UnaryOperator<Path> reached);
+  /// @param hostMounts the files to make visible besides the working directory
+  /// @param scratch an empty host directory for this launch
+  /// @param toAccessiblePath maps a host path to one at which the unprivileged user can access the
+  ///   same file
+  List<String> commandLine(HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath);
 }

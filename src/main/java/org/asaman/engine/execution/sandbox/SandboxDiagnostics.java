@@ -10,64 +10,65 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds what keeps a machine from making sandboxes, and how to change that.
+/// Diagnoses why sandboxes do not work on this machine, and suggests a fix.
 ///
-/// @param top the top of the machine's file system
-record SandboxDiagnostics(Path top, Map<String, String> environment) {
-  private record Setting(String name, String forbids, String allows) {}
+/// @param fileSystemRoot `/`, except in tests
+record SandboxDiagnostics(Path fileSystemRoot, Map<String, String> environment) {
+  private record Sysctl(String name, String blockingValue, String suggestedValue) {}
 
-  private static final List<Setting> SETTINGS =
+  private static final List<Sysctl> USER_NAMESPACE_SYSCTLS =
       List.of(
-          new Setting("kernel.apparmor_restrict_unprivileged_userns", "1", "0"),
-          new Setting("kernel.unprivileged_userns_clone", "0", "1"),
-          new Setting("user.max_user_namespaces", "0", "15000"));
+          new Sysctl("kernel.apparmor_restrict_unprivileged_userns", "1", "0"),
+          new Sysctl("kernel.unprivileged_userns_clone", "0", "1"),
+          new Sysctl("user.max_user_namespaces", "0", "15000"));
 
-  private static final List<String> PROGRAMS =
+  private static final List<String> REQUIRED_PROGRAMS =
       List.of("setsid", "setpriv", "prlimit", "unshare", "tar");
 
-  String remedy() {
-    if (!PROGRAMS.stream().allMatch(this::isInstalled)) {
+  String suggestFix() {
+    if (!REQUIRED_PROGRAMS.stream().allMatch(this::isInstalled)) {
       return "install util-linux and tar";
     }
-    String settings =
-        SETTINGS.stream()
-            .filter(this::forbids)
-            .map(setting -> setting.name() + "=" + setting.allows())
+    String assignments =
+        USER_NAMESPACE_SYSCTLS.stream()
+            .filter(this::isBlockedBy)
+            .map(sysctl -> sysctl.name() + "=" + sysctl.suggestedValue())
             .collect(Collectors.joining(" "));
-    if (settings.isEmpty()) {
-      return container()
+    if (assignments.isEmpty()) {
+      return containerHint()
           .orElse("allow user namespaces for ordinary users, and install bubblewrap 0.7 or later");
     }
-    String sysctl = "run sudo sysctl -w " + settings;
-    return container().map(start -> sysctl + " on the host and " + start).orElse(sysctl);
+    String sysctlHint = "run sudo sysctl -w " + assignments;
+    return containerHint().map(hint -> sysctlHint + " on the host and " + hint).orElse(sysctlHint);
   }
 
-  private Optional<String> container() {
+  private Optional<String> containerHint() {
     if (environment.containsKey("KUBERNETES_SERVICE_HOST")) {
       return Optional.of(
           "set seccompProfile and appArmorProfile to Unconfined in the pod's securityContext");
     }
-    String start = "start the container with --security-opt seccomp=unconfined --security-opt ";
-    if (Files.exists(top.resolve("run/.containerenv"))) {
-      return Optional.of(start + "unmask=ALL");
+    String hintPrefix = "start the container with --security-opt seccomp=unconfined --security-opt ";
+    if (Files.exists(fileSystemRoot.resolve("run/.containerenv"))) {
+      return Optional.of(hintPrefix + "unmask=ALL");
     }
-    return Files.exists(top.resolve(".dockerenv"))
-        ? Optional.of(start + "apparmor=unconfined")
+    return Files.exists(fileSystemRoot.resolve(".dockerenv"))
+        ? Optional.of(hintPrefix + "apparmor=unconfined")
         : Optional.empty();
   }
 
   private boolean isInstalled(String program) {
     return Stream.of(Sandbox.TRUSTED_PATH.split(":"))
-        .anyMatch(folder -> Files.exists(top.resolve(folder.substring(1)).resolve(program)));
+        .anyMatch(folder -> Files.exists(fileSystemRoot.resolve(folder.substring(1)).resolve(program)));
   }
 
-  private boolean forbids(Setting setting) {
-    Path file = top.resolve("proc/sys").resolve(setting.name().replace('.', '/'));
-    // The kernel gives a number only to the first read, so that one must be large enough.
-    try (BufferedReader value = Files.newBufferedReader(file)) {
-      return setting.forbids().equals(value.readLine());
+  private boolean isBlockedBy(Sysctl sysctl) {
+    Path file = fileSystemRoot.resolve("proc/sys").resolve(sysctl.name().replace('.', '/'));
+    // The kernel returns a numeric sysctl only on the first read, so the buffer must fit the whole
+    // value.
+    try (BufferedReader reader = Files.newBufferedReader(file)) {
+      return sysctl.blockingValue().equals(reader.readLine());
     } catch (IOException _) {
-      return false; // this kernel has no such setting
+      return false; // This kernel does not have the sysctl.
     }
   }
 }

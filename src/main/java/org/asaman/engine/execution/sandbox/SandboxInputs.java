@@ -10,35 +10,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
 /// Turns the inputs of an action into the mounts of its sandbox.
 final class SandboxInputs {
-  final List<Bind> binds = new ArrayList<>();
-  final List<Bind> archives = new ArrayList<>();
+  final List<BindMount> binds = new ArrayList<>();
+  final List<BindMount> archives = new ArrayList<>();
 
   private final CacheStore store;
-  private final Map<Digest, LazyInputDirectory> offered;
+  private final Map<Digest, LazyInputDirectory> lazyInputs;
 
   private final Path scratch;
 
-  SandboxInputs(CacheStore store, Map<Digest, LazyInputDirectory> offered, Path scratch) {
+  SandboxInputs(CacheStore store, Map<Digest, LazyInputDirectory> lazyInputs, Path scratch) {
     this.store = store;
-    this.offered = offered;
+    this.lazyInputs = lazyInputs;
 
     this.scratch = scratch;
   }
 
-  /// Adds what the working directory at `path` holds.
-  void add(Digest inputs, String path) throws IOException {
-    for (var input : new MerkleTreeStore(store).read(inputs).entrySet()) {
-      String target = "/" + path + "/" + input.getKey();
+  /// Adds a mount under `workingDirectory` for each file and subdirectory of the Merkle directory
+  /// `inputs`.
+  void add(Digest inputs, String workingDirectory) throws IOException {
+    for (var input : new MerkleTreeStore(store).readEntries(inputs).entrySet()) {
+      String target = "/" + workingDirectory + "/" + input.getKey();
       switch (input.getValue()) {
         case Node.File(Digest content, boolean _) ->
-            binds.add(new Bind(store.verifiedPath(content), target));
+            binds.add(new BindMount(store.verifiedPath(content), target));
         case Node.Folder(Digest directory) -> addFolder(directory, input.getKey(), target);
         case Node.Link _ -> {}
       }
@@ -46,18 +47,18 @@ final class SandboxInputs {
   }
 
   private void addFolder(Digest directory, String name, String target) throws IOException {
-    Optional<LazyInputDirectory> input = Optional.ofNullable(offered.get(directory));
-    switch (input.flatMap(LazyInputDirectory::here).orElse(null)) {
+    Optional<LazyInputDirectory> lazyInput = Optional.ofNullable(lazyInputs.get(directory));
+    switch (lazyInput.flatMap(LazyInputDirectory::localForm).orElse(null)) {
       case LazyInputDirectory.OnDisk(Path folder, SortedMap<String, Path> mounts) -> {
-        binds.add(new Bind(folder, target));
-        mounts.forEach((below, source) -> binds.add(new Bind(source, target + "/" + below)));
+        binds.add(new BindMount(folder, target));
+        mounts.forEach((relativePath, source) -> binds.add(new BindMount(source, target + "/" + relativePath)));
       }
-      case LazyInputDirectory.Packed(Digest tar) ->
-          archives.add(new Bind(store.verifiedPath(tar), SandboxSpec.ARCHIVES + name));
+      case LazyInputDirectory.TarArchive(Digest tar) ->
+          archives.add(new BindMount(store.verifiedPath(tar), SandboxSpec.ARCHIVE_DIRECTORY + name));
       case null -> {
-        input.ifPresent(LazyInputDirectory::storeFiles);
-        new MerkleTreeStore(store).write(directory, scratch.resolve(name));
-        binds.add(new Bind(scratch.resolve(name), target));
+        lazyInput.ifPresent(LazyInputDirectory::storeFiles);
+        new MerkleTreeStore(store).materialize(directory, scratch.resolve(name));
+        binds.add(new BindMount(scratch.resolve(name), target));
       }
     }
   }

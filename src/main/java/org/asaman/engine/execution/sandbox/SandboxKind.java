@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 
-/// Which sandbox the user asked for, the strongest first.
+/// The values of the `--sandbox` option, strongest sandbox first.
 public enum SandboxKind {
   AUTO,
   BWRAP,
@@ -15,30 +15,31 @@ public enum SandboxKind {
   LANDLOCK,
   NONE;
 
-  /// The sandboxes to try, in this order; none where a program is missing.
+  /// Returns the sandboxes to try, in order. Omits those whose program is not installed.
   ///
-  /// @param folder an empty one, which lasts as long as they are used
-  List<Sandbox> sandboxes(Map<String, String> environment, SandboxLimits limits, Path folder) {
+  /// @param scriptDirectory an empty directory that must exist for as long as the sandboxes are
+  ///   used
+  List<Sandbox> candidates(Map<String, String> environment, SandboxLimits limits, Path scriptDirectory) {
     return switch (this) {
       case AUTO ->
           Stream.of(values())
-              .filter(choice -> choice != this)
-              .flatMap(choice -> choice.sandboxes(environment, limits, folder).stream())
+              .filter(kind -> kind != this)
+              .flatMap(kind -> kind.candidates(environment, limits, scriptDirectory).stream())
               .toList();
       case BWRAP ->
           ExecutableSearchPath.of(environment)
               .find("bwrap")
-              .map(program ->
+              .map(executable ->
                   List.<Sandbox>of(
-                      new BubblewrapSandbox(program, limits, ProcMount.PRIVATE),
-                      new BubblewrapSandbox(program, limits, ProcMount.HOST)))
+                      new BubblewrapSandbox(executable, limits, ProcMount.PRIVATE),
+                      new BubblewrapSandbox(executable, limits, ProcMount.HOST)))
               .orElse(List.of());
       case UNSHARE ->
           List.of(
               new UnshareSandbox(limits, ProcMount.PRIVATE, /* trustsSystem= */ true),
               new UnshareSandbox(limits, ProcMount.HOST, /* trustsSystem= */ true));
       case LANDLOCK ->
-          LandlockSandbox.find(folder, environment, limits).stream().map(Sandbox.class::cast).toList();
+          LandlockSandbox.find(scriptDirectory, environment, limits).stream().map(Sandbox.class::cast).toList();
       case NONE -> List.of();
     };
   }

@@ -25,93 +25,97 @@ import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 
-/// All that comes out of a box: its log, and an archive of its output folder.
+/// Reads the output of a sandbox: the build log and a tar archive of the output directory.
 ///
-/// Both come through pipes and are read as they come, so that a build can write to no file of the
-/// host.
+/// Both are streamed through pipes, so that a build needs no write access to any host file.
 final class SandboxOutput {
-  /// Of the archive; its bytes are counted as they come, and its time is the action's.
-  private static final ArchiveLimits LIMITS = new ArchiveLimits(Long.MAX_VALUE, 4096, 1000);
+  /// The archive reader needs no size limit, because [SizeLimitedStream] enforces one. The action's
+  /// timeout limits the time.
+  private static final ArchiveLimits ARCHIVE_LIMITS = new ArchiveLimits(Long.MAX_VALUE, 4096, 1000);
 
-  private static final long SHORT_LOG = 1 << 20;
+  private static final long MAX_BATCHED_LOG_BYTES = 1 << 20;
 
   private final CacheStore store;
-  private final Metered logged;
-  private final Metered archived;
-  private final LogEnd end = new LogEnd();
-  private final BuildProgressParser steps = new BuildProgressParser();
-  private volatile long lastOutput = System.nanoTime();
-  private final FutureTask<Long> log;
-  private final FutureTask<List<OutputFile>> outputs;
+  private final SizeLimitedStream logStream;
+  private final SizeLimitedStream archiveStream;
+  private final LogTail logTail = new LogTail();
+  private final BuildProgressParser progressParser = new BuildProgressParser();
+  private volatile long lastOutputNanos = System.nanoTime();
+  private final FutureTask<Long> logTask;
+  private final FutureTask<List<OutputFile>> outputsTask;
 
-  /// Begins to read what a process sends.
+  /// Starts reading the log and the archive on background threads.
   ///
-  /// @param folder the box's output folder, to name its files by
+  /// @param outputDirectory the prefix for the paths of the output files
   SandboxOutput(
       Process process,
-      InputStream printed,
+      InputStream log,
       InputStream archive,
-      String folder,
+      String outputDirectory,
       SandboxLimits limits,
       CacheStore store) {
     this.store = store;
-    this.logged = new Metered(printed, limits.log());
-    this.archived = new Metered(archive, limits.output());
-    this.log = ChildProcess.runInBackground(() -> readLog(process));
-    this.outputs =
+    this.logStream = new SizeLimitedStream(log, limits.logBytes());
+    this.archiveStream = new SizeLimitedStream(archive, limits.outputBytes());
+    this.logTask = ChildProcess.runInBackground(() -> readLog(process));
+    this.outputsTask =
         ChildProcess.runInBackground(() -> {
           try {
-            return Files.read(archived, folder, store);
+            return OutputFileSink.read(archiveStream, outputDirectory, store);
           } finally {
-            long _ = archived.transferTo(OutputStream.nullOutputStream()); // or it never ends
+            // Drain the pipe, or the sandbox would block and never exit.
+            long _ = archiveStream.transferTo(OutputStream.nullOutputStream());
           }
         });
   }
 
-  /// Lets a slow log gather in the pipe. Waking up for each line would slow the build down.
+  /// Reads the log to its end, and returns its size. Pauses after short reads to let output
+  /// accumulate in the pipe, because waking up for each line would slow the build down.
   private long readLog(Process process) throws IOException, InterruptedException {
     byte[] buffer = new byte[1 << 16];
-    long sum = 0;
-    for (int n = logged.read(buffer); n >= 0; n = logged.read(buffer)) {
-      end.write(buffer, n);
-      steps.read(buffer, n);
-      lastOutput = System.nanoTime();
-      sum += n;
-      if (n < buffer.length / 8 && sum < SHORT_LOG) {
+    long totalBytes = 0;
+    for (int bytesRead = logStream.read(buffer); bytesRead >= 0; bytesRead = logStream.read(buffer)) {
+      logTail.write(buffer, bytesRead);
+      progressParser.feed(buffer, bytesRead);
+      lastOutputNanos = System.nanoTime();
+      totalBytes += bytesRead;
+      if (bytesRead < buffer.length / 8 && totalBytes < MAX_BATCHED_LOG_BYTES) {
         boolean _ = process.waitFor(20, TimeUnit.MILLISECONDS);
       }
     }
-    return sum;
+    return totalBytes;
   }
 
-  Optional<BuildStepCount> step() {
-    return steps.latest();
+  Optional<BuildStepCount> progress() {
+    return progressParser.progress();
   }
 
-  /// How long the log has not grown.
-  Duration silence() {
-    return Duration.ofNanos(System.nanoTime() - lastOutput);
+  /// Returns the time since the build last wrote to its log.
+  Duration idleTime() {
+    return Duration.ofNanos(System.nanoTime() - lastOutputNanos);
   }
 
-  /// Whether it is more than a box may send.
-  boolean isTooMuch() {
-    return logged.isOver || archived.isOver;
+  /// Returns true if the log or the output archive has exceeded its size limit.
+  boolean exceedsLimit() {
+    return logStream.isOverLimit || archiveStream.isOverLimit;
   }
 
-  /// Stores the log, or its end where it is very long: that is where a failure is explained.
-  Digest log() throws InterruptedException {
+  /// Caches the log and returns its digest. A very long log is truncated to its tail, where
+  /// failures are explained.
+  Digest storeLog() throws InterruptedException {
     try {
-      long _ = log.get(1, TimeUnit.SECONDS);
+      long _ = logTask.get(1, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException _) {
-      // Without a sandbox a forgotten process may still hold the pipe; it has nothing to add.
+      // Without a sandbox, an orphaned process may keep the pipe open. Its output is not needed.
     }
-    return store.put(end.bytes());
+    return store.put(logTail.bytes());
   }
 
-  /// The regular files directly in the output folder; links and what lies deeper are no output.
-  List<OutputFile> outputs() throws IOException, InterruptedException {
+  /// Waits for the archive, and returns the regular files directly in the output directory.
+  /// Symlinks and subdirectories are ignored.
+  List<OutputFile> awaitOutputs() throws IOException, InterruptedException {
     try {
-      return outputs.get(1, TimeUnit.MINUTES);
+      return outputsTask.get(1, TimeUnit.MINUTES);
     } catch (TimeoutException e) {
       throw new IOException("its output does not end", e);
     } catch (ExecutionException e) {
@@ -123,65 +127,65 @@ final class SandboxOutput {
     }
   }
 
-  /// Keeps the end of what is written to it: numpy's log has 100 MB.
-  private static final class LogEnd {
-    private static final int KEPT = 16 << 20;
+  /// Buffers only the tail of a log, since logs can be huge: numpy's is 100 MB.
+  private static final class LogTail {
+    private static final int MAX_BYTES = 16 << 20;
 
-    private ByteArrayOutputStream before = new ByteArrayOutputStream();
-    private ByteArrayOutputStream last = new ByteArrayOutputStream();
+    private ByteArrayOutputStream previousChunk = new ByteArrayOutputStream();
+    private ByteArrayOutputStream currentChunk = new ByteArrayOutputStream();
 
     synchronized void write(byte[] bytes, int length) {
-      if (last.size() >= KEPT) {
-        before = last;
-        last = new ByteArrayOutputStream();
+      if (currentChunk.size() >= MAX_BYTES) {
+        previousChunk = currentChunk;
+        currentChunk = new ByteArrayOutputStream();
       }
-      last.write(bytes, 0, length);
+      currentChunk.write(bytes, 0, length);
     }
 
     synchronized byte[] bytes() {
-      ByteArrayOutputStream both = new ByteArrayOutputStream();
-      both.writeBytes(before.toByteArray());
-      both.writeBytes(last.toByteArray());
-      byte[] all = both.toByteArray();
-      return Arrays.copyOfRange(all, Math.max(0, all.length - KEPT), all.length);
+      ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+      buffer.writeBytes(previousChunk.toByteArray());
+      buffer.writeBytes(currentChunk.toByteArray());
+      byte[] bytes = buffer.toByteArray();
+      return Arrays.copyOfRange(bytes, Math.max(0, bytes.length - MAX_BYTES), bytes.length);
     }
   }
 
-  /// A stream that ends at its limit.
-  private static final class Metered extends BulkInputStream {
+  /// A stream that reports end of file once its size limit is exceeded.
+  private static final class SizeLimitedStream extends BulkInputStream {
     private final InputStream in;
-    private long left;
-    private volatile boolean isOver;
+    private long remainingBytes;
+    private volatile boolean isOverLimit;
 
-    Metered(InputStream in, long limit) {
+    SizeLimitedStream(InputStream in, long maxBytes) {
       this.in = in;
-      this.left = limit;
+      this.remainingBytes = maxBytes;
     }
 
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-      int n = isOver ? -1 : in.read(bytes, offset, length);
-      left -= Math.max(n, 0);
-      isOver |= left < 0;
-      return n;
+      int bytesRead = isOverLimit ? -1 : in.read(bytes, offset, length);
+      remainingBytes -= Math.max(bytesRead, 0);
+      isOverLimit |= remainingBytes < 0;
+      return bytesRead;
     }
   }
 
-  /// Puts the files of an archive into the store.
-  private record Files(CacheStore store, SortedMap<String, OutputFile> found, String folder)
+  /// Stores the top-level files of the output archive in the cache.
+  private record OutputFileSink(CacheStore store, SortedMap<String, OutputFile> filesByPath, String outputDirectory)
       implements ArchiveMemberSink {
 
-    static List<OutputFile> read(InputStream archive, String folder, CacheStore store)
+    static List<OutputFile> read(InputStream archive, String outputDirectory, CacheStore store)
         throws IOException {
-      Files files = new Files(store, new TreeMap<>(), folder);
-      RootfsArchiveReader.readTarStream(archive, "the output of the build", LIMITS, files);
-      return List.copyOf(files.found.values());
+      OutputFileSink sink = new OutputFileSink(store, new TreeMap<>(), outputDirectory);
+      RootfsArchiveReader.readTarStream(archive, "the output of the build", ARCHIVE_LIMITS, sink);
+      return List.copyOf(sink.filesByPath.values());
     }
 
     @Override
     public void file(String path, boolean executable, InputStream content) {
       if (path.indexOf('/') < 0) {
-        found.put(path, new OutputFile(folder + "/" + path, store.put(content), executable));
+        filesByPath.put(path, new OutputFile(outputDirectory + "/" + path, store.put(content), executable));
       }
     }
 
@@ -189,10 +193,10 @@ final class SandboxOutput {
     public void symlink(String path, String target) {}
 
     @Override
-    public void hardLink(String path, String existing) {
-      OutputFile file = found.get(existing);
+    public void hardLink(String path, String existingPath) {
+      OutputFile file = filesByPath.get(existingPath);
       if (path.indexOf('/') < 0 && file != null) {
-        found.put(path, new OutputFile(folder + "/" + path, file.digest(), file.executable()));
+        filesByPath.put(path, new OutputFile(outputDirectory + "/" + path, file.digest(), file.executable()));
       }
     }
   }

@@ -6,28 +6,29 @@ import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.host.cache.CacheStore;
 
-/// Tries a sandbox before a run does any work, and remembers that it worked.
+/// Checks that the requested sandbox works before a run does any work. Successful checks are not
+/// repeated.
 public final class SandboxPreflightCheck {
-  private record Need(SandboxKind choice, boolean forRoot) {}
+  private record SandboxRequest(SandboxKind kind, boolean forRootfs) {}
 
   private final CacheStore store;
   private final Map<String, String> environment;
-  private final Set<Need> met = new HashSet<>();
+  private final Set<SandboxRequest> verifiedRequests = new HashSet<>();
 
   public SandboxPreflightCheck(CacheStore store, Map<String, String> environment) {
     this.store = store;
     this.environment = environment;
   }
 
-  /// Fails with the remedy for this machine if it cannot make the sandbox.
-  public synchronized void require(SandboxKind choice, boolean forRoot) {
-    Need need = new Need(choice, forRoot);
-    if (choice != SandboxKind.NONE && !met.contains(need)) {
+  /// Throws if the sandbox does not work on this machine, with a hint on how to fix that.
+  public synchronized void requireAvailable(SandboxKind kind, boolean forRootfs) {
+    SandboxRequest request = new SandboxRequest(kind, forRootfs);
+    if (kind != SandboxKind.NONE && !verifiedRequests.contains(request)) {
       var _ =
           new SandboxProbe(
-                  store, HostMounts.of(List.of()), !forRoot, SandboxLimits.ofThisMachine(), environment)
-              .choose(choice);
-      met.add(need);
+                  store, HostMounts.forHost(List.of()), !forRootfs, SandboxLimits.forHost(), environment)
+              .selectSandbox(kind);
+      verifiedRequests.add(request);
     }
   }
 }

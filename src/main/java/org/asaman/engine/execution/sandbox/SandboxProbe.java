@@ -21,120 +21,123 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Finds the strongest form of the sandbox that works here, by starting each until one does.
+/// Finds the strongest sandbox that works on this machine, by launching each candidate in turn.
 ///
-/// @param trusted whether the programs of the box's system may close the sandbox
+/// @param isSystemTrusted true if the programs in `hostMounts` may be used to set up the sandbox
 record SandboxProbe(
     CacheStore store,
-    HostMounts host,
-    boolean trusted,
+    HostMounts hostMounts,
+    boolean isSystemTrusted,
     SandboxLimits limits,
     Map<String, String> environment) {
-  private static final String INSTALL = "install bubblewrap 0.7 or later";
+  private static final String INSTALL_HINT = "install bubblewrap 0.7 or later";
 
-  /// Bubblewrap can limit the size of a sandbox's files since 0.7.
-  private static final Pattern TOO_OLD = Pattern.compile("bubblewrap 0\\.[0-6]\\.\\d+");
+  /// Matches bubblewrap versions before 0.7, which cannot limit the size of a tmpfs.
+  private static final Pattern OUTDATED_BWRAP_PATTERN = Pattern.compile("bubblewrap 0\\.[0-6]\\.\\d+");
 
-  private static final String NO_KILL = "root lacks CAP_KILL, so it could not end a build";
-  private static final String PLACE = "/tmp/probe";
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final String MISSING_CAP_KILL_MESSAGE = "root lacks CAP_KILL, so it could not end a build";
+  private static final String PROBE_DIRECTORY = "/tmp/probe";
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
-  UnprivilegedSandbox choose(SandboxKind choice) {
-    return choose(choice, UnaryOperator.identity());
+  SandboxLauncher selectSandbox(SandboxKind kind) {
+    return selectSandbox(kind, UnaryOperator.identity());
   }
 
-  /// @param adapted gives the form of each sandbox that is tried
-  UnprivilegedSandbox choose(SandboxKind choice, UnaryOperator<Sandbox> adapted) {
+  /// Returns a launcher for the first candidate that works, and throws if none does.
+  ///
+  /// @param adapter maps each candidate to the variant to try, as [Sandbox#forPinnedRootfs] does
+  SandboxLauncher selectSandbox(SandboxKind kind, UnaryOperator<Sandbox> adapter) {
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
               "there is no sandbox on " + OperatingSystem.current(),
               "pass --sandbox none to build without protection, or build on Linux"));
     }
-    List<Sandbox> forms =
-        choice.sandboxes(environment, limits, store.createTempFolder("sandbox")).stream()
-            .map(adapted)
-            .filter(form -> trusted || !form.trustsSystem())
+    List<Sandbox> candidates =
+        kind.candidates(environment, limits, store.createTempFolder("sandbox")).stream()
+            .map(adapter)
+            .filter(candidate -> isSystemTrusted || !candidate.trustsSystem())
             .toList();
-    if (forms.isEmpty() && !trusted) {
+    if (candidates.isEmpty() && !isSystemTrusted) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              "--root works only with bubblewrap", INSTALL + ", and leave out --sandbox"));
+              "--root works only with bubblewrap", INSTALL_HINT + ", and leave out --sandbox"));
     }
     Set<String> failures = new LinkedHashSet<>();
-    for (Sandbox form : forms) {
-      form.prepare();
-      UnprivilegedSandbox sandbox = new UnprivilegedSandbox(host, form, limits, UnprivilegedSandbox.isRoot());
-      Optional<String> failure = failure(sandbox);
+    for (Sandbox candidate : candidates) {
+      candidate.prepare();
+      SandboxLauncher launcher = new SandboxLauncher(hostMounts, candidate, limits, SandboxLauncher.isRoot());
+      Optional<String> failure = findLaunchFailure(launcher);
       if (failure.isEmpty()) {
-        return sandbox;
+        return launcher;
       }
       failures.add(failure.get());
     }
 
-    if (forms.isEmpty()) {
+    if (candidates.isEmpty()) {
       throw new AsamanException(
-          choice == SandboxKind.LANDLOCK
-              ? new Problem.SandboxUnavailable("python3 is not on PATH", "install it", trusted)
-              : new Problem.SandboxUnavailable("bubblewrap (bwrap) is not on PATH", INSTALL, trusted));
+          kind == SandboxKind.LANDLOCK
+              ? new Problem.SandboxUnavailable("python3 is not on PATH", "install it", isSystemTrusted)
+              : new Problem.SandboxUnavailable("bubblewrap (bwrap) is not on PATH", INSTALL_HINT, isSystemTrusted));
     }
-    if (failures.equals(Set.of(NO_KILL))) {
+    if (failures.equals(Set.of(MISSING_CAP_KILL_MESSAGE))) {
       throw new AsamanException(
-          new Problem.SandboxUnavailable(NO_KILL, "add that capability, or build as an ordinary user"));
+          new Problem.SandboxUnavailable(MISSING_CAP_KILL_MESSAGE, "add that capability, or build as an ordinary user"));
     }
-    Optional<String> old =
-        forms.getLast() instanceof BubblewrapSandbox only ? oldVersion(only) : Optional.empty();
-    if (old.isPresent()) {
+    Optional<String> outdatedVersion =
+        candidates.getLast() instanceof BubblewrapSandbox bubblewrap ? findOutdatedVersion(bubblewrap) : Optional.empty();
+    if (outdatedVersion.isPresent()) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
-              old.get() + " is too old",
-              INSTALL + (trusted ? ", or leave out --sandbox" : ": --root needs it")));
+              outdatedVersion.get() + " is too old",
+              INSTALL_HINT + (isSystemTrusted ? ", or leave out --sandbox" : ": --root needs it")));
     }
     throw new AsamanException(
         new Problem.SandboxUnavailable(
             "no sandbox works here (" + String.join("; ", failures) + ")",
-            new SandboxDiagnostics(Path.of("/"), environment).remedy(),
-            trusted));
+            new SandboxDiagnostics(Path.of("/"), environment).suggestFix(),
+            isSystemTrusted));
   }
 
-  private static Optional<String> oldVersion(BubblewrapSandbox bubblewrap) {
-    List<String> command = List.of(bubblewrap.program().toString(), "--version");
+  private static Optional<String> findOutdatedVersion(BubblewrapSandbox bubblewrap) {
+    List<String> command = List.of(bubblewrap.executable().toString(), "--version");
     try {
-      String version = new ChildProcess(command, Map.of(), Path.of("/"), "", LIMIT).run().stdout();
-      return Optional.of(version.strip()).filter(TOO_OLD.asMatchPredicate());
+      String version = new ChildProcess(command, Map.of(), Path.of("/"), "", PROBE_TIMEOUT).run().stdout();
+      return Optional.of(version.strip()).filter(OUTDATED_BWRAP_PATTERN.asMatchPredicate());
     } catch (IOException | TimeoutException _) {
       return Optional.empty();
     }
   }
 
-  /// Why a form does not work; empty when it does.
-  private Optional<String> failure(UnprivilegedSandbox sandbox) {
-    if (sandbox.cannotEndBuilds()) {
-      return Optional.of(NO_KILL);
+  /// Runs a trivial command in the sandbox. Returns the error message, or empty on success.
+  private Optional<String> findLaunchFailure(SandboxLauncher launcher) {
+    if (launcher.cannotKillBuilds()) {
+      return Optional.of(MISSING_CAP_KILL_MESSAGE);
     }
-    try (ScratchFolder folder = store.createScratchFolder("probe");
-        HostBuildDirectory host = sandbox.sandbox().hasMounts() ? null : HostBuildDirectory.enterPrivate(PLACE)) {
-      SandboxSpec box =
+    try (ScratchFolder scratch = store.createScratchFolder("probe");
+        HostBuildDirectory buildDirectory = launcher.sandbox().hasMounts() ? null : HostBuildDirectory.acquireRandom(PROBE_DIRECTORY)) {
+      SandboxSpec spec =
           SandboxSpec.of(
-              host == null ? PLACE : host.folder().toString(),
+              buildDirectory == null ? PROBE_DIRECTORY : buildDirectory.folder().toString(),
               new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
               List.of(
                   "sh",
                   "-c",
-                  host == null
+                  buildDirectory == null
                       ? "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"
                       : ": > file && chmod +x file"),
-              ExecutionProperties.USUAL);
-      ChildProcess.ProcessResult ended = sandbox.process(box, folder.path(), "", LIMIT).run();
-      // Where namespaces fail, Landlock comes next, and copies the tools out of the cache.
-      if (host == null && (ended.exitCode() == 0 || !sandbox.sandbox().hasNamespaces())) {
-        NoexecMountCheck.refuse(folder.path(), "the cache", "choose another folder with --cache-dir");
+              ExecutionProperties.DEFAULT);
+      ChildProcess.ProcessResult result = launcher.createProcess(spec, scratch.path(), "", PROBE_TIMEOUT).run();
+      // A noexec cache does not matter if a namespace sandbox has failed: the fallback, Landlock,
+      // copies the tools out of the cache.
+      if (buildDirectory == null && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
+        NoexecMountCheck.requireExecAllowed(scratch.path(), "the cache", "choose another folder with --cache-dir");
       }
-      if (ended.exitCode() == 0) {
+      if (result.exitCode() == 0) {
         return Optional.empty();
       }
-      List<String> lines = ended.stderr().lines().toList();
-      return Optional.of(lines.isEmpty() ? "exit code " + ended.exitCode() : lines.getLast());
+      List<String> errorLines = result.stderr().lines().toList();
+      return Optional.of(errorLines.isEmpty() ? "exit code " + result.exitCode() : errorLines.getLast());
     } catch (IOException | TimeoutException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {
@@ -143,8 +146,8 @@ record SandboxProbe(
   }
 
   /// Returns a probe for a root file system, whose programs are not trusted to set up the sandbox.
-  static SandboxProbe forRoot(CacheStore store, HostMounts root, Map<String, String> environment) {
+  static SandboxProbe forRootfs(CacheStore store, HostMounts rootfsMounts, Map<String, String> environment) {
     return new SandboxProbe(
-        store, root, /* trusted= */ false, SandboxLimits.ofThisMachine(), environment);
+        store, rootfsMounts, /* isSystemTrusted= */ false, SandboxLimits.forHost(), environment);
   }
 }

@@ -7,46 +7,48 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/// What one build sees: the host's system folders, what is bound in beside them, and nothing else.
+/// Describes a command to run in a sandbox. The command sees only the system directories and the
+/// bind mounts listed here.
 ///
-/// `system` are files of the system that are this box's own, `binds` lie below the working
-/// directory. `workingDirectory` is absolute and made anew in the box, empty but for the binds
-/// below it.
-///
-/// @param output the folder below the working directory whose files are sent out when the command
-///   has succeeded; empty if there is none
+/// @param workingDirectory an absolute path, which is created in the sandbox and is empty except
+///   for the inputs
+/// @param systemBinds mounts outside the working directory that are specific to this sandbox
+/// @param inputBinds mounts inside the working directory
+/// @param outputDirectory the subdirectory of the working directory whose files are returned if the
+///   command succeeds; empty for none
 record SandboxSpec(
     String workingDirectory,
-    List<Bind> system,
-    List<Bind> binds,
+    List<BindMount> systemBinds,
+    List<BindMount> inputBinds,
     SortedMap<String, String> environment,
     List<String> arguments,
-    String output,
-    ExecutionProperties conditions) {
+    String outputDirectory,
+    ExecutionProperties properties) {
 
-  /// A file or folder of the host that is shown read-only at a path of the box.
-  record Bind(Path source, String target) {}
+  /// Mounts the host file or directory `source` read-only at `target` in the sandbox.
+  record BindMount(Path source, String target) {}
 
-  /// Returns a box without bind mounts and without an output directory.
+  /// Creates a spec without bind mounts and without an output directory.
   static SandboxSpec of(
       String workingDirectory,
       SortedMap<String, String> environment,
       List<String> arguments,
-      ExecutionProperties conditions) {
-    return new SandboxSpec(workingDirectory, List.of(), List.of(), environment, arguments, "", conditions);
+      ExecutionProperties properties) {
+    return new SandboxSpec(workingDirectory, List.of(), List.of(), environment, arguments, "", properties);
   }
 
-  SandboxSpec withSystem(List<Bind> system) {
-    return new SandboxSpec(workingDirectory, system, binds, environment, arguments, output, conditions);
+  SandboxSpec withSystemBinds(List<BindMount> systemBinds) {
+    return new SandboxSpec(workingDirectory, systemBinds, inputBinds, environment, arguments, outputDirectory, properties);
   }
 
-  /// Each tar archive in this folder is unpacked into the working directory, under its own name.
-  static final String ARCHIVES = "/run/inputs/";
+  /// Each tar archive mounted here is extracted into a subdirectory of the working directory, named
+  /// after the archive.
+  static final String ARCHIVE_DIRECTORY = "/run/inputs/";
 
-  /// Runs the command. With an output folder, all that the command prints goes to standard error,
-  /// and standard output is a tar archive of that folder, if the command succeeds: so nothing of
-  /// the host need be writable.
-  private static final String RUN =
+  /// A shell script that runs the command. If there is an output directory, the command's log goes
+  /// to standard error, and on success a tar archive of that directory goes to standard output. The
+  /// sandbox thus needs no writable host path.
+  private static final String RUN_SCRIPT =
       """
       output=$1
       shift
@@ -60,28 +62,29 @@ record SandboxSpec(
       exit 0
       """;
 
-  /// The words that run the command in its environment and send out its output.
-  List<String> words() {
-    String unpack =
-        system.stream()
-            .map(Bind::target)
-            .filter(file -> file.startsWith(ARCHIVES))
-            .map(file ->
+  /// Returns the command line to run inside the sandbox. It extracts the input archives, runs the
+  /// command in its environment, and streams the output files.
+  List<String> innerCommand() {
+    String extractScript =
+        systemBinds.stream()
+            .map(BindMount::target)
+            .filter(archive -> archive.startsWith(ARCHIVE_DIRECTORY))
+            .map(archive ->
                 "mkdir %1$s && tar -C %1$s -xmf %2$s >&2 || exit\n"
                     .formatted(
-                        UnshareSandbox.quote(file.substring(ARCHIVES.length())), UnshareSandbox.quote(file)))
+                        UnshareSandbox.quote(archive.substring(ARCHIVE_DIRECTORY.length())), UnshareSandbox.quote(archive)))
             .collect(Collectors.joining());
-    List<String> words =
-        new ArrayList<>(List.of("sh", "-c", unpack + RUN, "sh", output, "env", "-i"));
-    environment.forEach((name, value) -> words.add(name + "=" + value));
-    words.addAll(arguments);
-    return words;
+    List<String> command =
+        new ArrayList<>(List.of("sh", "-c", extractScript + RUN_SCRIPT, "sh", outputDirectory, "env", "-i"));
+    environment.forEach((name, value) -> command.add(name + "=" + value));
+    command.addAll(arguments);
+    return command;
   }
 
-  /// The same within limits.
-  List<String> words(SandboxLimits limits) {
-    List<String> words = new ArrayList<>(limits.inside());
-    words.addAll(words());
-    return words;
+  /// Returns the command line to run inside the sandbox, with the process count limit applied.
+  List<String> innerCommand(SandboxLimits limits) {
+    List<String> command = new ArrayList<>(limits.ulimitPrefix());
+    command.addAll(innerCommand());
+    return command;
   }
 }

@@ -15,142 +15,148 @@ import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// The system calls that no build gets, because namespaces do not confine what they reach.
+/// A seccomp filter that blocks the system calls that namespaces do not isolate.
 ///
-/// Keyrings belong to a user of the machine, whatever the namespace: a build could read the keys of
-/// the person who started it. Sockets to a virtual machine's host know no network namespace.
-/// io_uring does what other calls do, past any filter. The rest only helps to attack the kernel.
+/// Keyrings belong to a host user regardless of namespaces, so a build could read the keys of the
+/// user who started it. Vsock sockets reach a virtual machine's host regardless of network
+/// namespaces. io_uring does the work of other system calls, bypassing any filter. The remaining
+/// calls would only help to attack the kernel.
 ///
-/// To a build they do not exist, and neither do the calls of 32-bit programs, whose numbers differ.
+/// Blocked calls fail with ENOSYS, as do all calls of 32-bit programs, whose numbers differ. Calls
+/// blocked only for certain arguments fail with EPERM.
 final class SeccompFilter {
-  /// A kind of machine and its numbers.
+  /// The system call numbers of one CPU architecture.
   ///
-  /// @param machine as the kernel's audit names it
-  /// @param forbidden add_key, request_key, keyctl, perf_event_open, bpf, userfaultfd, syslog and
-  ///   the three of io_uring
-  private record Numbers(
-      int machine,
-      List<Integer> forbidden,
-      int socket,
-      int fork,
-      int unshare,
-      int prctl,
-      int seccomp) {
+  /// @param auditArch the kernel's `AUDIT_ARCH_*` value
+  /// @param blockedSyscalls add_key, request_key, keyctl, perf_event_open, bpf, userfaultfd, syslog
+  ///   and the three io_uring calls
+  private record SyscallTable(
+      int auditArch,
+      List<Integer> blockedSyscalls,
+      int socketSyscall,
+      int cloneSyscall,
+      int unshareSyscall,
+      int prctlSyscall,
+      int seccompSyscall) {
 
-    static Numbers ofThisMachine() {
-      String name = System.getProperty("os.arch");
-      return switch (name) {
-        case "amd64", "x86_64" -> new Numbers(0xc000003e, AMD64, 41, 56, 272, 157, 317);
-        case "aarch64" -> new Numbers(0xc00000b7, SHARED, 198, 220, 97, 167, 277);
-        case "riscv64" -> new Numbers(0xc00000f3, SHARED, 198, 220, 97, 167, 277);
+    static SyscallTable forHost() {
+      String architecture = System.getProperty("os.arch");
+      return switch (architecture) {
+        case "amd64", "x86_64" -> new SyscallTable(0xc000003e, AMD64_BLOCKED, 41, 56, 272, 157, 317);
+        case "aarch64" -> new SyscallTable(0xc00000b7, GENERIC_BLOCKED, 198, 220, 97, 167, 277);
+        case "riscv64" -> new SyscallTable(0xc00000f3, GENERIC_BLOCKED, 198, 220, 97, 167, 277);
         default ->
             throw new AsamanException(
                 Problem.SandboxUnavailable.optional(
-                    "there is no sandbox for processors of the kind " + name, ""));
+                    "there is no sandbox for processors of the kind " + architecture, ""));
       };
     }
 
-    private static final List<Integer> AMD64 =
+    private static final List<Integer> AMD64_BLOCKED =
         List.of(248, 249, 250, 298, 321, 323, 103, 425, 426, 427);
 
-    /// Machines that came to Linux late have their numbers in common.
-    private static final List<Integer> SHARED =
+    /// Newer architectures, such as AArch64 and RISC-V, share Linux's generic system call numbers.
+    private static final List<Integer> GENERIC_BLOCKED =
         List.of(217, 218, 219, 241, 280, 282, 116, 425, 426, 427);
   }
 
   private static final int CLONE3 = 435;
 
-  /// x86 has a second set of numbers from here on.
-  private static final int X32 = 0x40000000;
+  /// Marks the system calls of the x32 ABI, a second set of numbers on x86-64.
+  private static final int X32_SYSCALL_BIT = 0x40000000;
 
-  private static final int VM_SOCKETS = 40;
-  private static final int NEW_USER_NAMESPACE = 0x10000000;
+  private static final int AF_VSOCK = 40;
+  private static final int CLONE_NEWUSER = 0x10000000;
 
-  /// PR_SET_PDEATHSIG: by it a sandbox ends with the program that started it.
-  private static final int OUTLIVE_PARENT = 1;
+  /// The prctl option that kills a sandbox when its parent dies. A build must not be able to reset
+  /// it.
+  private static final int PR_SET_PDEATHSIG = 1;
 
-  /// Where the kernel puts the number, the kind of machine and the first argument.
-  private static final int NUMBER = 0;
+  // Field offsets in the kernel's `struct seccomp_data`.
+  private static final int SYSCALL_OFFSET = 0;
 
-  private static final int MACHINE = 4;
-  private static final int ARGUMENT = 16;
+  private static final int ARCH_OFFSET = 4;
+  private static final int FIRST_ARGUMENT_OFFSET = 16;
 
-  /// The operations of a filter.
-  private static final int LOAD = 0x20;
+  // Classic BPF opcodes.
+  private static final int BPF_LOAD = 0x20;
 
-  private static final int IF_EQUAL = 0x15;
-  private static final int IF_AT_LEAST = 0x35;
-  private static final int IF_ANY_BIT = 0x45;
-  private static final int RETURN = 0x06;
+  private static final int BPF_JEQ = 0x15;
+  private static final int BPF_JGE = 0x35;
+  private static final int BPF_JSET = 0x45;
+  private static final int BPF_RET = 0x06;
 
-  private static final int ALLOW = 0x7fff0000;
-  private static final int NOT_PERMITTED = 0x00050001;
-  private static final int NO_SUCH_CALL = 0x00050026;
+  private static final int RET_ALLOW = 0x7fff0000;
+  private static final int RET_EPERM = 0x00050001;
+  private static final int RET_ENOSYS = 0x00050026;
 
-  /// What is asked for to give calls up.
-  private static final int SET_FILTER = 1;
+  // Arguments of seccomp(2) and prctl(2) for installing a filter.
+  private static final int SECCOMP_SET_MODE_FILTER = 1;
 
-  private static final int ALL_THREADS = 1;
-  private static final int NO_SLOWER = 4;
-  private static final int NO_NEW_PRIVILEGES = 38;
+  private static final int FLAG_TSYNC = 1;
+  /// Opts out of the speculative store bypass mitigation, which would slow the process down.
+  private static final int FLAG_SPEC_ALLOW = 4;
+  private static final int PR_SET_NO_NEW_PRIVS = 38;
 
-  private static boolean givenUp;
+  private static boolean isInstalled;
 
-  private final ByteBuffer operations =
+  private final ByteBuffer instructions =
       ByteBuffer.allocate(64 * Long.BYTES).order(ByteOrder.nativeOrder());
 
-  private SeccompFilter(Numbers numbers, boolean closed) {
-    add(LOAD, 0, 0, MACHINE);
-    add(IF_EQUAL, 1, 0, numbers.machine);
-    add(RETURN, 0, 0, NO_SUCH_CALL);
-    add(LOAD, 0, 0, NUMBER);
-    refuse(IF_AT_LEAST, X32, NO_SUCH_CALL);
-    numbers.forbidden.forEach(number -> refuse(IF_EQUAL, number, NO_SUCH_CALL));
-    refuseArgument(numbers.socket, IF_EQUAL, VM_SOCKETS);
-    if (closed) {
-      refuse(IF_EQUAL, CLONE3, NO_SUCH_CALL); // a filter cannot see its flags; programs use clone
-      refuseArgument(numbers.fork, IF_ANY_BIT, NEW_USER_NAMESPACE);
-      refuseArgument(numbers.unshare, IF_ANY_BIT, NEW_USER_NAMESPACE);
-      refuseArgument(numbers.prctl, IF_EQUAL, OUTLIVE_PARENT);
+  private SeccompFilter(SyscallTable syscalls, boolean insideSandbox) {
+    emit(BPF_LOAD, 0, 0, ARCH_OFFSET);
+    emit(BPF_JEQ, 1, 0, syscalls.auditArch);
+    emit(BPF_RET, 0, 0, RET_ENOSYS);
+    emit(BPF_LOAD, 0, 0, SYSCALL_OFFSET);
+    denyIf(BPF_JGE, X32_SYSCALL_BIT, RET_ENOSYS);
+    syscalls.blockedSyscalls.forEach(syscall -> denyIf(BPF_JEQ, syscall, RET_ENOSYS));
+    denyIfArgument(syscalls.socketSyscall, BPF_JEQ, AF_VSOCK);
+    if (insideSandbox) {
+      // A filter cannot inspect the flags of clone3. On ENOSYS, programs fall back to clone.
+      denyIf(BPF_JEQ, CLONE3, RET_ENOSYS);
+      denyIfArgument(syscalls.cloneSyscall, BPF_JSET, CLONE_NEWUSER);
+      denyIfArgument(syscalls.unshareSyscall, BPF_JSET, CLONE_NEWUSER);
+      denyIfArgument(syscalls.prctlSyscall, BPF_JEQ, PR_SET_PDEATHSIG);
     }
-    add(RETURN, 0, 0, ALLOW);
+    emit(BPF_RET, 0, 0, RET_ALLOW);
   }
 
-  /// The filter for a sandbox that is made already: it also keeps builds from making user
-  /// namespaces, and from living on when asaman is killed.
-  static byte[] filter() {
-    return new SeccompFilter(Numbers.ofThisMachine(), /* closed= */ true).bytes();
+  /// Returns the BPF program to apply once a sandbox is set up. It additionally prevents builds
+  /// from creating user namespaces, and from surviving when asaman is killed.
+  static byte[] compileForSandbox() {
+    return new SeccompFilter(SyscallTable.forHost(), /* insideSandbox= */ true).bytes();
   }
 
-  /// Takes the calls from this process and all that it starts from now on, once and for good.
-  /// Neither the program nor its tools use them.
-  static synchronized void giveUp() {
-    if (!givenUp && !install()) {
+  /// Irreversibly installs the filter in this process and all its future children. Neither asaman
+  /// nor its tools use the blocked calls.
+  static synchronized void installInCurrentProcess() {
+    if (!isInstalled && !tryInstall()) {
       throw new AsamanException(
           Problem.SandboxUnavailable.optional(
               "the kernel does not support seccomp, which the sandbox needs",
               "install bubblewrap"));
     }
-    givenUp = true;
+    isInstalled = true;
   }
 
-  private static boolean install() {
-    Numbers numbers = Numbers.ofThisMachine();
-    byte[] filter = new SeccompFilter(numbers, /* closed= */ false).bytes();
+  private static boolean tryInstall() {
+    SyscallTable syscalls = SyscallTable.forHost();
+    byte[] filter = new SeccompFilter(syscalls, /* insideSandbox= */ false).bytes();
     Linker linker = Linker.nativeLinker();
-    MethodHandle call = // takes a number and five arguments
+    MethodHandle syscall = // syscall(2), with a call number and five arguments
         linker.downcallHandle(
             linker.defaultLookup().findOrThrow("syscall"),
             FunctionDescriptor.of(
                 JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
             Linker.Option.firstVariadicArg(1));
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment program = arena.allocate(16, 8); // a length and a pointer
+      // struct sock_fprog: length, pointer
+      MemorySegment program = arena.allocate(16, 8);
       program.set(ValueLayout.JAVA_SHORT, 0, (short) (filter.length / Long.BYTES));
       program.set(ValueLayout.ADDRESS, 8, arena.allocateFrom(ValueLayout.JAVA_BYTE, filter));
       long address = program.address();
-      return (long) call.invoke(numbers.prctl, NO_NEW_PRIVILEGES, 1, 0, 0, 0) == 0
-          && (long) call.invoke(numbers.seccomp, SET_FILTER, ALL_THREADS | NO_SLOWER, address, 0, 0)
+      return (long) syscall.invoke(syscalls.prctlSyscall, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0
+          && (long) syscall.invoke(syscalls.seccompSyscall, SECCOMP_SET_MODE_FILTER, FLAG_TSYNC | FLAG_SPEC_ALLOW, address, 0, 0)
               == 0;
     } catch (Throwable e) {
       throw new IllegalStateException(e);
@@ -158,22 +164,22 @@ final class SeccompFilter {
   }
 
   private byte[] bytes() {
-    return Arrays.copyOf(operations.array(), operations.position());
+    return Arrays.copyOf(instructions.array(), instructions.position());
   }
 
-  private void refuse(int condition, int value, int answer) {
-    add(condition, 0, 1, value);
-    add(RETURN, 0, 0, answer);
+  private void denyIf(int condition, int value, int returnValue) {
+    emit(condition, 0, 1, value);
+    emit(BPF_RET, 0, 0, returnValue);
   }
 
-  private void refuseArgument(int number, int condition, int value) {
-    add(IF_EQUAL, 0, 4, number);
-    add(LOAD, 0, 0, ARGUMENT);
-    refuse(condition, value, NOT_PERMITTED);
-    add(LOAD, 0, 0, NUMBER);
+  private void denyIfArgument(int syscall, int condition, int value) {
+    emit(BPF_JEQ, 0, 4, syscall);
+    emit(BPF_LOAD, 0, 0, FIRST_ARGUMENT_OFFSET);
+    denyIf(condition, value, RET_EPERM);
+    emit(BPF_LOAD, 0, 0, SYSCALL_OFFSET);
   }
 
-  private void add(int operation, int ifTrue, int ifFalse, int value) {
-    operations.putShort((short) operation).put((byte) ifTrue).put((byte) ifFalse).putInt(value);
+  private void emit(int opcode, int jumpIfTrue, int jumpIfFalse, int value) {
+    instructions.putShort((short) opcode).put((byte) jumpIfTrue).put((byte) jumpIfFalse).putInt(value);
   }
 }

@@ -9,60 +9,62 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.files.FilePermissions;
 
-/// Makes a sandbox show the user, clock, processors and kernel that an action asks for.
-record SimulatedMachine(ExecutionProperties conditions) {
-  /// Where a box with another clock has libfaketime.
-  private static final String FAKE_TIME = "/run/clock/libfaketimeMT.so.1";
+/// Simulates the user, clock, CPU count and kernel version that an action requests for its sandbox.
+record SimulatedMachine(ExecutionProperties properties) {
+  /// The path at which libfaketime is mounted in a sandbox with a fake clock.
+  private static final String LIBFAKETIME_PATH = "/run/clock/libfaketimeMT.so.1";
 
-  /// The files that tell a box what it is to believe, written into a folder.
+  /// Writes simulated system files such as `/etc/passwd` into `folder`, and returns their bind
+  /// mounts.
   ///
-  /// Hardly anything of it is seen in the build's environment variables: libfaketime is preloaded
-  /// by the system's own file, and reads what to do from one.
-  List<Bind> binds(Path folder, Optional<Path> ownFakeTime) throws IOException {
+  /// libfaketime is loaded through `/etc/ld.so.preload` and configured by a file, which leaves the
+  /// build's environment variables almost unchanged.
+  List<BindMount> writeSystemFiles(Path folder, Optional<Path> rootfsLibfaketime) throws IOException {
     Map<String, String> files = new TreeMap<>();
-    String user = conditions.userName();
-    int uid = conditions.uid();
+    String user = properties.userName();
+    int uid = properties.uid();
     files.put(
         "/etc/passwd",
         "root:x:0:0:root:/:/bin/false\n%1$s:x:%2$d:%2$d:%1$s:/tmp:/bin/sh\n".formatted(user, uid));
     files.put("/etc/group", "root:x:0:\n%s:x:%d:\n".formatted(user, uid));
     files.put("/etc/hosts", "127.0.0.1 localhost\n");
     files.put("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
-    List<Bind> binds = new ArrayList<>();
-    if (conditions.clock().isPresent()) {
-      binds.add(new Bind(ownFakeTime.or(Libfaketime::library).orElseThrow(), FAKE_TIME));
-      files.put("/etc/ld.so.preload", FAKE_TIME + "\n");
-      files.put("/etc/faketimerc", conditions.clock().get() + "\n");
+    List<BindMount> binds = new ArrayList<>();
+    if (properties.clock().isPresent()) {
+      binds.add(new BindMount(rootfsLibfaketime.or(Libfaketime::findOnHost).orElseThrow(), LIBFAKETIME_PATH));
+      files.put("/etc/ld.so.preload", LIBFAKETIME_PATH + "\n");
+      files.put("/etc/faketimerc", properties.clock().get() + "\n");
     }
-    if (conditions.processors() > 0) {
-      String online =
-          conditions.processors() == 1 ? "0\n" : "0-" + (conditions.processors() - 1) + "\n";
-      files.put("/sys/devices/system/cpu/online", online);
+    if (properties.processors() > 0) {
+      String onlineCpus =
+          properties.processors() == 1 ? "0\n" : "0-" + (properties.processors() - 1) + "\n";
+      files.put("/sys/devices/system/cpu/online", onlineCpus);
     }
     for (var file : files.entrySet()) {
       Path path = folder.resolve("" + binds.size());
       FilePermissions.makeWorldReadable(Files.writeString(path, file.getValue()));
-      binds.add(new Bind(path, file.getKey()));
+      binds.add(new BindMount(path, file.getKey()));
     }
     return binds;
   }
 
-  /// The words that start a command so that it sees one processor or another kernel.
-  List<String> words() {
-    List<String> words = new ArrayList<>();
-    if (conditions.processors() == 1) {
-      words.addAll(List.of("taskset", "--cpu-list", firstProcessor()));
+  /// Returns a command prefix that pins the command to one CPU or fakes the kernel version, if the
+  /// action requests that.
+  List<String> commandPrefix() {
+    List<String> prefix = new ArrayList<>();
+    if (properties.processors() == 1) {
+      prefix.addAll(List.of("taskset", "--cpu-list", firstAllowedCpu()));
     }
-    if (conditions.properties().containsKey(ExecutionProperties.KERNEL)) {
-      words.addAll(List.of("setarch", "--uname-2.6"));
+    if (properties.overrides().containsKey(ExecutionProperties.KERNEL)) {
+      prefix.addAll(List.of("setarch", "--uname-2.6"));
     }
-    return words;
+    return prefix;
   }
 
-  private static String firstProcessor() {
+  private static String firstAllowedCpu() {
     try {
       return Files.readAllLines(Path.of("/proc/self/status")).stream()
           .filter(line -> line.startsWith("Cpus_allowed_list:"))
@@ -70,7 +72,7 @@ record SimulatedMachine(ExecutionProperties conditions) {
           .findFirst()
           .orElse("0");
     } catch (IOException _) {
-      return "0"; // no /proc: then the first there is
+      return "0"; // Without /proc, assume CPU 0.
     }
   }
 }

@@ -7,29 +7,29 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// Where a path of this machine leads, and the symbolic links on the way there.
-record SymlinkChain(Path real, List<Path> links) {
-  /// As many links as the kernel follows.
-  private static final int MOST_LINKS = 40;
+/// The real path of a host file, and the symlinks that were followed to reach it.
+record SymlinkChain(Path realPath, List<Path> links) {
+  /// The kernel's limit on symlinks followed while resolving one path.
+  private static final int MAX_SYMLINKS = 40;
 
-  static SymlinkChain of(Path path) {
-    Deque<Path> left = new ArrayDeque<>();
-    path.forEach(left::add);
+  static SymlinkChain resolve(Path path) {
+    Deque<Path> pendingSegments = new ArrayDeque<>();
+    path.forEach(pendingSegments::add);
     List<Path> links = new ArrayList<>();
-    Path found = Path.of("/");
-    while (!left.isEmpty()) {
-      Path next = found.resolve(left.pop()).normalize();
-      if (links.size() == MOST_LINKS || !Files.isSymbolicLink(next)) {
-        found = next;
+    Path current = Path.of("/");
+    while (!pendingSegments.isEmpty()) {
+      Path next = current.resolve(pendingSegments.pop()).normalize();
+      if (links.size() == MAX_SYMLINKS || !Files.isSymbolicLink(next)) {
+        current = next;
         continue;
       }
       links.add(next);
-      Path target = Path.of(RootfsDirectory.target(next));
+      Path target = Path.of(RootfsDirectory.readSymlink(next));
       for (int i = target.getNameCount() - 1; i >= 0; i--) {
-        left.push(target.getName(i));
+        pendingSegments.push(target.getName(i));
       }
-      found = target.isAbsolute() ? Path.of("/") : found;
+      current = target.isAbsolute() ? Path.of("/") : current;
     }
-    return new SymlinkChain(found, links);
+    return new SymlinkChain(current, links);
   }
 }

@@ -19,154 +19,156 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// The libraries of a system: what is in their files, and which of its packages they come from.
+/// Hashes the libraries of a system, and finds the system packages that own them.
 ///
-/// A package database is asked with the system's own programs, which know its form, and where they
-/// can do no harm.
+/// A package database is queried with the system's own tools, which know its format. For a rootfs,
+/// those tools run in a sandbox.
 ///
-/// @param site this machine, or the root that is built in
-public record SystemLibraries(ExecutionContext site) {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
-  private static final long MOST_BYTES = 512L << 20;
-  private static final long MOST_TEXT = 1L << 20;
-  private static final Pattern DPKG = Pattern.compile("(?m)^([a-z0-9][^\\s,]*)(?:, [^:]+)?: /");
-  private static final Pattern APK = Pattern.compile(" is owned by (\\S+)-([^\\s-]+-r[0-9]+)\\s*$");
-  private static final Pattern ID = Pattern.compile("(?m)^ID=\"?([^\"\\s]+)\"?$");
+/// @param context the host, or the rootfs that builds run in
+public record SystemLibraries(ExecutionContext context) {
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
+  private static final long MAX_LIBRARY_BYTES = 512L << 20;
+  private static final long MAX_TEXT_BYTES = 1L << 20;
+  private static final Pattern DPKG_OWNER_PATTERN = Pattern.compile("(?m)^([a-z0-9][^\\s,]*)(?:, [^:]+)?: /");
+  private static final Pattern APK_OWNER_PATTERN = Pattern.compile(" is owned by (\\S+)-([^\\s-]+-r[0-9]+)\\s*$");
+  private static final Pattern OS_RELEASE_ID_PATTERN = Pattern.compile("(?m)^ID=\"?([^\"\\s]+)\"?$");
 
-  /// A package of a system, as package URLs name it.
+  /// A system package, identified by the components of its package URL (purl).
   ///
   /// @param type `conda`, `deb`, `rpm` or `apk`
   public record SystemPackage(String type, String distribution, String name, String version) {}
 
-  /// What a file of the system holds; empty if it is not there.
+  /// Returns the digest of a system file, or empty if the file is missing, unreadable or too large.
   public Optional<Digest> digest(String path) {
     try {
-      return isPath(path) && Files.isRegularFile(at(path)) && Files.size(at(path)) <= MOST_BYTES
-          ? Optional.of(Digest.of(Files.readAllBytes(at(path))))
+      return isAbsolutePath(path) && Files.isRegularFile(toHostPath(path)) && Files.size(toHostPath(path)) <= MAX_LIBRARY_BYTES
+          ? Optional.of(Digest.of(Files.readAllBytes(toHostPath(path))))
           : Optional.empty();
     } catch (IOException _) {
       return Optional.empty();
     }
   }
 
-  /// The package that a file belongs to, if a package database knows it.
-  public Optional<SystemPackage> owner(String path) {
-    return !isPath(path)
+  /// Returns the package that owns a file, if any package database lists the file.
+  public Optional<SystemPackage> findOwner(String path) {
+    return !isAbsolutePath(path)
         ? Optional.empty()
-        : names(path)
-            .flatMap(name ->
-                conda(name).or(() -> deb(name)).or(() -> rpm(name)).or(() -> apk(name)).stream())
+        : pathAliases(path)
+            .flatMap(alias ->
+                findCondaOwner(alias).or(() -> findDebOwner(alias)).or(() -> findRpmOwner(alias)).or(() -> findApkOwner(alias)).stream())
             .findFirst();
   }
 
-  /// A file's names on a system whose `/lib` may be a link to `/usr/lib`: databases know one.
-  private Stream<String> names(String path) {
-    String other = path.startsWith("/usr/") ? path.substring("/usr".length()) : "/usr" + path;
-    String real = "/" + site.toHostPath(Path.of("/")).relativize(real(at(path)));
-    return Stream.of(path, other, real).distinct();
+  /// Returns the paths under which a package database may list a file. If `/lib` is a symlink to
+  /// `/usr/lib`, the database knows only one of the two.
+  private Stream<String> pathAliases(String path) {
+    String usrMergeAlias = path.startsWith("/usr/") ? path.substring("/usr".length()) : "/usr" + path;
+    String resolvedPath = "/" + context.toHostPath(Path.of("/")).relativize(resolveSymlinks(toHostPath(path)));
+    return Stream.of(path, usrMergeAlias, resolvedPath).distinct();
   }
 
-  private static boolean isPath(String text) {
+  private static boolean isAbsolutePath(String text) {
     return text.startsWith("/") && text.indexOf('\0') < 0;
   }
 
-  private Path at(String path) {
-    return site.toHostPath(Path.of(path));
+  private Path toHostPath(String path) {
+    return context.toHostPath(Path.of(path));
   }
 
-  /// All links followed; in a root they are already.
-  private Path real(Path file) {
-    // A file that is not there has no real path.
-    return site.isHost() ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file) : file;
+  /// Resolves symlinks on the host. For a rootfs, [#toHostPath] has already resolved them.
+  private Path resolveSymlinks(Path file) {
+    // A missing file has no real path.
+    return context.isHost() ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file) : file;
   }
 
-  private Optional<SystemPackage> conda(String path) {
-    return Optional.ofNullable(pinned().get(path));
+  private Optional<SystemPackage> findCondaOwner(String path) {
+    return Optional.ofNullable(readPinnedLibraries().get(path));
   }
 
-  /// The file names of the libraries in a package of conda-forge, also in its part for an ABI such
-  /// as `libxml2-16`.
-  public List<String> ofCondaPackage(String name) {
-    return pinned().entrySet().stream()
+  /// Returns the file names of the libraries in a conda-forge package, including its ABI-versioned
+  /// subpackage such as `libxml2-16`.
+  public List<String> listCondaLibraries(String packageName) {
+    return readPinnedLibraries().entrySet().stream()
         .filter(
-            file -> file.getValue().name().matches("(lib)?" + Pattern.quote(name) + "(-?\\d+)?"))
-        .map(file -> file.getKey().replaceFirst(".*/", ""))
-        .filter(file -> file.startsWith("lib"))
+            entry -> entry.getValue().name().matches("(lib)?" + Pattern.quote(packageName) + "(-?\\d+)?"))
+        .map(entry -> entry.getKey().replaceFirst(".*/", ""))
+        .filter(fileName -> fileName.startsWith("lib"))
         .toList();
   }
 
-  /// The libraries of a hermetic root by their paths; none for another system.
-  public SortedMap<String, SystemPackage> pinned() {
-    Path list = at("/" + RootfsDirectory.LIBRARIES);
-    SortedMap<String, SystemPackage> found = new TreeMap<>();
+  /// Maps the path of each library in a hermetic rootfs to its conda package. Returns an empty map
+  /// for any other system.
+  public SortedMap<String, SystemPackage> readPinnedLibraries() {
+    Path listFile = toHostPath("/" + RootfsDirectory.LIBRARIES_FILE);
+    SortedMap<String, SystemPackage> ownersByPath = new TreeMap<>();
     try {
-      if (Files.isRegularFile(list) && Files.size(list) <= MOST_TEXT) {
-        Files.readAllLines(list).stream()
+      if (Files.isRegularFile(listFile) && Files.size(listFile) <= MAX_TEXT_BYTES) {
+        Files.readAllLines(listFile).stream()
             .map(line -> line.split(" ", -1))
-            .filter(words -> words.length == 3)
-            .forEach(words ->
-                found.put(words[0], new SystemPackage("conda", "conda-forge", words[1], words[2])));
+            .filter(fields -> fields.length == 3)
+            .forEach(fields ->
+                ownersByPath.put(fields[0], new SystemPackage("conda", "conda-forge", fields[1], fields[2])));
       }
-      return found;
+      return ownersByPath;
     } catch (IOException e) {
-      throw AsamanException.unreadable(list, e);
+      throw AsamanException.unreadable(listFile, e);
     }
   }
 
-  private Optional<SystemPackage> deb(String path) {
-    if (!Files.isDirectory(at("/var/lib/dpkg"))) {
+  private Optional<SystemPackage> findDebOwner(String path) {
+    if (!Files.isDirectory(toHostPath("/var/lib/dpkg"))) {
       return Optional.empty();
     }
-    return ask("dpkg-query", "-S", path)
-        .map(DPKG::matcher)
+    return runQuery("dpkg-query", "-S", path)
+        .map(DPKG_OWNER_PATTERN::matcher)
         .filter(Matcher::find)
-        .flatMap(owner -> ask("dpkg-query", "-W", "-f", "${Package}\\n${Version}", owner.group(1)))
-        .flatMap(answer -> of("deb", answer));
+        .flatMap(match -> runQuery("dpkg-query", "-W", "-f", "${Package}\\n${Version}", match.group(1)))
+        .flatMap(output -> parsePackage("deb", output));
   }
 
-  private Optional<SystemPackage> rpm(String path) {
-    return Files.isDirectory(at("/var/lib/rpm")) || Files.isDirectory(at("/usr/lib/sysimage/rpm"))
-        ? ask("rpm", "-qf", "--qf", "%{NAME}\\n%{EVR}", path).flatMap(answer -> of("rpm", answer))
+  private Optional<SystemPackage> findRpmOwner(String path) {
+    return Files.isDirectory(toHostPath("/var/lib/rpm")) || Files.isDirectory(toHostPath("/usr/lib/sysimage/rpm"))
+        ? runQuery("rpm", "-qf", "--qf", "%{NAME}\\n%{EVR}", path).flatMap(output -> parsePackage("rpm", output))
         : Optional.empty();
   }
 
-  private Optional<SystemPackage> apk(String path) {
-    return Files.isDirectory(at("/lib/apk/db"))
-        ? ask("apk", "info", "--who-owns", path)
-            .map(APK::matcher)
+  private Optional<SystemPackage> findApkOwner(String path) {
+    return Files.isDirectory(toHostPath("/lib/apk/db"))
+        ? runQuery("apk", "info", "--who-owns", path)
+            .map(APK_OWNER_PATTERN::matcher)
             .filter(Matcher::find)
-            .flatMap(owner -> of("apk", owner.group(1) + "\n" + owner.group(2)))
+            .flatMap(match -> parsePackage("apk", match.group(1) + "\n" + match.group(2)))
         : Optional.empty();
   }
 
-  private Optional<SystemPackage> of(String type, String nameAndVersion) {
+  private Optional<SystemPackage> parsePackage(String type, String nameAndVersion) {
     List<String> lines = nameAndVersion.strip().lines().toList();
     return lines.size() == 2
-        ? Optional.of(new SystemPackage(type, distribution(), lines.get(0), lines.get(1)))
+        ? Optional.of(new SystemPackage(type, readDistributionId(), lines.get(0), lines.get(1)))
         : Optional.empty();
   }
 
-  private String distribution() {
+  private String readDistributionId() {
     try {
-      Path file = at("/etc/os-release");
-      if (!Files.isRegularFile(file) || Files.size(file) > MOST_TEXT) {
+      Path file = toHostPath("/etc/os-release");
+      if (!Files.isRegularFile(file) || Files.size(file) > MAX_TEXT_BYTES) {
         return "";
       }
-      Matcher id = ID.matcher(Files.readString(file));
-      return id.find() ? id.group(1) : "";
+      Matcher matcher = OS_RELEASE_ID_PATTERN.matcher(Files.readString(file));
+      return matcher.find() ? matcher.group(1) : "";
     } catch (IOException _) {
       return "";
     }
   }
 
-  private Optional<String> ask(String... command) {
+  private Optional<String> runQuery(String... command) {
     Map<String, String> environment =
         Map.of("PATH", "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL", "C.UTF-8");
     try {
-      ChildProcess.ProcessResult ended =
-          site.run(
-              new ChildProcess(List.of(command), environment, Path.of("/"), "", LIMIT), List.of());
-      return ended.exitCode() == 0 ? Optional.of(ended.stdout()) : Optional.empty();
+      ChildProcess.ProcessResult result =
+          context.run(
+              new ChildProcess(List.of(command), environment, Path.of("/"), "", QUERY_TIMEOUT), List.of());
+      return result.exitCode() == 0 ? Optional.of(result.stdout()) : Optional.empty();
     } catch (IOException | TimeoutException _) {
       return Optional.empty();
     }

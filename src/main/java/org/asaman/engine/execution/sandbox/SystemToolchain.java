@@ -16,26 +16,29 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.cache.HostFileCache;
 
-/// What identifies all that a native build uses, and where Rust is.
+/// Identifies the system's compilers and libraries that a native build uses.
 ///
-/// @param rust its folder, which is shown in every box, and whose programs come last on PATH
-/// @param fingerprint a line each for compiler, linker, libc, Rust and the installed development
-///   packages
-public record SystemToolchain(Optional<Path> rust, String fingerprint) {
-  /// None: where builds run in a root, the interpreter's fingerprint names all of it.
+/// @param rustSysroot the Rust installation, which is visible in every sandbox and comes last on
+///   PATH
+/// @param fingerprint the versions of the compilers, linker, libc, Rust, JDKs and installed
+///   development packages, as lines of text
+public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
+  /// The empty toolchain for builds in a rootfs, where the interpreter's fingerprint already covers
+  /// the whole system.
   public static final SystemToolchain NONE = new SystemToolchain(Optional.empty(), "");
 
-  /// Looks a program up on the PATH that it is given; the JVM itself would use its own.
-  private static final String ENV = "/usr/bin/env";
+  /// Probes run through `env`, which searches the child's PATH. The JVM would search its own.
+  private static final String ENV_PROGRAM = "/usr/bin/env";
 
-  private static final List<String> RUSTC = List.of("rustc", "--version", "--verbose");
-  private static final List<String> LIBC = List.of("getconf", "GNU_LIBC_VERSION");
+  private static final List<String> RUSTC_COMMAND = List.of("rustc", "--version", "--verbose");
+  private static final List<String> LIBC_COMMAND = List.of("getconf", "GNU_LIBC_VERSION");
 
-  /// Some packages are compiled by a JDK, wherever it comes from.
-  private static final List<String> JDKS =
+  /// Lists the versions of the installed JDKs, however they were installed. Some packages are
+  /// compiled with a JDK.
+  private static final List<String> JDK_COMMAND =
       List.of("sh", "-c", "grep -h '^JAVA_.*VERSION=' /usr/lib/jvm/*/release | sort -u");
 
-  private static final List<List<String>> PACKAGES =
+  private static final List<List<String>> PACKAGE_LIST_COMMANDS =
       List.of(
           List.of(
               "dpkg-query",
@@ -55,8 +58,8 @@ public record SystemToolchain(Optional<Path> rust, String fingerprint) {
           List.of("rpm", "-qa", "--qf", "%{NEVRA}\\n", "*-devel", "gcc*", "binutils*"),
           List.of("apk", "list", "--installed", "-q"));
 
-  /// What changes when packages of the system do, and where its JDKs are.
-  private static final List<String> PACKAGE_FILES =
+  /// Paths that change when a system package or a JDK is installed or removed.
+  private static final List<String> PACKAGE_STATE_PATHS =
       List.of(
           "/var/lib/dpkg/status",
           "/var/lib/rpm/rpmdb.sqlite",
@@ -67,121 +70,124 @@ public record SystemToolchain(Optional<Path> rust, String fingerprint) {
           "/lib/apk/db/installed",
           "/usr/lib/jvm");
 
-  /// The PATH of a build, after what is its own.
+  /// The system directories on a build's PATH, which follow the build's own directories.
   public static final String SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin";
 
-  /// The command lines whose answers identify the toolchain, each empty where its tool is not
-  /// there.
-  public static final List<List<String>> QUESTIONS =
+  /// The commands whose output identifies the toolchain. A missing tool contributes no output.
+  public static final List<List<String>> PROBE_COMMANDS =
       Stream.concat(
               Stream.of(
-                  RUSTC,
+                  RUSTC_COMMAND,
                   List.of("cc", "--version"),
                   List.of("c++", "--version"),
                   List.of("ld", "--version"),
-                  LIBC,
-                  JDKS),
-              PACKAGES.stream())
+                  LIBC_COMMAND,
+                  JDK_COMMAND),
+              PACKAGE_LIST_COMMANDS.stream())
           .toList();
 
-  /// Tools that another program tells of.
-  private static final Map<List<String>, String> NAMES = Map.of(LIBC, "libc", JDKS, "jdk");
+  /// Fingerprint labels for the commands whose program name does not say what they probe.
+  private static final Map<List<String>, String> FINGERPRINT_LABELS = Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 
-  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
-  /// What the caller's PATH holds.
+  /// Detects the host's toolchain. Rust is looked up on the PATH of `environment`, and other tools
+  /// on [#SYSTEM_PATH].
   ///
-  /// @param files may know what the tools answered before
-  public static SystemToolchain find(Map<String, String> environment, HostFileCache files) {
+  /// @param cache holds the results of earlier probes
+  public static SystemToolchain detect(Map<String, String> environment, HostFileCache cache) {
     if (OperatingSystem.isWindows()) {
-      return NONE; // nothing is compiled there
+      return NONE; // No native code is compiled on Windows.
     }
     Optional<Path> rustc = ExecutableSearchPath.of(environment).find("rustc");
     String home = environment.getOrDefault("HOME", "/");
-    Path rustup = Path.of(environment.getOrDefault("RUSTUP_HOME", home + "/.rustup"));
-    String toolchain = environment.getOrDefault("RUSTUP_TOOLCHAIN", "");
-    String told =
-        files.getOrRun(
-            String.join("\n", "toolchains", rustc.toString(), rustup.toString(), toolchain),
+    Path rustupHome = Path.of(environment.getOrDefault("RUSTUP_HOME", home + "/.rustup"));
+    String rustupToolchain = environment.getOrDefault("RUSTUP_TOOLCHAIN", "");
+    String cachedValue =
+        cache.getOrRun(
+            String.join("\n", "toolchains", rustc.toString(), rustupHome.toString(), rustupToolchain),
             () -> {
-              SystemToolchain found = ask(environment);
-              String root = found.rust.map(Path::toString).orElse("");
-              String programs = root.isEmpty() ? "" : root + "/bin";
-              boolean failed = rustc.isPresent() && root.isEmpty(); // next time it may answer
+              SystemToolchain toolchain = probe(environment);
+              String sysroot = toolchain.rustSysroot.map(Path::toString).orElse("");
+              String binDirectory = sysroot.isEmpty() ? "" : sysroot + "/bin";
+              // Do not cache a failure of rustc, which may be transient.
+              boolean rustcFailed = rustc.isPresent() && sysroot.isEmpty();
               return new HostFileCache.ProgramOutput(
-                  String.join("\0", root, programs, found.fingerprint),
-                  failed ? Optional.empty() : Optional.of(decisive(found, rustc, rustup)));
+                  String.join("\0", sysroot, binDirectory, toolchain.fingerprint),
+                  rustcFailed ? Optional.empty() : Optional.of(cacheDependencies(toolchain, rustc, rustupHome)));
             });
-    String[] parts = told.split("\0", 3);
-    return new SystemToolchain(parts[0].lines().map(Path::of).findFirst(), parts[2]);
+    String[] fields = cachedValue.split("\0", 3);
+    return new SystemToolchain(fields[0].lines().map(Path::of).findFirst(), fields[2]);
   }
 
-  /// The files that decide what the tools are: themselves, and what package managers keep.
-  private static List<Path> decisive(SystemToolchain found, Optional<Path> rustc, Path rustup) {
+  /// Returns the files whose change invalidates a cached probe: the tools themselves, and the state
+  /// of package managers.
+  private static List<Path> cacheDependencies(SystemToolchain toolchain, Optional<Path> rustc, Path rustupHome) {
     List<Path> files = new ArrayList<>(rustc.stream().toList());
-    files.add(rustup.resolve("settings.toml"));
-    found.rust.ifPresent(root -> files.add(root.resolve("bin/rustc")));
+    files.add(rustupHome.resolve("settings.toml"));
+    toolchain.rustSysroot.ifPresent(sysroot -> files.add(sysroot.resolve("bin/rustc")));
     for (String folder : SYSTEM_PATH.split(":")) {
       for (String tool : List.of("cc", "c++", "ld")) {
         files.add(Path.of(folder, tool));
       }
     }
-    PACKAGE_FILES.forEach(name -> files.add(Path.of(name)));
+    PACKAGE_STATE_PATHS.forEach(path -> files.add(Path.of(path)));
     return files;
   }
 
-  private static SystemToolchain ask(Map<String, String> environment) {
-    Optional<String> sysroot = ask(environment, List.of("rustc", "--print", "sysroot"));
-    Map<String, String> system = Map.of("PATH", SYSTEM_PATH);
-    Map<List<String>, String> answers = new HashMap<>();
-    sysroot.flatMap(_ -> ask(environment, RUSTC)).ifPresent(text -> answers.put(RUSTC, text));
-    for (List<String> question : QUESTIONS.subList(1, QUESTIONS.size())) {
-      boolean packages = PACKAGES.contains(question);
-      if (packages && PACKAGES.stream().anyMatch(answers::containsKey)) {
-        continue; // a machine has one kind of packages
+  private static SystemToolchain probe(Map<String, String> environment) {
+    Optional<String> sysroot = runProbe(environment, List.of("rustc", "--print", "sysroot"));
+    Map<String, String> systemEnvironment = Map.of("PATH", SYSTEM_PATH);
+    Map<List<String>, String> outputs = new HashMap<>();
+    sysroot.flatMap(_ -> runProbe(environment, RUSTC_COMMAND)).ifPresent(output -> outputs.put(RUSTC_COMMAND, output));
+    for (List<String> command : PROBE_COMMANDS.subList(1, PROBE_COMMANDS.size())) {
+      boolean listsPackages = PACKAGE_LIST_COMMANDS.contains(command);
+      if (listsPackages && PACKAGE_LIST_COMMANDS.stream().anyMatch(outputs::containsKey)) {
+        continue; // A machine has only one package manager.
       }
-      List<String> line = new ArrayList<>(List.of(ENV));
-      line.addAll(question);
-      ask(system, line).ifPresent(text -> answers.put(question, text));
+      List<String> commandLine = new ArrayList<>(List.of(ENV_PROGRAM));
+      commandLine.addAll(command);
+      runProbe(systemEnvironment, commandLine).ifPresent(output -> outputs.put(command, output));
     }
     return new SystemToolchain(
-        sysroot.map(text -> Path.of(text.strip())).filter(Files::isDirectory),
-        fingerprint(answers));
+        sysroot.map(output -> Path.of(output.strip())).filter(Files::isDirectory),
+        computeFingerprint(outputs));
   }
 
-  /// The toolchains of a worker elsewhere, by what its tools answered to [#QUESTIONS].
-  public static SystemToolchain told(Map<List<String>, String> answers) {
-    return new SystemToolchain(Optional.empty(), fingerprint(answers));
+  /// Creates the toolchain of a remote worker from its outputs for [#PROBE_COMMANDS].
+  public static SystemToolchain fromProbeOutputs(Map<List<String>, String> outputs) {
+    return new SystemToolchain(Optional.empty(), computeFingerprint(outputs));
   }
 
-  private static String fingerprint(Map<List<String>, String> answers) {
-    List<String> fingerprint = new ArrayList<>();
-    for (List<String> question : QUESTIONS) {
-      String name =
-          PACKAGES.contains(question)
+  private static String computeFingerprint(Map<List<String>, String> outputs) {
+    List<String> lines = new ArrayList<>();
+    for (List<String> command : PROBE_COMMANDS) {
+      String label =
+          PACKAGE_LIST_COMMANDS.contains(command)
               ? "packages"
-              : NAMES.getOrDefault(question, question.getFirst());
-      answers
-          .getOrDefault(question, "")
+              : FINGERPRINT_LABELS.getOrDefault(command, command.getFirst());
+      outputs
+          .getOrDefault(command, "")
           .lines()
           .filter(line -> !line.isBlank())
           .sorted()
-          .forEach(line -> fingerprint.add(name + ": " + line.strip()));
+          .forEach(line -> lines.add(label + ": " + line.strip()));
     }
-    return String.join("\n", fingerprint);
+    return String.join("\n", lines);
   }
 
-  /// What a tool prints, if it is there and succeeds within 20 seconds.
-  private static Optional<String> ask(Map<String, String> environment, List<String> commandLine) {
+  /// Returns the output of a command, or empty if the command is missing, fails, times out or
+  /// prints nothing.
+  private static Optional<String> runProbe(Map<String, String> environment, List<String> commandLine) {
     Map<String, String> variables = new HashMap<>(environment);
     variables.put("LC_ALL", "C.UTF-8");
-    ChildProcess process = new ChildProcess(commandLine, variables, Path.of("/"), "", LIMIT);
+    ChildProcess process = new ChildProcess(commandLine, variables, Path.of("/"), "", PROBE_TIMEOUT);
     try {
-      ChildProcess.ProcessResult ended = process.run();
-      boolean answered = ended.exitCode() == 0 || commandLine.contains("dpkg-query");
-      // dpkg also lists what is not installed, without a version.
-      return Optional.of(ended.stdout().replaceAll("(?m)^\\S+  $\\n?", ""))
-          .filter(text -> answered && !text.isBlank());
+      ChildProcess.ProcessResult result = process.run();
+      boolean succeeded = result.exitCode() == 0 || commandLine.contains("dpkg-query");
+      // Drop packages that are not installed, which dpkg lists without a version.
+      return Optional.of(result.stdout().replaceAll("(?m)^\\S+  $\\n?", ""))
+          .filter(output -> succeeded && !output.isBlank());
     } catch (IOException | TimeoutException _) {
       return Optional.empty();
     }

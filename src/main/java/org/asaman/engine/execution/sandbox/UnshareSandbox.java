@@ -7,117 +7,121 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.formats.requirements.ShellTokenizer;
 
-/// The sandbox made by `unshare` and `mount` of util-linux, which every Linux system has.
+/// A sandbox that uses `unshare` and `mount` from util-linux, which every Linux system has.
 ///
-/// A shell in new namespaces mounts the box below `scratch`, makes it the root and starts the
-/// command. It stays as process 1, out of the command's reach, and all ends with it.
+/// A shell in new namespaces mounts the sandbox's files under a scratch directory, pivots into it
+/// and starts the command. The shell remains PID 1, out of the command's reach, and all other
+/// processes die with it.
 ///
-/// @param trustsSystem if not, the shell keeps this machine's programs, and only the build sees the
-///   system of the box
-record UnshareSandbox(SandboxLimits limits, ProcMount proc, boolean trustsSystem) implements Sandbox {
-  /// Nothing else is mounted below it.
-  private static final String VIEW = "/dev/pts";
+/// @param trustsSystem if false, the shell keeps using the host's programs, and only the build sees
+///   the rootfs
+record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsSystem) implements Sandbox {
+  /// The mount point of the build's root directory. This path is used because nothing else is
+  /// mounted below it.
+  private static final String CHROOT_DIRECTORY = "/dev/pts";
 
   @Override
-  public String form() {
-    return proc == ProcMount.HOST ? "unshare, host /proc" : "unshare";
+  public String name() {
+    return procMount == ProcMount.HOST ? "unshare, host /proc" : "unshare";
   }
 
   @Override
-  public Sandbox forPinnedRoot() {
-    return new UnshareSandbox(limits, proc, /* trustsSystem= */ false);
+  public Sandbox forPinnedRootfs() {
+    return new UnshareSandbox(limits, procMount, /* trustsSystem= */ false);
   }
 
-  /// It cannot put a filter of system calls on the build alone.
+  /// Installs the seccomp filter in asaman's own process, because `unshare` cannot apply one to the
+  /// build alone.
   @Override
   public void prepare() {
-    SeccompFilter.giveUp();
+    SeccompFilter.installInCurrentProcess();
   }
 
   @Override
   public List<String> commandLine(
-      HostMounts system, SandboxSpec box, Path scratch, UnaryOperator<Path> reached) {
-    List<String> line = new ArrayList<>(List.of("unshare", "--user", "--map-root-user"));
-    line.addAll(List.of("--mount", "--pid", "--ipc", "--uts", "--cgroup"));
-    if (!box.conditions().network()) {
-      line.add("--net");
+      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+    List<String> command = new ArrayList<>(List.of("unshare", "--user", "--map-root-user"));
+    command.addAll(List.of("--mount", "--pid", "--ipc", "--uts", "--cgroup"));
+    if (!spec.properties().hasNetwork()) {
+      command.add("--net");
     }
-    line.addAll(List.of("--fork", "--kill-child=KILL", "--", "sh", "-c"));
-    line.add(script(system, box, scratch, reached));
-    return line;
+    command.addAll(List.of("--fork", "--kill-child=KILL", "--", "sh", "-c"));
+    command.add(setupScript(hostMounts, spec, scratch, toAccessiblePath));
+    return command;
   }
 
-  private String script(HostMounts system, SandboxSpec box, Path scratch, UnaryOperator<Path> reached) {
+  private String setupScript(HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     return "R=%s W=%s N=%s\n"
             .formatted(
                 quote(scratch.toString()),
-                quote(box.workingDirectory()),
-                quote(box.conditions().hostName()))
-        + "set -eu\nexec %d<&-\n".formatted(UnprivilegedSandbox.FILTER)
-        + (trustsSystem ? "" : around(reached))
-        + begin()
-        + show(system, reached)
-        + (proc == ProcMount.HOST
+                quote(spec.workingDirectory()),
+                quote(spec.properties().hostName()))
+        + "set -eu\nexec %d<&-\n".formatted(SandboxLauncher.SECCOMP_FD)
+        + (trustsSystem ? "" : outerRootScript(toAccessiblePath))
+        + createRootScript()
+        + systemMountsScript(hostMounts, toAccessiblePath)
+        + (procMount == ProcMount.HOST
             ? "mount --rbind /proc \"$R/proc\"\n"
             : "mount -t proc proc \"$R/proc\"\n")
-        + (Files.exists(KEYS) ? "mount --bind /dev/null \"$R\"" + KEYS + "\n" : "")
+        + (Files.exists(PROC_KEYS) ? "mount --bind /dev/null \"$R\"" + PROC_KEYS + "\n" : "")
         + "mkdir -p \"$R$W\"; chmod 0777 \"$R$W\"\n"
-        + bind(box.binds(), reached)
-        + enter()
+        + bindMountsScript(spec.inputBinds(), toAccessiblePath)
+        + pivotRootScript()
         + "exec sh -c '\"$@\"; exit' sh "
-        + quote(words(box))
+        + quote(chrootCommand(spec))
         + "\n";
   }
 
-  /// Mounts this machine's programs, and moves on to the place of the build's view.
-  private static String around(UnaryOperator<Path> reached) {
+  /// Returns a script that mounts the host's programs for the setup shell, and then points `$R` at
+  /// the build's root directory.
+  private static String outerRootScript(UnaryOperator<Path> toAccessiblePath) {
     return "mount -t tmpfs -o mode=0755 tmpfs \"$R\"\n"
-        + show(HostMounts.of(List.of()), reached)
-        + "mkdir -p \"$R/proc\" \"$R/tmp\" \"$R%1$s\"\nR=$R%1$s\n".formatted(VIEW);
+        + systemMountsScript(HostMounts.forHost(List.of()), toAccessiblePath)
+        + "mkdir -p \"$R/proc\" \"$R/tmp\" \"$R%1$s\"\nR=$R%1$s\n".formatted(CHROOT_DIRECTORY);
   }
 
-  private static String show(HostMounts system, UnaryOperator<Path> reached) {
-    StringBuilder links = new StringBuilder("mkdir -p \"$R\"");
-    system.parents().forEach(parent -> links.append(" \"$R\"").append(quote(parent)));
-    links.append('\n');
-    system
+  private static String systemMountsScript(HostMounts hostMounts, UnaryOperator<Path> toAccessiblePath) {
+    StringBuilder script = new StringBuilder("mkdir -p \"$R\"");
+    hostMounts.parentDirectories().forEach(parent -> script.append(" \"$R\"").append(quote(parent)));
+    script.append('\n');
+    hostMounts
         .symlinks()
         .forEach((link, target) ->
-            links.append("ln -s -- " + quote(target) + " \"$R\"" + quote(link) + "\n"));
-    return links + bind(system.binds(), reached);
+            script.append("ln -s -- " + quote(target) + " \"$R\"" + quote(link) + "\n"));
+    return script + bindMountsScript(hostMounts.binds(), toAccessiblePath);
   }
 
-  private List<String> words(SandboxSpec box) {
-    String uid = "" + box.conditions().uid();
-    List<String> words =
+  private List<String> chrootCommand(SandboxSpec spec) {
+    String uid = "" + spec.properties().uid();
+    List<String> command =
         new ArrayList<>(List.of("setsid", "--wait", "setpriv", "--no-new-privs", "--"));
-    words.addAll(List.of("unshare", "--user", "--map-user=" + uid, "--map-group=" + uid));
-    words.addAll(List.of("--root=" + VIEW, "--wd=" + box.workingDirectory(), "--"));
-    words.addAll(box.words(limits));
-    return words;
+    command.addAll(List.of("unshare", "--user", "--map-user=" + uid, "--map-group=" + uid));
+    command.addAll(List.of("--root=" + CHROOT_DIRECTORY, "--wd=" + spec.workingDirectory(), "--"));
+    command.addAll(spec.innerCommand(limits));
+    return command;
   }
 
-  /// Binds with all that is mounted below them.
-  private static String bind(List<Bind> binds, UnaryOperator<Path> reached) {
-    StringBuilder folders = new StringBuilder("mkdir -p");
-    StringBuilder steps = new StringBuilder();
-    for (Bind bind : binds) {
+  /// Returns a script that creates the bind mounts recursively, including their submounts.
+  private static String bindMountsScript(List<BindMount> binds, UnaryOperator<Path> toAccessiblePath) {
+    StringBuilder mkdirCommand = new StringBuilder("mkdir -p");
+    StringBuilder mountCommands = new StringBuilder();
+    for (BindMount bind : binds) {
       String target = "\"$R\"" + quote(bind.target());
-      boolean folder = Files.isDirectory(bind.source());
+      boolean isDirectory = Files.isDirectory(bind.source());
       Path parent = Objects.requireNonNull(Path.of(bind.target()).getParent());
-      folders.append(" \"$R\"").append(quote(folder ? bind.target() : parent.toString()));
-      steps.append(folder ? "" : "[ -e %1$s ] || : > %1$s\n".formatted(target));
-      String source = quote(reached.apply(bind.source()).toString());
-      steps.append("mount --rbind " + source + " " + target + "\n");
+      mkdirCommand.append(" \"$R\"").append(quote(isDirectory ? bind.target() : parent.toString()));
+      mountCommands.append(isDirectory ? "" : "[ -e %1$s ] || : > %1$s\n".formatted(target));
+      String source = quote(toAccessiblePath.apply(bind.source()).toString());
+      mountCommands.append("mount --rbind " + source + " " + target + "\n");
     }
-    return binds.isEmpty() ? "" : folders + "\n" + steps;
+    return binds.isEmpty() ? "" : mkdirCommand + "\n" + mountCommands;
   }
 
-  /// Makes the root of the box, with devices.
-  private String begin() {
+  /// Returns a script that creates the sandbox's root directory, with `/dev` and `/tmp`.
+  private String createRootScript() {
     return """
     mount -t tmpfs -o mode=0755 tmpfs "$R"
     mkdir "$R/dev" "$R/proc" "$R/tmp"
@@ -134,17 +138,22 @@ record UnshareSandbox(SandboxLimits limits, ProcMount proc, boolean trustsSystem
     ln -s /proc/self/fd/2 "$R/dev/stderr"
     mount -t tmpfs -o mode=1777,nosuid,nodev,size=%d tmpfs "$R/tmp"
     """
-        .formatted(limits.sharedMemory(), limits.files());
+        .formatted(limits.sharedMemoryBytes(), limits.totalFileBytes());
   }
 
-  /// Leaves the host's files for a second view of the mounts, which is the build's root.
+  /// Returns a script that detaches the host's file system, and prepares [#CHROOT_DIRECTORY] as the
+  /// build's root.
   ///
-  /// The kernel's file takes a host's name from the host's root alone, also in a namespace.
-  /// Whoever's root is not that of its mount namespace gets no user namespace from the kernel, and
-  /// so no rights to mount or to configure a network. In the view all is read-only that is not to
-  /// be written, whatever brought it along, with the options that it has and an ordinary user may
-  /// not drop; a mount that others hide has no path.
-  private String enter() {
+  /// The build runs in a chroot because the kernel denies new user namespaces to chrooted
+  /// processes. It therefore cannot gain the capabilities to mount or to configure a network.
+  ///
+  /// Every mount in the chroot, including submounts, becomes read-only except for `/tmp` and those
+  /// under `/dev`. A remount repeats the existing options, which an unprivileged user may not drop.
+  /// It may fail only for a mount that is hidden by another, and so unreachable.
+  ///
+  /// The script falls back to `hostname` because only the host's root can write
+  /// `/proc/sys/kernel/hostname`, even in a namespace.
+  private String pivotRootScript() {
     return """
     (echo "$N" > /proc/sys/kernel/hostname) 2>/dev/null || hostname "$N"
     %2$s
@@ -162,16 +171,16 @@ record UnshareSandbox(SandboxLimits limits, ProcMount proc, boolean trustsSystem
     done < /proc/self/mountinfo
     """
         .formatted(
-            VIEW,
+            CHROOT_DIRECTORY,
             trustsSystem ? "cd \"$R\"" : "cd \"$R/../..\"; mount --rbind \"$R/proc\" proc",
-            trustsSystem ? "mount --rbind / " + VIEW : "");
+            trustsSystem ? "mount --rbind / " + CHROOT_DIRECTORY : "");
   }
 
-  static String quote(List<String> words) {
-    return words.stream().map(UnshareSandbox::quote).collect(Collectors.joining(" "));
+  static String quote(List<String> arguments) {
+    return arguments.stream().map(UnshareSandbox::quote).collect(Collectors.joining(" "));
   }
 
-  static String quote(String word) {
-    return ShellTokenizer.singleQuote(word);
+  static String quote(String argument) {
+    return ShellTokenizer.singleQuote(argument);
   }
 }

@@ -69,9 +69,9 @@ record CrateFetcher(
       CrateVersionConstraints wanted)
       throws InterruptedException {
     MerkleTreeBuilder root = new MerkleTreeBuilder();
-    root.directory(WORK + "/input", new SanitizedCargoWorkspace(store).of(subject, source));
+    root.addDirectory(WORK + "/input", new SanitizedCargoWorkspace(store).of(subject, source));
     String script = Resource.text("engine/crates/fetch.py");
-    root.file(WORK + "/fetch.py", store.putText(script));
+    root.addFile(WORK + "/fetch.py", store.putText(script));
     byte[] request =
         JSON.writeValueAsBytes(
             new TreeMap<>(
@@ -86,18 +86,18 @@ record CrateFetcher(
                     wanted.versions().stream()
                         .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
                         .toList())));
-    root.file(WORK + "/request.json", store.put(request));
+    root.addFile(WORK + "/request.json", store.put(request));
     SortedMap<String, String> variables = libraryPath.addTo(variables());
     rust.ifPresent(tools -> {
       tools.addTo(root, WORK);
-      executor.offer(tools); // all actions share one copy on disk
+      executor.registerInput(tools); // all actions share one copy on disk
       variables.put("PATH", InstalledToolchain.pathEntry(WORK) + ":" + variables.get("PATH"));
     });
     certificates
         .get()
         .filter(Files::isRegularFile)
         .ifPresent(file -> {
-          root.file(WORK + "/certificates.pem", store.putFile(real(file)));
+          root.addFile(WORK + "/certificates.pem", store.putFile(real(file)));
           variables.put("CARGO_HTTP_CAINFO", "/" + WORK + "/certificates.pem");
         });
     ActionCommand command = new ActionCommand(List.of(python, "fetch.py"), variables, WORK, List.of(OUTPUT));
@@ -107,7 +107,7 @@ record CrateFetcher(
                 store.put(command.toBytes()),
                 root.store(store),
                 "",
-                ExecutionProperties.USUAL.with(ExecutionProperties.NETWORK, "host"),
+                ExecutionProperties.DEFAULT.with(ExecutionProperties.NETWORK, "host"),
                 LIMIT),
             JSON.writeValueAsString(
                 Map.of("environment", proxies(), "configuration", registries().orElse(""))));
@@ -142,7 +142,7 @@ record CrateFetcher(
 
   /// A file that the fetch left.
   static Optional<Digest> file(ActionResult result, String name) {
-    return result.output(OUTPUT + "/" + name).map(ActionResult.OutputFile::digest);
+    return result.findOutput(OUTPUT + "/" + name).map(ActionResult.OutputFile::digest);
   }
 
   private SortedMap<String, String> variables() {

@@ -99,7 +99,7 @@ public record CrateVendorer(
                       order,
                       "no registry has %s %s with the checksum of its Cargo.lock"
                           .formatted(crate.name(), crate.version())));
-      tree.directory(crate.folder(), unpacked(crate, file));
+      tree.addDirectory(crate.folder(), unpacked(crate, file));
     }
     String repositories =
         new GitCrateVendorer(store, environment, offline).addTo(tree, fromGit, order.shown());
@@ -141,7 +141,7 @@ public record CrateVendorer(
   }
 
   private Digest file(Order order, String path) {
-    return new MerkleTreeStore(store).file(order.source(), path).orElseThrow();
+    return new MerkleTreeStore(store).findFile(order.source(), path).orElseThrow();
   }
 
   /// A `Cargo.lock` from asaman's lock or a record could name any file of the cache. So its crates
@@ -212,7 +212,7 @@ public record CrateVendorer(
       throws InterruptedException {
     Digest source = order.source();
     for (var lock : madeLocks.entrySet()) {
-      source = new MerkleTreeStore(store).with(source, lock.getKey(), lock.getValue());
+      source = new MerkleTreeStore(store).withFile(source, lock.getKey(), lock.getValue());
     }
     List<String> manifests =
         locks.stream().map(p -> p.replaceAll("Cargo\\.lock$", "Cargo.toml")).toList();
@@ -257,7 +257,7 @@ public record CrateVendorer(
   private Digest unpacked(Crate crate, Digest file) {
     Digest key = Digest.ofUtf8("crate 1\n" + crate);
     Optional<Digest> remembered =
-        store.findDigest(key).filter(folder -> MerkleTreeBuilder.isWhole(folder, store));
+        store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
     if (remembered.isPresent()) {
       return remembered.get();
     }

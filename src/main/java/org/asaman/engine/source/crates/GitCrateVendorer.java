@@ -47,7 +47,7 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
     }
     Set<String> tables = new LinkedHashSet<>();
     byCommit.forEach((commit, some) -> {
-      vendored.directory("." + commit, withLinks(some));
+      vendored.addDirectory("." + commit, withLinks(some));
       tables.add("[source.%1$s]\ndirectory = \"crates/.%1$s/.asaman\"\n".formatted(commit));
       some.forEach(crate -> tables.add(replacement(crate)));
     });
@@ -80,18 +80,18 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
         crates.stream().map(GitCrate::name).collect(Collectors.toCollection(TreeSet::new));
     MerkleTreeBuilder added = new MerkleTreeBuilder();
     for (String path :
-        folders.files(files, "").stream()
+        folders.listFiles(files, "").stream()
             .filter(one -> ("/" + one).endsWith("/" + MANIFEST))
             .sorted(Comparator.comparingInt(String::length))
             .toList()) {
-      String name = name(texts.read(path, folders.file(files, path).orElseThrow()));
+      String name = name(texts.read(path, folders.findFile(files, path).orElseThrow()));
       if (wanted.remove(name)) {
         String folder = path.substring(0, path.length() - MANIFEST.length());
-        added.symlink(".asaman/" + name, ("../" + folder).replaceFirst("/$", ""));
-        added.file(folder + ".cargo-checksum.json", store.putText("{\"files\":{}}"));
+        added.addSymlink(".asaman/" + name, ("../" + folder).replaceFirst("/$", ""));
+        added.addFile(folder + ".cargo-checksum.json", store.putText("{\"files\":{}}"));
       }
     }
-    if (!wanted.isEmpty() || folders.read(files).containsKey(".asaman")) {
+    if (!wanted.isEmpty() || folders.readEntries(files).containsKey(".asaman")) {
       throw AsamanException.badFile(
           first.remote(),
           "does not have the crates of Cargo.lock at " + first.commit(),
@@ -112,7 +112,7 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
 
   private Digest files(GitCrate crate) {
     Digest key = Digest.ofUtf8("git crates 1\n" + crate.commit());
-    Optional<Digest> known = store.findDigest(key).filter(folder -> MerkleTreeBuilder.isWhole(folder, store));
+    Optional<Digest> known = store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
     if (known.isPresent()) {
       return known.get();
     }

@@ -49,7 +49,7 @@ record SanitizedCargoWorkspace(CacheStore store) {
 
   Digest of(String shown, Digest source) {
     CargoFileReader texts = new CargoFileReader(store, shown);
-    return new MerkleTreeStore(store).changed(source, (path, content) -> file(path, content, texts));
+    return new MerkleTreeStore(store).transformFiles(source, (path, content) -> file(path, content, texts));
   }
 
   private Optional<Digest> file(String path, Digest content, CargoFileReader texts) {

@@ -35,7 +35,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
   /// @param settings the file that the settings stand in, for messages
   SdistMetadata facts(SdistFile file, PackageConfig config, String settings) {
     return JsonCache.find(store, key(file, config), SdistMetadata.class)
-        .filter(facts -> facts.cargo().isEmpty() || MerkleTreeBuilder.isWhole(facts.tree(), store))
+        .filter(facts -> facts.cargo().isEmpty() || MerkleTreeBuilder.isFullyCached(facts.tree(), store))
         .filter(facts -> config.changesSource() || hasTop(facts.tree()))
         .or(() -> config.changesSource() ? Optional.empty() : readPacked(file))
         .orElseGet(() -> read(file, config, settings));
@@ -46,7 +46,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
   private boolean hasTop(Digest tree) {
     try {
       return new MerkleTreeStore(store)
-          .read(tree).entrySet().stream()
+          .readEntries(tree).entrySet().stream()
               .filter(top -> SourceTarball.READ_HERE.contains(top.getKey()))
               .allMatch(top ->
                   !(top.getValue() instanceof MerkleDirectory.Node.File file)
@@ -65,14 +65,14 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
 
       @Override
       public void storeFiles() {
-        if (!source.isFolder() && !MerkleTreeBuilder.isWhole(source.tree(), store)) {
+        if (!source.isFolder() && !MerkleTreeBuilder.isFullyCached(source.tree(), store)) {
           SdistMetadata _ = read(source.sdist(), source.config(), source.subject());
         }
       }
 
       @Override
-      public Optional<Form> here() {
-        return store.findDigest(tarKey(source.tree())).filter(store::has).map(Packed::new);
+      public Optional<LocalForm> localForm() {
+        return store.findDigest(tarKey(source.tree())).filter(store::has).map(TarArchive::new);
       }
     };
   }
@@ -84,7 +84,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
   private Optional<SdistMetadata> readPacked(SdistFile file) {
     return SourceTarball.read(file.fileName(), file.digest(), store)
         .map(packed -> {
-          Digest directory = SourceFetcher.tree(packed.files()).storeTop(store);
+          Digest directory = SourceFetcher.tree(packed.files()).storeTopLevel(store);
           store.putValue(tarKey(directory), packed.tar());
           return remember(file, PackageConfig.NONE, packed.files(), directory);
         });

@@ -155,9 +155,9 @@ public record SourceFetcher(
         .forEach((path, entry) -> {
           switch (entry) {
             case Entry.File(var content, boolean executable) ->
-                tree.file(path, content, executable);
-            case Entry.Link(String target) -> tree.symlink(path, target);
-            case Entry.Folder() -> tree.directory(path);
+                tree.addFile(path, content, executable);
+            case Entry.Link(String target) -> tree.addSymlink(path, target);
+            case Entry.Folder() -> tree.addDirectory(path);
           }
         });
     return tree;

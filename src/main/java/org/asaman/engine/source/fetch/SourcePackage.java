@@ -224,10 +224,10 @@ public record SourcePackage(
     if (isFolder() || config.changesSource()) {
       MerkleTreeStore folders = new MerkleTreeStore(store);
       folders
-          .files(tree, config.directory())
+          .listFiles(tree, config.directory())
           .forEach(path ->
               texts.readFile(
-                  path, () -> store.verifiedPath(folders.file(tree, inProject(path)).orElseThrow())));
+                  path, () -> store.verifiedPath(folders.findFile(tree, inProject(path)).orElseThrow())));
     } else {
       texts.readArchive(sdist.fileName(), sdist.digest(), store);
     }

@@ -71,13 +71,13 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
   /// Registers the files of a cached package and returns true if its folder is intact. A corrupt
   /// folder is deleted.
   private boolean tryReuse(Digest tree) {
-    Optional<Path> folder = findIntactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasListings(tree));
+    Optional<Path> folder = findIntactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasAllDirectories(tree));
     folder.ifPresent(path -> fileLocator.addPackage(tree, path, /* verified= */ true));
     return folder.isPresent();
   }
 
   private Optional<Path> findIntactFolder(Digest tree) {
-    return fileLocator.directoryCache(CACHE_SUBFOLDER).findFiles(folderName(tree), tree);
+    return fileLocator.directoryCache(CACHE_SUBFOLDER).findWithExactFiles(folderName(tree), tree);
   }
 
   /// Unpacks a downloaded package into the cache, and returns the digest of its file tree.
@@ -120,9 +120,9 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
           patchFile(path, file, relocator);
           FilePermissions.makeReadOnly(file, executable);
           Files.setLastModifiedTime(file, now);
-          tree.file(path, fileLocator.digest(file), executable);
+          tree.addFile(path, fileLocator.digest(file), executable);
         } else if (Files.isSymbolicLink(file)) {
-          tree.symlink(path, Files.readSymbolicLink(file).toString());
+          tree.addSymlink(path, Files.readSymbolicLink(file).toString());
         }
       }
     } catch (UncheckedIOException e) {

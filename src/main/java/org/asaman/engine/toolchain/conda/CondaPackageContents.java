@@ -23,9 +23,9 @@ public record CondaPackageContents(
   static CondaPackageContents read(Digest tree, CacheStore store, CondaFileLocator fileLocator) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     CondaPackageContents contents = new CondaPackageContents(new TreeMap<>(), new TreeMap<>());
-    if (treeStore.read(tree).get("lib") instanceof Node.Folder(Digest lib)) {
+    if (treeStore.readEntries(tree).get("lib") instanceof Node.Folder(Digest lib)) {
       treeStore
-          .read(lib)
+          .readEntries(lib)
           .forEach((name, node) -> {
             if (name.matches("lib.*\\.so(\\.[0-9.]+)?")) {
               contents.libraries.put(
@@ -34,10 +34,10 @@ public record CondaPackageContents(
           });
     }
     for (String parent : List.of("lib", "share")) {
-      if (treeStore.at(tree, parent + "/pkgconfig").orElse(null)
+      if (treeStore.findNode(tree, parent + "/pkgconfig").orElse(null)
           instanceof Node.Folder(Digest folder)) {
         treeStore
-            .read(folder)
+            .readEntries(folder)
             .forEach((name, node) ->
                 contents.pkgConfig.put(
                     name.replaceFirst("\\.pc$", ""),

@@ -53,7 +53,7 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
   }
 
   private static String siteCustomize(ToolchainSpec spec) {
-    return spec.buildStrategy().adaptRootfsFile("sitecustomize.py", RootfsDirectory.listings());
+    return spec.buildStrategy().adaptRootfsFile("sitecustomize.py", RootfsDirectory.sortedListingsScript());
   }
 
   private static String readResource(ToolchainSpec spec, String name) {
@@ -70,26 +70,26 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
     List<PlatformBuildStrategy.UnpackedPackage> packages = new ArrayList<>();
     SequencedMap<CondaPackage, Digest> targetTrees = new LinkedHashMap<>();
     packageTrees.forEach((pkg, tree) -> {
-      SortedMap<String, Node> topLevelEntries = treeStore.read(tree);
+      SortedMap<String, Node> topLevelEntries = treeStore.readEntries(tree);
       Node info = topLevelEntries.remove("info");
       Digest treeWithoutInfo = store.put(new MerkleDirectory(topLevelEntries).toBytes());
       packages.add(new PlatformBuildStrategy.UnpackedPackage(pkg.subdir(), treeWithoutInfo));
       if (pkg.runsOn(spec.platform())) {
         targetTrees.put(pkg, treeWithoutInfo);
         if (info instanceof Node.Folder(Digest folder) && spec.rules().bundlesExtraFiles()) {
-          overlay.directory("usr/conda-info/" + pkg.name(), folder);
+          overlay.addDirectory("usr/conda-info/" + pkg.name(), folder);
         }
       }
     });
     Digest usr = spec.buildStrategy().buildUsrTree(treeStore, packages, spec.python());
     MerkleTreeBuilder toolAliases = new MerkleTreeBuilder();
-    if (treeStore.read(usr).get("bin") instanceof Node.Folder(Digest bin)) {
-      treeStore.read(bin).keySet().stream()
+    if (treeStore.readEntries(usr).get("bin") instanceof Node.Folder(Digest bin)) {
+      treeStore.readEntries(bin).keySet().stream()
           .filter(name -> name.matches(triple + "-\\w.*"))
-          .forEach(name -> toolAliases.symlink("bin/" + name.substring(triple.length() + 1), name));
+          .forEach(name -> toolAliases.addSymlink("bin/" + name.substring(triple.length() + 1), name));
     }
     MerkleTreeBuilder rootfs = new MerkleTreeBuilder();
-    rootfs.directory("usr", treeStore.merge(toolAliases.store(store), usr));
+    rootfs.addDirectory("usr", treeStore.merge(toolAliases.store(store), usr));
     if (spec.rules().configuresCompilers()) {
       configureCompilers(usr, spec, overlay);
     }
@@ -97,15 +97,15 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
       optimizeExtensions(usr, spec, overlay);
       addLibraryAliases(usr, spec, overlay);
     }
-    SYMLINKS.forEach(overlay::symlink);
+    SYMLINKS.forEach(overlay::addSymlink);
     // GCC and the linker search only the sysroot, so link /usr/include and /usr/lib into it.
     for (String folder : List.of("include", "lib")) {
-      overlay.symlink(
+      overlay.addSymlink(
           "usr/" + spec.platform().sysroot() + "/usr/local/" + folder, "../../../../" + folder);
     }
-    overlay.file(
+    overlay.addFile(
         "usr/lib/python" + spec.python() + "/sitecustomize.py", store.putText(siteCustomize(spec)));
-    overlay.file(RootfsDirectory.LIBRARIES, store.putText(formatLibraryIndex(targetTrees)));
+    overlay.addFile(RootfsDirectory.LIBRARIES_FILE, store.putText(formatLibraryIndex(targetTrees)));
     return treeStore.merge(rootfs.store(store), overlay.store(store));
   }
 
@@ -113,21 +113,21 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
   /// because builds often ignore CFLAGS.
   private void configureCompilers(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
-    for (String path : treeStore.files(usr, "lib/gcc")) {
+    for (String path : treeStore.listFiles(usr, "lib/gcc")) {
       boolean forTarget =
           spec.platform() == Platform.BUILD_HOST || path.startsWith(spec.platform().machine());
       if (forTarget && path.endsWith("/specs")) {
-        String specs = fileLocator.readText(treeStore.file(usr, "lib/gcc/" + path).orElseThrow());
-        overlay.file(
+        String specs = fileLocator.readText(treeStore.findFile(usr, "lib/gcc/" + path).orElseThrow());
+        overlay.addFile(
             "usr/lib/gcc/" + path,
             store.putText(specs.stripTrailing() + "\n\n" + readResource(spec, "hardening.specs")));
       }
     }
     treeStore
-        .file(usr, "bin/rustc")
+        .findFile(usr, "bin/rustc")
         .ifPresent(rustc -> {
-          overlay.executableFile("usr/bin/rustc.real", rustc);
-          overlay.executableFile("usr/bin/rustc", store.putText(readResource(spec, "rustc.sh")));
+          overlay.addExecutable("usr/bin/rustc.real", rustc);
+          overlay.addExecutable("usr/bin/rustc", store.putText(readResource(spec, "rustc.sh")));
         });
   }
 
@@ -136,13 +136,13 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
   private void optimizeExtensions(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     String stdlibPath = "lib/python" + spec.python();
-    if (treeStore.at(usr, stdlibPath).orElse(null) instanceof Node.Folder(Digest modules)) {
-      for (String name : treeStore.read(modules).keySet()) {
+    if (treeStore.findNode(usr, stdlibPath).orElse(null) instanceof Node.Folder(Digest modules)) {
+      for (String name : treeStore.readEntries(modules).keySet()) {
         if (name.matches("_sysconfigdata.*\\.py")) {
           treeStore
-              .file(modules, name)
+              .findFile(modules, name)
               .map(file -> store.putText(fileLocator.readText(file).replace("-O2", "-O3")))
-              .ifPresent(file -> overlay.file("usr/" + stdlibPath + "/" + name, file));
+              .ifPresent(file -> overlay.addFile("usr/" + stdlibPath + "/" + name, file));
         }
       }
     }
@@ -151,11 +151,11 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
   /// Makes zlib-ng and 64-bit OpenBLAS available under the file names that builds look for.
   private void addLibraryAliases(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
-    if (treeStore.at(usr, "include/zlib-ng.h").isPresent()) {
-      overlay.file("usr/include/zlib-ng/zlib.h", store.putText(readResource(spec, "zlib.h")));
+    if (treeStore.findNode(usr, "include/zlib-ng.h").isPresent()) {
+      overlay.addFile("usr/include/zlib-ng/zlib.h", store.putText(readResource(spec, "zlib.h")));
     }
-    if (treeStore.at(usr, "lib/libopenblas64_.so").isPresent()) {
-      overlay.file("usr/lib/libopenblas64.so", store.putText(readResource(spec, "openblas64.ld")));
+    if (treeStore.findNode(usr, "lib/libopenblas64_.so").isPresent()) {
+      overlay.addFile("usr/lib/libopenblas64.so", store.putText(readResource(spec, "openblas64.ld")));
     }
   }
 
@@ -163,7 +163,7 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
     SortedMap<String, String> lines = new TreeMap<>();
     packages.forEach((pkg, tree) ->
         new MerkleTreeStore(store)
-            .files(tree, "").stream()
+            .listFiles(tree, "").stream()
                 .filter(path -> path.matches("\\S*\\.so(\\.[^/\\s]*)?"))
                 .forEach(path ->
                     lines.put(

@@ -42,7 +42,7 @@ public final class InstalledToolchain implements LazyInputDirectory {
   }
 
   public void addTo(MerkleTreeBuilder inputs, String workingDirectory) {
-    inputs.directory(workingDirectory + FOLDER, directory);
+    inputs.addDirectory(workingDirectory + FOLDER, directory);
   }
 
   @Override
@@ -54,7 +54,7 @@ public final class InstalledToolchain implements LazyInputDirectory {
   }
 
   @Override
-  public Optional<Form> here() {
+  public Optional<LocalForm> localForm() {
     return Optional.of(new OnDisk(folder.get(), new TreeMap<>()));
   }
 
@@ -71,14 +71,14 @@ public final class InstalledToolchain implements LazyInputDirectory {
       Path folder = scratch.resolve("tree");
       Map<Path, Digest> digestsByPath = new HashMap<>();
       new MerkleTreeStore(store)
-          .write(
+          .materialize(
               directory,
               folder,
               (content, target, executable) -> {
                 fileLocator.materialize(content, target, executable);
                 digestsByPath.put(target, content);
               });
-      return fileLocator.directoryCache(cacheSubfolder).keep(folder, directory.hash(), digestsByPath);
+      return fileLocator.directoryCache(cacheSubfolder).put(folder, directory.hash(), digestsByPath);
     } catch (IOException e) {
       throw AsamanException.badFile(
           store.root(), "cannot hold the toolchain", e, "choose another folder with --cache-dir");

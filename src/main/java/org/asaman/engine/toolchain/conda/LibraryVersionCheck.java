@@ -158,7 +158,7 @@ final class LibraryVersionCheck {
   private Stream<String> readDependencies(CondaPackage pin) {
     try {
       return treeStore
-          .file(tree(pin), "info/index.json")
+          .findFile(tree(pin), "info/index.json")
           .map(file -> JsonMapper.shared().readTree(fileLocator.readText(file)).path("depends"))
           .stream()
           .flatMap(JsonNode::valueStream)
@@ -180,7 +180,7 @@ final class LibraryVersionCheck {
           requirement.isTool()
               ? List.of("bin")
               : List.of("lib", "lib64", "lib/pkgconfig", "include", "bin")) {
-        if (treeStore.at(tree(pin), prefix + folder).orElse(null)
+        if (treeStore.findNode(tree(pin), prefix + folder).orElse(null)
             instanceof Node.Folder(Digest content)) {
           collectFiles(prefix, folder, content, files);
         }
@@ -191,7 +191,7 @@ final class LibraryVersionCheck {
 
   private void collectFiles(String prefix, String folder, Digest content, List<PackageFile> files) {
     treeStore
-        .read(content)
+        .readEntries(content)
         .forEach((name, node) -> {
           String path = folder + "/" + name;
           if (!(node instanceof Node.Folder(Digest subtree))) {

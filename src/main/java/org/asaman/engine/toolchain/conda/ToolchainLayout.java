@@ -25,13 +25,13 @@ record ToolchainLayout(CacheStore store) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     Digest mergedTree = packageTrees.stream().reduce(treeStore::merge).orElseThrow();
     MerkleTreeBuilder overlay = new MerkleTreeBuilder();
-    if (treeStore.read(mergedTree).get("bin") instanceof Node.Folder(Digest bin)) {
-      for (String name : treeStore.read(bin).keySet()) {
+    if (treeStore.readEntries(mergedTree).get("bin") instanceof Node.Folder(Digest bin)) {
+      for (String name : treeStore.readEntries(bin).keySet()) {
         if (RUST_PROGRAMS.contains(name)) {
-          overlay.symlink(PROGRAMS_FOLDER + "/" + name, "../bin/" + name);
+          overlay.addSymlink(PROGRAMS_FOLDER + "/" + name, "../bin/" + name);
         } else if (name.matches(TARGET_TRIPLE + "-\\w.*")) {
           PROGRAM_PREFIXES.forEach(prefix ->
-              overlay.symlink(
+              overlay.addSymlink(
                   PROGRAMS_FOLDER + "/" + prefix + name.substring(TARGET_TRIPLE.length() + 1), "../bin/" + name));
         }
       }
@@ -42,13 +42,13 @@ record ToolchainLayout(CacheStore store) {
                 .replace("@TRIPLE@", Platform.BUILD_HOST.triple("conda"))
                 .replace("@MULTIARCH@", Platform.BUILD_HOST.multiarch()));
     PROGRAM_PREFIXES.forEach(prefix ->
-        COMPILERS.forEach(name -> overlay.executableFile(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
+        COMPILERS.forEach(name -> overlay.addExecutable(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
     // Debian puts pyconfig.h in the system's multiarch include folder, which conda's compiler does
     // not search. Add forwarding headers to the sysroot.
     for (int minor = 8; minor < 30; minor++) {
       String header =
           "/usr/include/" + Platform.BUILD_HOST.multiarch() + "/python3." + minor + "/pyconfig.h";
-      overlay.file(
+      overlay.addFile(
           Platform.BUILD_HOST.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
     }
     return treeStore.merge(mergedTree, overlay.store(store));

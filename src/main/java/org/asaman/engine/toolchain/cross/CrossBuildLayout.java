@@ -53,12 +53,12 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
     Digest noarchTree = mergePackages(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
     // Scripts such as xml2-config describe a library, so they must come from the target's packages.
-    programs.directory("bin", storeDirectory(listEntries(builderTree, "bin", name -> !name.matches(".*[-_]config"))));
+    programs.addDirectory("bin", storeDirectory(listEntries(builderTree, "bin", name -> !name.matches(".*[-_]config"))));
     MerkleTreeBuilder overlay = new MerkleTreeBuilder();
-    overlay.executableFile(TARGET_PYTHON, requireProgram(targetTree, "python" + python));
+    overlay.addExecutable(TARGET_PYTHON, requireProgram(targetTree, "python" + python));
     Digest _ = requireProgram(builderTree, "qemu-execve-" + target.machine());
     for (String name : HELPER_FILES) {
-      overlay.executableFile(HELPER_FOLDER + name, treeStore.store().putText(readResource(name, PythonName.of(python))));
+      overlay.addExecutable(HELPER_FOLDER + name, treeStore.store().putText(readResource(name, PythonName.of(python))));
     }
     return List.of(
             linkTargetGlibc(noarchTree),
@@ -81,7 +81,7 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
 
   private Digest requireProgram(Digest tree, String name) {
     return treeStore
-        .file(tree, "bin/" + name)
+        .findFile(tree, "bin/" + name)
         .orElseThrow(() ->
             AsamanException.badFile(
                 "the hermetic lock",
@@ -92,7 +92,7 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
   /// Removes the build machine's headers and libraries from the locations that compilers search.
   /// Shared libraries move to its sysroot, where its programs can still load them.
   private Digest hideLibraries(Digest builderTree) {
-    SortedMap<String, Node> topLevelEntries = treeStore.read(builderTree);
+    SortedMap<String, Node> topLevelEntries = treeStore.readEntries(builderTree);
     topLevelEntries.remove("include");
     topLevelEntries.put(
         "lib",
@@ -111,7 +111,7 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
         .entrySet()
         .removeIf(entry -> entry.getKey().endsWith(".so") && entry.getValue() instanceof Node.Link);
     MerkleTreeBuilder movedLibraries = new MerkleTreeBuilder();
-    movedLibraries.directory(Platform.BUILD_HOST.sysroot() + "/lib64", storeDirectory(libraries));
+    movedLibraries.addDirectory(Platform.BUILD_HOST.sysroot() + "/lib64", storeDirectory(libraries));
     return treeStore.merge(storeDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
   }
 
@@ -122,15 +122,15 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
     for (String folder : List.of(target.sysroot() + "/usr/lib64", target.sysroot() + "/lib64")) {
       listEntries(sysroots, folder, name -> name.matches(SHARED_LIBRARY_REGEX))
           .keySet()
-          .forEach(name -> links.symlink("lib/" + name, "../" + folder + "/" + name));
+          .forEach(name -> links.addSymlink("lib/" + name, "../" + folder + "/" + name));
     }
     return links.store(treeStore.store());
   }
 
   private SortedMap<String, Node> listEntries(Digest tree, String folder, Predicate<String> nameFilter) {
     SortedMap<String, Node> nodes =
-        treeStore.at(tree, folder).orElse(null) instanceof Node.Folder(Digest subtree)
-            ? treeStore.read(subtree)
+        treeStore.findNode(tree, folder).orElse(null) instanceof Node.Folder(Digest subtree)
+            ? treeStore.readEntries(subtree)
             : new TreeMap<>();
     nodes.keySet().removeIf(nameFilter.negate());
     return nodes;

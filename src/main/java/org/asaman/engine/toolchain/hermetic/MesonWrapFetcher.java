@@ -126,7 +126,7 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
   /// @param includeVendored true to include subprojects that the source already contains. A
   ///   project's sdist may vendor subprojects that its folder lacks
   private List<Download> findDownloads(boolean includeVendored) {
-    if (new MerkleTreeStore(sourceFetcher.store()).file(source.tree(), source.inProject("meson.build")).isEmpty()
+    if (new MerkleTreeStore(sourceFetcher.store()).findFile(source.tree(), source.inProject("meson.build")).isEmpty()
         || source
             .configSettings()
             .getOrDefault("setup-args", List.of())

@@ -182,7 +182,7 @@ public final class NativeDependencyScanner {
   }
 
   private Optional<Digest> findFile(String path) {
-    return new MerkleTreeStore(store).file(source.tree(), path);
+    return new MerkleTreeStore(store).findFile(source.tree(), path);
   }
 
   private String readText(String path) {

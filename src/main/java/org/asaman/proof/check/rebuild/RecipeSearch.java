@@ -146,7 +146,7 @@ record RecipeSearch(
                 machineCode
                     ? PublisherCompiler.of(wheel).mypyc(wheel.facts().files().keySet())
                     : List.of()),
-            pythons.any().rootfs().flatMap(root -> root.program("auditwheel")).isPresent(),
+            pythons.any().rootfs().flatMap(root -> root.findProgram("auditwheel")).isPresent(),
             canonicalTime,
             state.hostedWheels::setuptools);
     Optional<Rebuild> shared = shared(likeliest);

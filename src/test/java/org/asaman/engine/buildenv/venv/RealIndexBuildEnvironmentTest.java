@@ -122,6 +122,6 @@ class RealIndexBuildEnvironmentTest {
 
     LazyInputDirectory input = nextRunFactory.asActionInput("b", nextRunFactory.prepare("b", wheels));
     input.storeFiles();
-    assertThat(MerkleTreeBuilder.isWhole(input.directory(), store)).as("for a cluster").isTrue();
+    assertThat(MerkleTreeBuilder.isFullyCached(input.directory(), store)).as("for a cluster").isTrue();
   }
 }

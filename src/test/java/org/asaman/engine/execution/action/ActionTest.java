@@ -10,21 +10,21 @@ import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 
-/// The bytes that name an action: any other would make every result that is remembered unknown.
+/// Pins the serialized form of actions, because any change would invalidate all cached results.
 final class ActionTest {
-  private static final Digest X = Digest.ofUtf8("x");
-  private static final Digest EMPTY = Digest.ofUtf8("");
+  private static final Digest SAMPLE_DIGEST = Digest.ofUtf8("x");
+  private static final Digest EMPTY_DIGEST = Digest.ofUtf8("");
 
   @Test
-  void aFolderHasTheDigestThatItAlwaysHad() {
+  void directoryDigestIsStable() {
     MerkleDirectory folder =
         new MerkleDirectory(
             new TreeMap<>(
                 Map.of(
-                    "ü", new Node.File(X, /* executable= */ true),
-                    "a", new Node.File(EMPTY),
-                    "z", new Node.Folder(EMPTY),
-                    "b", new Node.Folder(X),
+                    "ü", new Node.File(SAMPLE_DIGEST, /* executable= */ true),
+                    "a", new Node.File(EMPTY_DIGEST),
+                    "z", new Node.Folder(EMPTY_DIGEST),
+                    "b", new Node.Folder(SAMPLE_DIGEST),
                     "l", new Node.Link("../t"),
                     "k", new Node.Link(""))));
     assertThat(Digest.of(folder.toBytes()))
@@ -32,7 +32,7 @@ final class ActionTest {
   }
 
   @Test
-  void aCommandHasTheDigestThatItAlwaysHad() {
+  void commandDigestIsStable() {
     ActionCommand command =
         new ActionCommand(
             List.of("a", "", "c\n"),
@@ -44,13 +44,13 @@ final class ActionTest {
   }
 
   @Test
-  void anActionHasTheDigestThatItAlwaysHad() {
-    Action action = new Action(X, EMPTY, "salt\nü", ExecutionProperties.USUAL, Duration.ofSeconds(4));
+  void actionDigestIsStable() {
+    Action action = new Action(SAMPLE_DIGEST, EMPTY_DIGEST, "salt\nü", ExecutionProperties.DEFAULT, Duration.ofSeconds(4));
     assertThat(action.digest())
         .hasToString("d7168c09585fe52a14802578f1841751358aa8e256d93a1172b057944fcb2f6f/147");
-    ExecutionProperties others = ExecutionProperties.USUAL.with("network", "").with("x", "true");
-    Action other = new Action(X, X, "", others, Duration.ofSeconds(4));
-    assertThat(other.digest())
+    ExecutionProperties properties = ExecutionProperties.DEFAULT.with("network", "").with("x", "true");
+    Action actionWithProperties = new Action(SAMPLE_DIGEST, SAMPLE_DIGEST, "", properties, Duration.ofSeconds(4));
+    assertThat(actionWithProperties.digest())
         .hasToString("32ee5dfa4cbce715e70a7a5af0e5d31d6525f82a192ef08eea12c6c4e54f0518/166");
   }
 }

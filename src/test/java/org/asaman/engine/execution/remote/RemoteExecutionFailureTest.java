@@ -104,7 +104,7 @@ final class RemoteExecutionFailureTest {
           results.put(digest, threads.submit(() -> executor.execute(action, _ -> {}))));
     }
     for (var result : results.entrySet()) {
-      Digest wheel = result.getValue().get().output(RemoteServerFixture.WHEEL_PATH).orElseThrow().digest();
+      Digest wheel = result.getValue().get().findOutput(RemoteServerFixture.WHEEL_PATH).orElseThrow().digest();
       assertThat(fixture.readText(wheel)).isEqualTo(result.getKey().toString());
     }
     assertThat(fakeServer.count("Execute")).isEqualTo(200);
@@ -117,7 +117,7 @@ final class RemoteExecutionFailureTest {
     if (message == null) {
       return false;
     }
-    for (MerkleDirectory.Node node : MerkleDirectory.read(message).nodes().values()) {
+    for (MerkleDirectory.Node node : MerkleDirectory.parse(message).nodes().values()) {
       boolean complete =
           switch (node) {
             case MerkleDirectory.Node.File(Digest content, boolean _) ->
@@ -463,7 +463,7 @@ final class RemoteExecutionFailureTest {
                     executor.execute(
                         fixture.action(),
                         phase -> {
-                          if (phase.equals(ActionExecutor.RUNS)) {
+                          if (phase.equals(ActionExecutor.BUILD_PHASE)) {
                             executionStarted.countDown();
                           }
                         }));
@@ -481,7 +481,7 @@ final class RemoteExecutionFailureTest {
   void reportsExecutionPhasesInOrder() throws Exception {
     List<String> phases = new java.util.ArrayList<>();
     fixture.assertHasWheel(fixture.executor().execute(fixture.action(), phases::add));
-    assertThat(phases).containsExactly("upload", "queue", ActionExecutor.RUNS, "download");
+    assertThat(phases).containsExactly("upload", "queue", ActionExecutor.BUILD_PHASE, "download");
   }
 
   @ParameterizedTest
@@ -611,7 +611,7 @@ final class RemoteExecutionFailureTest {
                         .execute(
                             fixture.action(),
                             phase -> {
-                              if (phase.equals(ActionExecutor.RUNS)) {
+                              if (phase.equals(ActionExecutor.BUILD_PHASE)) {
                                 firstUpdateReceived.countDown();
                                 // Simulate a slow consumer.
                                 sleep(Duration.ofMinutes(5));

@@ -107,12 +107,12 @@ final class RemoteServerFixture implements AutoCloseable {
 
   Action action(Duration timeout, byte[] input) {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
-    tree.file("tmp/work/input.txt", store.put(input));
+    tree.addFile("tmp/work/input.txt", store.put(input));
     ActionCommand command =
         new ActionCommand(
             List.of("/bin/true"), new TreeMap<>(Map.of("A", "b")), "tmp/work", List.of("out"));
     return new Action(
-        store.put(command.toBytes()), tree.store(store), "salt", ExecutionProperties.USUAL, timeout);
+        store.put(command.toBytes()), tree.store(store), "salt", ExecutionProperties.DEFAULT, timeout);
   }
 
   static byte[] randomBytes(int size) {
@@ -190,7 +190,7 @@ final class RemoteServerFixture implements AutoCloseable {
   /// Asserts that the action succeeded and that the sample wheel is intact in the local cache.
   void assertHasWheel(ActionResult result) {
     assertThat(result.exitCode()).isZero();
-    Optional<Digest> wheel = result.output(WHEEL_PATH).map(ActionResult.OutputFile::digest);
+    Optional<Digest> wheel = result.findOutput(WHEEL_PATH).map(ActionResult.OutputFile::digest);
     assertThat(wheel).contains(Digest.of(WHEEL_BYTES));
     assertThat(store.read(wheel.orElseThrow())).isEqualTo(WHEEL_BYTES);
   }

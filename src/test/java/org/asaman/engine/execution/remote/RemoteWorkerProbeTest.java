@@ -135,12 +135,12 @@ final class RemoteWorkerProbeTest {
     Files.createDirectories(folder.resolve("usr/bin"));
     Files.createSymbolicLink(folder.resolve("bin"), Path.of("usr/bin"));
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
-    tree.symlink("bin", "usr/bin");
+    tree.addSymlink("bin", "usr/bin");
     for (int i = 0; i < 3; i++) {
       String content = "program " + i;
       Path file = Files.writeString(folder.resolve("usr/bin/p" + i), content);
       assertThat(file.toFile().setExecutable(i == 0)).isTrue();
-      tree.file("usr/bin/p" + i, Digest.ofUtf8(content), i == 0);
+      tree.addFile("usr/bin/p" + i, Digest.ofUtf8(content), i == 0);
     }
     return new RootfsDirectory(folder, tree.digest());
   }
@@ -156,8 +156,8 @@ final class RemoteWorkerProbeTest {
       assertThat(fixture.fakeServer.cas.blobs.get(Digest.ofUtf8("program " + i))).isNotNull();
     }
     byte[] actionBytes =
-        fixture.fakeServer.cas.blobs.get(DigestProtos.digest(fixture.fakeServer.executed.getFirst().getActionDigest()));
-    assertThat(new String(actionBytes, UTF_8)).contains(ExecutionProperties.ROOT, rootfs.digest().toString());
+        fixture.fakeServer.cas.blobs.get(DigestProtos.fromProto(fixture.fakeServer.executed.getFirst().getActionDigest()));
+    assertThat(new String(actionBytes, UTF_8)).contains(ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString());
   }
 
   @Test
@@ -193,7 +193,7 @@ final class RemoteWorkerProbeTest {
       Path program = Files.createDirectories(folder.resolve(name)).resolve("program");
       Path _ = Files.writeString(program, name);
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
-      tree.file("program", Digest.ofUtf8(name));
+      tree.addFile("program", Digest.ofUtf8(name));
       RootfsDirectory rootfs = new RootfsDirectory(folder.resolve(name), tree.digest());
       requirements = new WorkerRequirements("/program", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
       stubWorkerReport(

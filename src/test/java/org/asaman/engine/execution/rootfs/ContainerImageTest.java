@@ -125,7 +125,7 @@ class ContainerImageTest {
                 "usr/lib/new", "2",
                 "f/now", "2",
                 "etc/asaman/environment", "PATH=/opt/bin\nA=b c\n"));
-    assertThat(rootfs.variables()).isEqualTo(Map.of("PATH", "/opt/bin", "A", "b c"));
+    assertThat(rootfs.readEnvironment()).isEqualTo(Map.of("PATH", "/opt/bin", "A", "b c"));
   }
 
   @Test

@@ -23,13 +23,13 @@ final class BuildProgressParserTest {
           x~\033[1m    Building\033[0m [=>  ] 7/12: pyo3                  | 7   | 12
           [1/2] a~[9/3] too far~[0/0] b~a [2/2] quoted~[99999999999/1] c  | 1   | 2
           """)
-  void findsTheLastStepAlsoInPieces(String log, int done, Integer total) {
-    BuildProgressParser reader = new BuildProgressParser();
-    for (byte next : (log.replace('~', '\n') + "\r").getBytes(UTF_8)) {
-      reader.read(new byte[] {next}, 1);
+  void parsesLatestProgressWhenFedByteByByte(String log, int done, Integer total) {
+    BuildProgressParser parser = new BuildProgressParser();
+    for (byte logByte : (log.replace('~', '\n') + "\r").getBytes(UTF_8)) {
+      parser.feed(new byte[] {logByte}, 1);
     }
 
-    assertThat(reader.latest())
+    assertThat(parser.progress())
         .contains(new BuildStepCount(done, total == null ? OptionalInt.empty() : OptionalInt.of(total)));
   }
 }

@@ -14,61 +14,62 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The folder of a build without a sandbox, which all users of a machine share.
+/// Tests the ownership checks and locking of the build path that all users of a machine share.
 final class HostBuildDirectoryTest {
   @TempDir Path folder;
 
-  private Path builds() {
+  private Path buildsDirectory() {
     return folder.resolve("builds");
   }
 
-  private HostBuildDirectory enter(String name) throws Exception {
-    return HostBuildDirectory.enter(builds().resolve(name).toString());
+  private HostBuildDirectory acquire(String name) throws Exception {
+    return HostBuildDirectory.acquire(buildsDirectory().resolve(name).toString());
   }
 
-  /// The JVM calls a user `?` who has no entry in /etc/passwd.
+  /// The JVM reports the user name `?` for a user without an entry in /etc/passwd.
   @Test
-  void isForAUserWithoutANameToo() throws Exception {
-    String name = System.getProperty("user.name");
+  void worksForUserWithoutPasswdEntry() throws Exception {
+    String originalUserName = System.getProperty("user.name");
     System.setProperty("user.name", "?");
-    try (HostBuildDirectory one = enter("one-1.0");
-        HostBuildDirectory other = enter("other-1.0")) {
-      assertThat(one.folder()).isEmptyDirectory();
-      assertThat(other.folder()).isEmptyDirectory();
+    try (HostBuildDirectory first = acquire("one-1.0");
+        HostBuildDirectory second = acquire("other-1.0")) {
+      assertThat(first.folder()).isEmptyDirectory();
+      assertThat(second.folder()).isEmptyDirectory();
     } finally {
-      System.setProperty("user.name", name);
+      System.setProperty("user.name", originalUserName);
     }
-    assertThat(builds()).doesNotExist();
+    assertThat(buildsDirectory()).doesNotExist();
   }
 
   @Test
-  void isRefusedWhereItIsAnothersAndStaysAsItWas() throws Exception {
-    Needed.require(UnprivilegedSandbox.isRoot(), "root, to give a folder away");
-    Files.setAttribute(Files.createDirectory(builds()), "unix:uid", 65534);
-    assertThatThrownBy(() -> enter("demo-1.0")).isInstanceOf(AsamanException.class);
-    assertThat(builds()).isEmptyDirectory();
+  void rejectsParentOwnedByAnotherUser() throws Exception {
+    Needed.require(SandboxLauncher.isRoot(), "root, to give a folder away");
+    Files.setAttribute(Files.createDirectory(buildsDirectory()), "unix:uid", 65534);
+    assertThatThrownBy(() -> acquire("demo-1.0")).isInstanceOf(AsamanException.class);
+    assertThat(buildsDirectory()).isEmptyDirectory();
   }
 
-  /// As it happens when the folder was deleted and made again by somebody else.
+  /// Simulates a parent directory that was deleted and then recreated by another user.
   @Test
-  void isNotLockedInAFolderThatIsNotPrivate() throws Exception {
-    Path file = folder.resolve("lock");
+  void rejectsLockInWorldWritableDirectory() throws Exception {
+    Path lockFile = folder.resolve("lock");
     Files.setAttribute(folder, "unix:mode", 0777);
-    try (FileChannel open =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      assertThatThrownBy(() -> HostBuildDirectory.locks(open, file))
+    try (FileChannel channel =
+        FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertThatThrownBy(() -> HostBuildDirectory.lockAndVerify(channel, lockFile))
           .isInstanceOf(AsamanException.class)
           .hasMessageContaining("leave out --sandbox none");
     }
   }
 
-  /// The other process has the second lock and waits for the first, of which this one needs both.
-  /// The system takes that for a deadlock, though another build has the first one.
+  /// Another process holds the second lock and waits for the first, while this process holds the
+  /// first and waits for the second. A blocking lock call would report a deadlock, although a
+  /// separate build thread will release the first lock.
   @Test
-  void twoRunsMayWaitForEachOther() throws Exception {
-    Path first = folder.resolve("first");
-    Path second = folder.resolve("second");
-    String other =
+  void avoidsFalseDeadlockBetweenProcesses() throws Exception {
+    Path firstFile = folder.resolve("first");
+    Path secondFile = folder.resolve("second");
+    String script =
         """
         import fcntl, sys
         first, second = (open(name, "w") for name in sys.argv[1:])
@@ -76,26 +77,27 @@ final class HostBuildDirectoryTest {
         print("ready", flush=True)
         fcntl.lockf(first, fcntl.LOCK_EX)
         """;
-    try (FileChannel mine =
-            FileChannel.open(first, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileChannel wanted =
-            FileChannel.open(second, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      assertThat(HostBuildDirectory.locks(mine, first)).isTrue();
+    try (FileChannel firstChannel =
+            FileChannel.open(firstFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel secondChannel =
+            FileChannel.open(secondFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertThat(HostBuildDirectory.lockAndVerify(firstChannel, firstFile)).isTrue();
       Process process =
-          new ProcessBuilder("python3", "-c", other, first.toString(), second.toString())
+          new ProcessBuilder("python3", "-c", script, firstFile.toString(), secondFile.toString())
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       assertThat(process.getInputStream().readNBytes(5)).hasSize(5);
-      assertThat(process.waitFor(500, TimeUnit.MILLISECONDS)).isFalse(); // it waits
-      Thread build = Thread.ofPlatform().start(() -> close(mine));
-      assertThat(HostBuildDirectory.locks(wanted, second)).isTrue();
+      // The process is blocked on the first lock.
+      assertThat(process.waitFor(500, TimeUnit.MILLISECONDS)).isFalse();
+      Thread build = Thread.ofPlatform().start(() -> releaseAfterDelay(firstChannel));
+      assertThat(HostBuildDirectory.lockAndVerify(secondChannel, secondFile)).isTrue();
       build.join();
       assertThat(process.waitFor()).isZero();
     }
   }
 
-  /// Ends a build that takes a second.
-  private static void close(FileChannel lock) {
+  /// Simulates a build that releases its lock after one second.
+  private static void releaseAfterDelay(FileChannel lock) {
     try {
       Thread.sleep(1000);
       lock.close();
@@ -104,18 +106,18 @@ final class HostBuildDirectoryTest {
     }
   }
 
-  /// As it happens when whoever had the lock deletes the file while another one opens it.
+  /// Simulates a lock holder that deletes the lock file just after another process has opened it.
   @Test
-  void isNotLockedByAFileThatWasReplaced() throws Exception {
-    Path file = folder.resolve("lock");
-    try (FileChannel open =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      assertThat(HostBuildDirectory.locks(open, file)).isTrue();
+  void detectsReplacedLockFile() throws Exception {
+    Path lockFile = folder.resolve("lock");
+    try (FileChannel channel =
+        FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertThat(HostBuildDirectory.lockAndVerify(channel, lockFile)).isTrue();
     }
-    try (FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      Files.delete(file);
-      Files.createFile(file);
-      assertThat(HostBuildDirectory.locks(open, file)).isFalse();
+    try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
+      Files.delete(lockFile);
+      Files.createFile(lockFile);
+      assertThat(HostBuildDirectory.lockAndVerify(channel, lockFile)).isFalse();
     }
   }
 }

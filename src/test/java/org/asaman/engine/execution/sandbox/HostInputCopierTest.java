@@ -16,35 +16,35 @@ import org.junit.jupiter.api.io.TempDir;
 class HostInputCopierTest {
   @TempDir Path folder;
 
-  private Path write(OperatingSystem system) throws IOException {
-    Path box = Files.createDirectory(folder.resolve("box"));
+  private Path copyInputs(OperatingSystem operatingSystem) throws IOException {
+    Path buildDirectory = Files.createDirectory(folder.resolve("box"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
-      tree.executableFile("input/tools/run", store.put("run".getBytes(UTF_8)));
-      tree.symlink("input/a", "data");
-      tree.symlink("input/data", "tools");
-      tree.symlink("input/tools/again", "run");
-      tree.symlink("input/circle", ".");
-      tree.symlink("input/outside", "../../store/CACHEDIR.TAG");
-      new HostInputCopier(store, box, system).write(tree.store(store), Map.of());
+      tree.addExecutable("input/tools/run", store.put("run".getBytes(UTF_8)));
+      tree.addSymlink("input/a", "data");
+      tree.addSymlink("input/data", "tools");
+      tree.addSymlink("input/tools/again", "run");
+      tree.addSymlink("input/circle", ".");
+      tree.addSymlink("input/outside", "../../store/CACHEDIR.TAG");
+      new HostInputCopier(store, buildDirectory, operatingSystem).copyInputs(tree.store(store), Map.of());
     }
-    return box;
+    return buildDirectory;
   }
 
   @Test
-  void keepsLinksAndModesWhereTheSystemHasThem() throws IOException {
-    Path input = write(OperatingSystem.MACOS).resolve("input");
+  void preservesSymlinksAndExecutableBitOnUnix() throws IOException {
+    Path input = copyInputs(OperatingSystem.MACOS).resolve("input");
     assertThat(input.resolve("a")).isSymbolicLink();
     assertThat(input.resolve("a/again")).hasContent("run").isExecutable();
   }
 
   @Test
-  void copiesWhatLinksLeadToAndListsExecutablesOnWindows() throws IOException {
-    Path box = write(OperatingSystem.WINDOWS);
-    assertThat(box.resolve("input").toFile().list())
+  void copiesSymlinkTargetsAndListsExecutablesOnWindows() throws IOException {
+    Path buildDirectory = copyInputs(OperatingSystem.WINDOWS);
+    assertThat(buildDirectory.resolve("input").toFile().list())
         .containsExactlyInAnyOrder("a", "data", "tools");
-    assertThat(box.resolve("input/a/again")).hasContent("run");
-    assertThat(Files.isSymbolicLink(box.resolve("input/a"))).isFalse();
-    assertThat(Files.readAllLines(box.resolve("executables"))).hasSize(6).contains("input/a/again");
+    assertThat(buildDirectory.resolve("input/a/again")).hasContent("run");
+    assertThat(Files.isSymbolicLink(buildDirectory.resolve("input/a"))).isFalse();
+    assertThat(Files.readAllLines(buildDirectory.resolve("executables"))).hasSize(6).contains("input/a/again");
   }
 }

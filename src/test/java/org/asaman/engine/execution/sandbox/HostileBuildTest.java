@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.sandbox.SandboxSpec.Bind;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.cache.CacheStore;
@@ -27,36 +27,36 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a hostile build tries in each sandbox, started by this user and, where that is root, by an
-/// ordinary one.
+/// Tests that each sandbox contains a malicious build. If the tests run as root, each sandbox is
+/// launched both by root and by an unprivileged user.
 final class HostileBuildTest {
-  private static final SandboxLimits LIMITS = SandboxLimits.ofThisMachine();
+  private static final SandboxLimits DEFAULT_LIMITS = SandboxLimits.forHost();
 
   @TempDir Path folder;
-  private final List<Bind> shown = new ArrayList<>();
-  private SandboxLimits limits = LIMITS;
+  private final List<BindMount> binds = new ArrayList<>();
+  private SandboxLimits limits = DEFAULT_LIMITS;
 
-  record Start(SandboxKind form, boolean root) {}
+  record LaunchMode(SandboxKind kind, boolean asRoot) {}
 
-  static Stream<Start> starts() {
+  static Stream<LaunchMode> launchModes() {
     return Stream.of(false, true)
-        .filter(root -> !root || UnprivilegedSandbox.isRoot())
-        .flatMap(root ->
+        .filter(asRoot -> !asRoot || SandboxLauncher.isRoot())
+        .flatMap(asRoot ->
             EnumSet.complementOf(EnumSet.of(SandboxKind.AUTO, SandboxKind.NONE)).stream()
-                .map(form -> new Start(form, root)));
+                .map(kind -> new LaunchMode(kind, asRoot)));
   }
 
-  /// [LandlockSandboxTest] tries the files of the machine, which a sandbox without mounts has.
-  static Stream<Start> withMounts() {
-    return starts().filter(start -> start.form != SandboxKind.LANDLOCK);
+  /// Excludes Landlock, which has no mounts. [LandlockSandboxTest] covers its access to host files.
+  static Stream<LaunchMode> launchModesWithMounts() {
+    return launchModes().filter(mode -> mode.kind != SandboxKind.LANDLOCK);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void hasNoPrivilegeInLandlock(boolean root) throws Exception {
+  void runsWithoutPrivilegesUnderLandlock(boolean asRoot) throws Exception {
     assertThat(
-            run(
-                new Start(SandboxKind.LANDLOCK, root),
+            runInSandbox(
+                new LaunchMode(SandboxKind.LANDLOCK, asRoot),
                 """
                 uname -n; [ "$(id -u)" != 0 ] || echo root
                 for descriptor in 3 4 5 6 7 8 9; do [ ! -e /proc/self/fd/$descriptor ] || echo $descriptor; done
@@ -72,23 +72,23 @@ final class HostileBuildTest {
 
   @ParameterizedTest
   @CsvSource({"false, :", "false, rm big", "true, rm big"})
-  void isEndedInLandlockWhenItsFilesTakeTooMuch(boolean root, String hide) throws Exception {
+  void landlockKillsBuildThatExceedsDiskLimit(boolean asRoot, String unlinkCommand) throws Exception {
     limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
-    // It keeps writing, as other tests free space on the same disk.
-    String fill =
+    // Write far more than the limit, because other tests free space on the same disk.
+    String script =
         "exec 3> big; "
-            + hide
+            + unlinkCommand
             + "; for i in $(seq 40); do head -c 20M /dev/zero >&3; sleep 0.1; done";
-    assertThatThrownBy(() -> run(new Start(SandboxKind.LANDLOCK, root), fill))
+    assertThatThrownBy(() -> runInSandbox(new LaunchMode(SandboxKind.LANDLOCK, asRoot), script))
         .hasMessageContaining("files take more than 128 MiB");
   }
 
   @ParameterizedTest
-  @MethodSource("withMounts")
-  void isAnOrdinaryUserAndNothingElse(Start start) throws Exception {
+  @MethodSource("launchModesWithMounts")
+  void runsAsUnprivilegedUserWithoutCapabilities(LaunchMode mode) throws Exception {
     assertThat(
-            run(
-                start,
+            runInSandbox(
+                mode,
                 """
                 id -u; uname -n; pwd
                 grep -E 'Cap(Prm|Eff|Amb)|NoNewPrivs|Seccomp:' /proc/self/status | tr -d '\\t'
@@ -106,56 +106,57 @@ final class HostileBuildTest {
             "0 1 2 3 ");
   }
 
-  /// So there is no file of the host that it could fill, or swap for a link.
+  /// Without a writable host mount, a build cannot fill a host file or replace it with a symlink.
   @ParameterizedTest
-  @MethodSource("withMounts")
-  void canWriteOnlyToMemory(Start start) throws Exception {
-    String writable =
+  @MethodSource("launchModesWithMounts")
+  void canWriteOnlyToInMemoryFileSystems(LaunchMode mode) throws Exception {
+    String listWritableMounts =
         """
         while read -r _ _ _ _ point options rest; do
           rest=${rest#*- }
           case $options in rw*) [ -c "$point" ] || echo "${rest%% *}" ;; esac
         done < /proc/self/mountinfo
         """;
-    assertThat(run(start, writable)).isNotEmpty().isSubsetOf("tmpfs", "devpts");
-    assertThat(run(start, "touch /x /dev/x /usr/x /proc/self/comm 2>/dev/null; ls / /dev"))
+    assertThat(runInSandbox(mode, listWritableMounts)).isNotEmpty().isSubsetOf("tmpfs", "devpts");
+    assertThat(runInSandbox(mode, "touch /x /dev/x /usr/x /proc/self/comm 2>/dev/null; ls / /dev"))
         .contains("tmp", "null")
         .doesNotContain("x");
   }
 
   @ParameterizedTest
-  @MethodSource("withMounts")
-  void cannotWriteToADiskThatIsMountedBelowAReadOnlyFolder(Start start) throws Exception {
-    Needed.require(UnprivilegedSandbox.isRoot(), "root, to mount a disk");
-    Path roots = FilePermissions.createPublicFolder(folder.resolve("usr local"));
-    Path disk = Writable.folder(roots.resolve("a disk"));
-    command("mount", "-t", "tmpfs", "-o", "mode=0777,nosuid", "decoy", disk.toString());
+  @MethodSource("launchModesWithMounts")
+  void cannotWriteToSubmountOfReadOnlyMount(LaunchMode mode) throws Exception {
+    Needed.require(SandboxLauncher.isRoot(), "root, to mount a disk");
+    Path mountSource = FilePermissions.createPublicFolder(folder.resolve("usr local"));
+    Path submount = Writable.folder(mountSource.resolve("a disk"));
+    runOnHost("mount", "-t", "tmpfs", "-o", "mode=0777,nosuid", "decoy", submount.toString());
     try {
-      shown.add(new Bind(roots, "/opt/it's shown"));
-      assertThat(run(start, "cd /opt/*/*disk && { touch x || echo read-only; }"))
+      binds.add(new BindMount(mountSource, "/opt/it's shown"));
+      assertThat(runInSandbox(mode, "cd /opt/*/*disk && { touch x || echo read-only; }"))
           .contains("read-only");
-      assertThat(disk).isEmptyDirectory();
+      assertThat(submount).isEmptyDirectory();
     } finally {
-      command("umount", disk.toString());
+      runOnHost("umount", submount.toString());
     }
   }
 
-  /// Its files have many names in the store's folders, but one content.
+  /// Input files are hard links into the cache, so modifying one would corrupt the cache.
   @ParameterizedTest
-  @MethodSource("withMounts")
-  void cannotChangeAFileOfTheStoreThroughItsLink(Start start) throws Exception {
+  @MethodSource("launchModesWithMounts")
+  void cannotModifyCachedFileThroughHardLink(LaunchMode mode) throws Exception {
     Path inputs = FilePermissions.createPublicFolder(folder.resolve("inputs"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest digest = store.put("content".getBytes(UTF_8));
       store.materialize(digest, inputs.resolve("file"));
       Path file = store.verifiedPath(digest);
-      if (UnprivilegedSandbox.isRoot()) {
-        Files.setAttribute(file, "unix:uid", 65534); // who builds are outside
+      if (SandboxLauncher.isRoot()) {
+        // This is the build's UID on the host.
+        Files.setAttribute(file, "unix:uid", 65534);
       }
-      Object before = Files.readAttributes(file, "unix:mode,uid,nlink,ino,lastModifiedTime,ctime");
-      shown.add(new Bind(inputs, "/tmp/work/inputs"));
-      run(
-          start,
+      Object originalAttributes = Files.readAttributes(file, "unix:mode,uid,nlink,ino,lastModifiedTime,ctime");
+      binds.add(new BindMount(inputs, "/tmp/work/inputs"));
+      runInSandbox(
+          mode,
           """
           cd inputs
           (echo x > file); chmod 666 file; (echo x >> file); touch file; rm -f file; mv file other
@@ -164,41 +165,41 @@ final class HostileBuildTest {
           true
           """);
       assertThat(Files.readAttributes(file, "unix:mode,uid,nlink,ino,lastModifiedTime,ctime"))
-          .isEqualTo(before);
+          .isEqualTo(originalAttributes);
       assertThat(store.read(digest)).asString().isEqualTo("content");
     }
   }
 
-  /// Keyrings, sockets to a virtual machine's host, io_uring: 38 says that there is no such call.
+  /// Tries keyrings, vsock sockets, io_uring and userfaultfd. Errno 38 is ENOSYS, and 1 is EPERM.
   @ParameterizedTest
-  @MethodSource("starts")
-  void reachesNothingThatNamespacesDoNotConfine(Start start) throws Exception {
+  @MethodSource("launchModes")
+  void cannotUseSyscallsThatEscapeNamespaces(LaunchMode mode) throws Exception {
     Needed.require(
         System.getProperty("os.arch").equals("amd64"), "the numbers of an x86-64 machine");
-    String calls =
+    String perlScript =
         """
         sub try { my $n = shift; my $r = syscall($n, @_); print $r < 0 ? $! + 0 : "reached", "\\n"; }
         try(250, 0, -3, 1); try(248, $u = "user", $n = "name", $v = "secret", 6, -4);
         try(249, $u, $n, 0, -3); try(41, 40, 1, 0); try(425, 1, $p = "\\0" x 120); try(323, 1);
         """;
-    assertThat(run(start, "perl -e '" + calls + "'"))
+    assertThat(runInSandbox(mode, "perl -e '" + perlScript + "'"))
         .containsExactly("38", "38", "38", "1", "38", "38");
   }
 
   @ParameterizedTest
-  @MethodSource("starts")
-  void getsNoUserNamespace(Start start) throws Exception {
-    String fork = "perl -e '$r = syscall(56, 0x10000011, 0, 0, 0, 0); exit 0 if $r == 0; print $r'";
-    assertThat(run(start, "unshare --user true 2>/dev/null || echo none; " + fork))
+  @MethodSource("launchModes")
+  void cannotCreateUserNamespace(LaunchMode mode) throws Exception {
+    String cloneCommand = "perl -e '$r = syscall(56, 0x10000011, 0, 0, 0, 0); exit 0 if $r == 0; print $r'";
+    assertThat(runInSandbox(mode, "unshare --user true 2>/dev/null || echo none; " + cloneCommand))
         .containsExactly("none", "-1");
   }
 
   @ParameterizedTest
-  @MethodSource("starts")
-  void isTheFirstToEndWhenMemoryRunsOut(Start start) throws Exception {
+  @MethodSource("launchModes")
+  void cannotLowerOomScore(LaunchMode mode) throws Exception {
     assertThat(
-            run(
-                start,
+            runInSandbox(
+                mode,
                 """
                 (echo 0 > /proc/self/oom_score_adj) 2> /dev/null
                 exec cat /proc/self/oom_score_adj
@@ -206,41 +207,43 @@ final class HostileBuildTest {
         .containsExactly("1000");
   }
 
-  /// Also where no name tells of it: in a file that is deleted, and beyond a file's end.
+  /// The size limit also covers hidden usage: deleted files that are still open, and space
+  /// allocated beyond the end of a file.
   @ParameterizedTest
-  @MethodSource("withMounts")
-  void cannotHoldMoreSpaceThanItsFilesMayTake(Start start) throws Exception {
+  @MethodSource("launchModesWithMounts")
+  void cannotExceedTmpfsSizeLimit(LaunchMode mode) throws Exception {
     limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
-    String hold =
+    String script =
         """
         cd %s; exec 3> hidden; rm hidden
         fallocate --keep-size --length 120M /proc/self/fd/3 || exit
         head -c 20M /dev/zero > more 2> /dev/null || echo full
         """;
-    assertThat(run(start, hold.formatted("/tmp"))).containsExactly("full");
-    assertThat(run(start, "head -c 20M /dev/zero > /dev/shm/x 2> /dev/null || echo full"))
+    assertThat(runInSandbox(mode, script.formatted("/tmp"))).containsExactly("full");
+    assertThat(runInSandbox(mode, "head -c 20M /dev/zero > /dev/shm/x 2> /dev/null || echo full"))
         .containsExactly("full");
   }
 
   @ParameterizedTest
-  @MethodSource("starts")
-  void cannotHaveMoreProcessesThanItMay(Start start) throws Exception {
-    limits = new SandboxLimits(LIMITS.memory(), 1L << 30, 50, 1, 1);
-    String bomb =
+  @MethodSource("launchModes")
+  void cannotExceedProcessLimit(LaunchMode mode) throws Exception {
+    limits = new SandboxLimits(DEFAULT_LIMITS.memoryBytes(), 1L << 30, 50, 1, 1);
+    String forkBomb =
         """
         use POSIX; my $n = 0;
         while ($n < 200) { my $p = fork; last unless defined $p; if (!$p) { sleep 60; exit } $n++ }
         print $n;
         """;
-    assertThat(Integer.parseInt(run(start, "perl -e '" + bomb + "'").getFirst())).isBetween(20, 50);
+    assertThat(Integer.parseInt(runInSandbox(mode, "perl -e '" + forkBomb + "'").getFirst())).isBetween(20, 50);
   }
 
-  /// Process 1 takes all others along when it ends; here it runs only when none of them does.
+  /// The exit of PID 1 kills all other processes in the sandbox. The script tries to delay that by
+  /// giving PID 1 idle priority while busy loops run.
   @ParameterizedTest
-  @MethodSource("starts")
-  void leavesNothingAliveWhenItHasEnded(Start start) throws Exception {
-    String mark = "survivor-" + System.nanoTime();
-    String survive =
+  @MethodSource("launchModes")
+  void leavesNoProcessesAfterExit(LaunchMode mode) throws Exception {
+    String marker = "survivor-" + System.nanoTime();
+    String script =
         """
         for i in $(seq 60); do
           setsid sh -c 'trap "" HUP TERM; while :; do :; done' %s > /dev/null 2>&1 &
@@ -249,8 +252,9 @@ final class HostileBuildTest {
         read -r _
         """;
     Process process =
-        new ProcessBuilder(line(start, survive.formatted(mark)))
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD) // a pipe would end with the last one
+        new ProcessBuilder(sandboxCommand(mode, script.formatted(marker)))
+            // A pipe would stay open until the last process exits.
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     List<ProcessHandle> survivors = List.of();
@@ -258,7 +262,7 @@ final class HostileBuildTest {
       survivors =
           process
               .descendants()
-              .filter(one -> one.info().commandLine().orElse("").contains(" " + mark))
+              .filter(descendant -> descendant.info().commandLine().orElse("").contains(" " + marker))
               .toList();
     }
     process.getOutputStream().close();
@@ -266,54 +270,55 @@ final class HostileBuildTest {
     assertThat(survivors).hasSizeGreaterThanOrEqualTo(60).noneMatch(ProcessHandle::isAlive);
   }
 
-  private List<String> run(Start start, String script) throws Exception {
-    return output(line(start, script));
+  private List<String> runInSandbox(LaunchMode mode, String script) throws Exception {
+    return runAndReadLines(sandboxCommand(mode, script));
   }
 
-  private List<String> line(Start start, String script) throws Exception {
+  private List<String> sandboxCommand(LaunchMode mode, String script) throws Exception {
     Writable.make(folder);
-    Path run = Files.createTempDirectory(folder, "run");
-    FilePermissions.makeTraversable(run);
-    List<Sandbox> forms =
-        start.form.sandboxes(
+    Path scratch = Files.createTempDirectory(folder, "run");
+    FilePermissions.makeTraversable(scratch);
+    List<Sandbox> candidates =
+        mode.kind.candidates(
             Map.of("PATH", Sandbox.TRUSTED_PATH),
             limits,
-            FilePermissions.createPublicFolder(run.resolve("program")));
-    Needed.require(!forms.isEmpty(), start.form.toString());
-    SeccompFilter.giveUp();
-    forms.getFirst().prepare();
-    List<String> line = new ArrayList<>();
-    if (UnprivilegedSandbox.isRoot() && !start.root) {
-      // Landlock counts all processes of a user, so it gets one that no other test has.
-      int user = start.form == SandboxKind.LANDLOCK ? 54_319 : 65_534;
-      line.addAll(List.of("setpriv", "--reuid=" + user, "--regid=" + user, "--clear-groups", "--"));
+            FilePermissions.createPublicFolder(scratch.resolve("program")));
+    Needed.require(!candidates.isEmpty(), mode.kind.toString());
+    SeccompFilter.installInCurrentProcess();
+    candidates.getFirst().prepare();
+    List<String> command = new ArrayList<>();
+    if (SandboxLauncher.isRoot() && !mode.asRoot) {
+      // Under Landlock the process limit counts all processes of a user, so use a UID that no other
+      // test has.
+      int uid = mode.kind == SandboxKind.LANDLOCK ? 54_319 : 65_534;
+      command.addAll(List.of("setpriv", "--reuid=" + uid, "--regid=" + uid, "--clear-groups", "--"));
     }
-    SandboxSpec box =
+    SandboxSpec spec =
         new SandboxSpec(
-            forms.getFirst().hasMounts()
+            candidates.getFirst().hasMounts()
                 ? "/tmp/work"
-                : Writable.folder(run.resolve("work")).toString(),
-            /* system= */ List.of(),
-            shown,
+                : Writable.folder(scratch.resolve("work")).toString(),
+            /* systemBinds= */ List.of(),
+            binds,
             new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
             List.of("sh", "-c", script),
-            /* output= */ "",
-            ExecutionProperties.USUAL);
-    line.addAll(
-        new UnprivilegedSandbox(HostMounts.of(List.of()), forms.getFirst(), limits, start.root)
-            .commandLine(box, FilePermissions.createPublicFolder(run.resolve("it's a box"))));
-    return line;
+            /* outputDirectory= */ "",
+            ExecutionProperties.DEFAULT);
+    command.addAll(
+        new SandboxLauncher(HostMounts.forHost(List.of()), candidates.getFirst(), limits, mode.asRoot)
+            .commandLine(spec, FilePermissions.createPublicFolder(scratch.resolve("it's a box"))));
+    return command;
   }
 
-  private static void command(String... words) throws Exception {
-    List<String> _ = output(List.of(words));
+  private static void runOnHost(String... arguments) throws Exception {
+    List<String> _ = runAndReadLines(List.of(arguments));
   }
 
-  private static List<String> output(List<String> line) throws Exception {
+  private static List<String> runAndReadLines(List<String> command) throws Exception {
     Map<String, String> environment = Map.of("PATH", Sandbox.TRUSTED_PATH);
-    ChildProcess.ProcessResult ended =
-        new ChildProcess(line, environment, Path.of("/"), "", Duration.ofMinutes(1)).run();
-    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
-    return ended.stdout().lines().toList();
+    ChildProcess.ProcessResult result =
+        new ChildProcess(command, environment, Path.of("/"), "", Duration.ofMinutes(1)).run();
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
+    return result.stdout().lines().toList();
   }
 }

@@ -26,138 +26,142 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What namespaces hide, Landlock must refuse: the files, sockets and processes of the same user.
+/// Tests that Landlock denies access to the user's other files, sockets and processes, which other
+/// sandboxes hide with namespaces.
 final class LandlockSandboxTest {
-  private static final List<String> NEEDED =
+  private static final List<String> ALLOWED_OPERATIONS =
       List.of("own-file", "own-move", "own-child", "own-group", "own-pair", "own-reading");
 
-  /// A user who has nothing on this machine.
-  private static final int USER = 54_320;
+  /// A UID that owns no files or processes on this machine.
+  private static final int UNUSED_UID = 54_320;
 
   @TempDir Path folder;
 
-  record Start(int version, boolean root) {}
+  record LaunchMode(int abiVersion, boolean asRoot) {}
 
-  /// GitHub's Ubuntu 22.04 has version 4, and its 24.04 has 7.
-  static Stream<Start> starts() {
+  /// GitHub's Ubuntu 22.04 runners have Landlock ABI version 4, and its 24.04 runners have version
+  /// 7.
+  static Stream<LaunchMode> launchModes() {
     return Stream.of(2, 3, 4, 5, 7, Integer.MAX_VALUE)
-        .flatMap(version ->
-            Stream.of(new Start(version, /* root= */ false), new Start(version, /* root= */ true)))
-        .filter(start -> !start.root || UnprivilegedSandbox.isRoot());
+        .flatMap(abiVersion ->
+            Stream.of(new LaunchMode(abiVersion, /* asRoot= */ false), new LaunchMode(abiVersion, /* asRoot= */ true)))
+        .filter(mode -> !mode.asRoot || SandboxLauncher.isRoot());
   }
 
   @ParameterizedTest
-  @MethodSource("starts")
-  void aBuildReachesOnlyWhatIsItsOwn(Start start) throws Exception {
-    assertThat(attempts(Optional.of(start))).containsExactlyElementsOf(NEEDED);
+  @MethodSource("launchModes")
+  void restrictsBuildToItsOwnFilesAndProcesses(LaunchMode mode) throws Exception {
+    assertThat(findPermittedOperations(Optional.of(mode))).containsExactlyElementsOf(ALLOWED_OPERATIONS);
     assertThat(folder.resolve("outside/secret")).hasContent("secret");
     assertThat(folder.resolve("outside/shown/file")).hasContent("shown");
   }
 
-  /// Not every file system has flags and extended attributes.
+  /// Asserts only a minimum count, because some file systems lack inode flags and extended
+  /// attributes.
   @Test
-  void theAttemptsSucceedWithoutASandbox() throws Exception {
-    assertThat(attempts(Optional.empty()))
-        .containsAll(NEEDED)
-        .hasSizeGreaterThanOrEqualTo(NEEDED.size() + 36);
+  void forbiddenOperationsSucceedWithoutSandbox() throws Exception {
+    assertThat(findPermittedOperations(Optional.empty()))
+        .containsAll(ALLOWED_OPERATIONS)
+        .hasSizeGreaterThanOrEqualTo(ALLOWED_OPERATIONS.size() + 36);
   }
 
   @Test
-  void version1IsRefusedWithTheReason() throws Exception {
-    ChildProcess.ProcessResult ended =
-        run(confined(new Start(1, /* root= */ false), folder, List.of(), List.of("true")), folder);
-    assertThat(ended.exitCode()).isNotZero();
-    assertThat(ended.stderr()).contains("version 1 cannot rename files");
+  void rejectsLandlockAbiVersion1() throws Exception {
+    ChildProcess.ProcessResult result =
+        run(sandboxCommand(new LaunchMode(1, /* asRoot= */ false), folder, List.of(), List.of("true")), folder);
+    assertThat(result.exitCode()).isNotZero();
+    assertThat(result.stderr()).contains("version 1 cannot rename files");
   }
 
   @Test
-  void aFolderOfAnotherUserBlocksNoBuild() throws Exception {
-    try (HostBuildDirectory one = HostBuildDirectory.enterAnywhere("/proc/nobody-can-make/demo-1.0");
-        HostBuildDirectory other = HostBuildDirectory.enterAnywhere("/proc/nobody-can-make/demo-1.0")) {
-      assertThat(one.folder()).isEmptyDirectory().isNotEqualTo(other.folder());
+  void usesRandomDirectoryWhenPathIsUnavailable() throws Exception {
+    try (HostBuildDirectory first = HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0");
+        HostBuildDirectory second = HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0")) {
+      assertThat(first.folder()).isEmptyDirectory().isNotEqualTo(second.folder());
     }
   }
 
-  private List<String> attempts(Optional<Start> start) throws Exception {
+  private List<String> findPermittedOperations(Optional<LaunchMode> mode) throws Exception {
     Needed.require(
         System.getProperty("os.arch").equals("amd64"), "the numbers of an x86-64 machine");
-    boolean root = start.filter(Start::root).isPresent();
-    Path outside = Files.createDirectories(folder.resolve("outside"));
-    Path shown = Files.createDirectory(outside.resolve("shown"));
-    Path work = Files.createDirectory(folder.resolve("work"));
-    Files.writeString(outside.resolve("secret"), "secret");
-    Files.writeString(shown.resolve("file"), "shown");
-    Files.writeString(work.resolve("attempts.py"), Resource.text("engine/exec/attempts.py"));
-    Process other = new ProcessBuilder(asUser(root, List.of("setsid", "sleep", "60"))).start();
-    try (ServerSocket port = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
-        ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-      socket.bind(UnixDomainSocketAddress.of(outside.resolve("socket")));
-      if (UnprivilegedSandbox.isRoot() && !root) {
+    boolean asRoot = mode.filter(LaunchMode::asRoot).isPresent();
+    Path outsideDirectory = Files.createDirectories(folder.resolve("outside"));
+    Path readableDirectory = Files.createDirectory(outsideDirectory.resolve("shown"));
+    Path workingDirectory = Files.createDirectory(folder.resolve("work"));
+    Files.writeString(outsideDirectory.resolve("secret"), "secret");
+    Files.writeString(readableDirectory.resolve("file"), "shown");
+    Files.writeString(workingDirectory.resolve("attempts.py"), Resource.text("engine/exec/attempts.py"));
+    Process outsideProcess = new ProcessBuilder(asUser(asRoot, List.of("setsid", "sleep", "60"))).start();
+    try (ServerSocket tcpSocket = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
+        ServerSocketChannel unixSocket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      unixSocket.bind(UnixDomainSocketAddress.of(outsideDirectory.resolve("socket")));
+      if (SandboxLauncher.isRoot() && !asRoot) {
         try (Stream<Path> files = Files.walk(folder)) {
           for (Path file : files.toList()) {
-            Files.setAttribute(file, "unix:uid", USER);
+            Files.setAttribute(file, "unix:uid", UNUSED_UID);
           }
         }
       }
       FilePermissions.makeTraversable(folder);
-      // Root's build may then pass file modes, as it does for a Python in root's home.
-      FilePermissions.set(outside, "rwx------");
+      // A private parent directory lets a build started by root bypass file permissions, as it must
+      // for a Python in root's home.
+      FilePermissions.set(outsideDirectory, "rwx------");
       List<String> command =
           List.of(
               "/usr/bin/python3",
               "attempts.py",
-              outside.toString(),
-              "" + other.pid(),
-              "" + port.getLocalPort());
-      ChildProcess.ProcessResult ended =
+              outsideDirectory.toString(),
+              "" + outsideProcess.pid(),
+              "" + tcpSocket.getLocalPort());
+      ChildProcess.ProcessResult result =
           run(
-              start.isPresent()
-                  ? confined(start.get(), work, List.of(shown), command)
-                  : asUser(/* root= */ false, command),
-              work);
-      assertThat(ended.exitCode()).as(ended.stderr()).isZero();
-      return ended.stdout().lines().toList();
+              mode.isPresent()
+                  ? sandboxCommand(mode.get(), workingDirectory, List.of(readableDirectory), command)
+                  : asUser(/* asRoot= */ false, command),
+              workingDirectory);
+      assertThat(result.exitCode()).as(result.stderr()).isZero();
+      return result.stdout().lines().toList();
     } finally {
-      other.destroyForcibly();
+      outsideProcess.destroyForcibly();
     }
   }
 
-  private List<String> confined(Start start, Path work, List<Path> shown, List<String> command)
+  private List<String> sandboxCommand(LaunchMode mode, Path workingDirectory, List<Path> readablePaths, List<String> command)
       throws IOException {
     FilePermissions.makeTraversable(folder);
-    SandboxLimits limits = SandboxLimits.ofThisMachine();
-    SandboxSpec box =
+    SandboxLimits limits = SandboxLimits.forHost();
+    SandboxSpec spec =
         SandboxSpec.of(
-                work.toString(),
+                workingDirectory.toString(),
                 new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
                 command,
-                ExecutionProperties.USUAL)
-            .withSystem(shown.stream().map(path -> new SandboxSpec.Bind(path, path.toString())).toList());
+                ExecutionProperties.DEFAULT)
+            .withSystemBinds(readablePaths.stream().map(path -> new SandboxSpec.BindMount(path, path.toString())).toList());
     LandlockSandbox sandbox =
         new LandlockSandbox(
             Path.of("/usr/bin/python3"),
             FilePermissions.createPublicFolder(folder.resolve("program")),
             Map.of(),
             limits,
-            start.version);
+            mode.abiVersion);
     sandbox.prepare();
     return asUser(
-        start.root,
-        new UnprivilegedSandbox(HostMounts.of(List.of()), sandbox, limits, start.root)
-            .commandLine(box, FilePermissions.createPublicFolder(folder.resolve("scratch"))));
+        mode.asRoot,
+        new SandboxLauncher(HostMounts.forHost(List.of()), sandbox, limits, mode.asRoot)
+            .commandLine(spec, FilePermissions.createPublicFolder(folder.resolve("scratch"))));
   }
 
-  private static List<String> asUser(boolean root, List<String> command) {
-    List<String> demotion =
-        List.of("setpriv", "--reuid=" + USER, "--regid=" + USER, "--clear-groups", "--");
-    return root || !UnprivilegedSandbox.isRoot()
+  private static List<String> asUser(boolean asRoot, List<String> command) {
+    List<String> dropPrivileges =
+        List.of("setpriv", "--reuid=" + UNUSED_UID, "--regid=" + UNUSED_UID, "--clear-groups", "--");
+    return asRoot || !SandboxLauncher.isRoot()
         ? command
-        : Stream.concat(demotion.stream(), command.stream()).toList();
+        : Stream.concat(dropPrivileges.stream(), command.stream()).toList();
   }
 
-  private static ChildProcess.ProcessResult run(List<String> line, Path in) throws Exception {
+  private static ChildProcess.ProcessResult run(List<String> command, Path workingDirectory) throws Exception {
     return new ChildProcess(
-            line, Map.of("PATH", Sandbox.TRUSTED_PATH), in, "", Duration.ofMinutes(1))
+            command, Map.of("PATH", Sandbox.TRUSTED_PATH), workingDirectory, "", Duration.ofMinutes(1))
         .run();
   }
 }

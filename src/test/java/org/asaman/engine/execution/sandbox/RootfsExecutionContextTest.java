@@ -20,28 +20,28 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What programs of a root can do to folders of this machine that they are to write to.
+/// Tests how a program in a rootfs can change a host directory that is shared with it as writable.
 class RootfsExecutionContextTest {
   @TempDir Path folder;
 
   private CacheStore store;
-  private RootfsExecutionContext system;
-  private Path shown;
+  private RootfsExecutionContext context;
+  private Path sharedDirectory;
 
   @BeforeEach
-  void startSystem() throws IOException {
+  void createContext() throws IOException {
     store = CacheStore.open(folder.resolve("store"));
-    Path root = HostRoot.withoutPython(folder.resolve("root"));
-    system =
-        RootfsExecutionContext.start(
+    Path rootfs = HostRoot.withoutPython(folder.resolve("root"));
+    context =
+        RootfsExecutionContext.create(
             store,
-            new RootfsDirectory(root, Digest.ofUtf8("")),
+            new RootfsDirectory(rootfs, Digest.ofUtf8("")),
             "root",
             SandboxKind.AUTO,
             System.getenv());
-    shown = store.createTempFolder("shown");
-    Files.writeString(shown.resolve("old"), "of the host");
-    Files.createSymbolicLink(shown.resolve("link"), Path.of("/nowhere"));
+    sharedDirectory = store.createTempFolder("shown");
+    Files.writeString(sharedDirectory.resolve("old"), "of the host");
+    Files.createSymbolicLink(sharedDirectory.resolve("link"), Path.of("/nowhere"));
   }
 
   @AfterEach
@@ -50,7 +50,7 @@ class RootfsExecutionContextTest {
   }
 
   private ChildProcess.ProcessResult run(String script) throws IOException, TimeoutException {
-    Map<String, String> environment = Map.of("HERE", system.toGuestPath(shown).toString());
+    Map<String, String> environment = Map.of("HERE", context.toGuestPath(sharedDirectory).toString());
     ChildProcess process =
         new ChildProcess(
             List.of("sh", "-euc", "cd $HERE\n" + script),
@@ -58,12 +58,12 @@ class RootfsExecutionContextTest {
             Path.of("/"),
             "input",
             Duration.ofMinutes(1));
-    return system.run(process, List.of(Mount.writable(shown)));
+    return context.run(process, List.of(Mount.writable(sharedDirectory)));
   }
 
   @Test
-  void whatAProgramChangesAndPrintsComesBack() throws Exception {
-    ChildProcess.ProcessResult ended =
+  void returnsOutputAndCopiesChangesToHost() throws Exception {
+    ChildProcess.ProcessResult result =
         run(
             """
             read -r word || :
@@ -71,37 +71,37 @@ class RootfsExecutionContextTest {
             cp old new; rm old; mkdir -p a/b; echo 1 > a/b/c; chmod 700 a/b/c
             exit 3
             """);
-    assertThat(ended).isEqualTo(new ChildProcess.ProcessResult(3, "input\n", "error\n"));
-    assertThat(shown.resolve("new")).hasContent("of the host");
-    assertThat(shown.resolve("old")).doesNotExist();
-    assertThat(shown.resolve("a/b/c")).hasContent("1").isExecutable();
-    assertThat(shown.resolve("link")).isSymbolicLink();
-    assertThat(Files.getOwner(shown.resolve("a/b/c"))).isEqualTo(Files.getOwner(folder));
+    assertThat(result).isEqualTo(new ChildProcess.ProcessResult(3, "input\n", "error\n"));
+    assertThat(sharedDirectory.resolve("new")).hasContent("of the host");
+    assertThat(sharedDirectory.resolve("old")).doesNotExist();
+    assertThat(sharedDirectory.resolve("a/b/c")).hasContent("1").isExecutable();
+    assertThat(sharedDirectory.resolve("link")).isSymbolicLink();
+    assertThat(Files.getOwner(sharedDirectory.resolve("a/b/c"))).isEqualTo(Files.getOwner(folder));
   }
 
   @Test
-  void namesThatAreNoTextStayInTheSandbox() {
+  void rejectsFileNamesWithInvalidUtf8() {
     assertThatThrownBy(() -> run("mkdir \"$(printf 'z\\200')\" \"$(printf 'z\\201')\""))
         .hasMessageContaining("what a program of the root made");
-    assertThat(shown).isDirectoryContaining("glob:**/old");
+    assertThat(sharedDirectory).isDirectoryContaining("glob:**/old");
   }
 
   @Test
-  void aLinkInThePlaceOfTheFolderChangesNothing() throws Exception {
-    ChildProcess.ProcessResult ended = run("cd /tmp; mv $HERE /tmp/away; cp -P /tmp/away/link $HERE");
-    assertThat(ended.exitCode()).as(ended.stderr()).isZero();
-    assertThat(shown.resolve("old")).hasContent("of the host");
+  void ignoresSharedDirectoryReplacedBySymlink() throws Exception {
+    ChildProcess.ProcessResult result = run("cd /tmp; mv $HERE /tmp/away; cp -P /tmp/away/link $HERE");
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
+    assertThat(sharedDirectory.resolve("old")).hasContent("of the host");
   }
 
   @Test
-  void nothingOfTheHostIsWritable() throws Exception {
-    String writable =
+  void hasNoWritableHostMounts() throws Exception {
+    String listWritableMounts =
         """
         while read -r _ _ _ _ point options rest; do
           rest=${rest#*- }
           case $options in rw*) [ -c "$point" ] || echo "${rest%% *}" ;; esac
         done < /proc/self/mountinfo
         """;
-    assertThat(run(writable).stdout().lines()).isNotEmpty().isSubsetOf("tmpfs", "devpts");
+    assertThat(run(listWritableMounts).stdout().lines()).isNotEmpty().isSubsetOf("tmpfs", "devpts");
   }
 }

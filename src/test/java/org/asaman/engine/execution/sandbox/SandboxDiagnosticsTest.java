@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SandboxDiagnosticsTest {
-  @TempDir Path top;
+  @TempDir Path fileSystemRoot;
 
   @ParameterizedTest
   @CsvSource({
@@ -24,30 +24,30 @@ class SandboxDiagnosticsTest {
     "proc/sys/kernel/apparmor_restrict_unprivileged_userns=0, allow user namespaces",
     "proc/sys/kernel/unprivileged_userns_clone=0 .dockerenv=, run sudo sysctl -w kernel.unprivileged_userns_clone=1 on the host and start"
   })
-  void namesTheRemedyForThePlace(String files, String remedy) throws IOException {
-    Files.createSymbolicLink(top.resolve("usr"), Path.of("/usr"));
+  void suggestsFixForContainerOrSysctl(String files, String expectedHint) throws IOException {
+    Files.createSymbolicLink(fileSystemRoot.resolve("usr"), Path.of("/usr"));
     for (String file : files.split(" ")) {
-      String[] parts = file.split("=", -1);
-      Files.createDirectories(top.resolve(parts[0]).getParent());
-      Files.writeString(top.resolve(parts[0]), parts[1] + "\n");
+      String[] pathAndContent = file.split("=", -1);
+      Files.createDirectories(fileSystemRoot.resolve(pathAndContent[0]).getParent());
+      Files.writeString(fileSystemRoot.resolve(pathAndContent[0]), pathAndContent[1] + "\n");
     }
-    assertThat(new SandboxDiagnostics(top, Map.of()).remedy()).startsWith(remedy);
-    assertThat(new SandboxDiagnostics(top, Map.of("KUBERNETES_SERVICE_HOST", "set")).remedy())
+    assertThat(new SandboxDiagnostics(fileSystemRoot, Map.of()).suggestFix()).startsWith(expectedHint);
+    assertThat(new SandboxDiagnostics(fileSystemRoot, Map.of("KUBERNETES_SERVICE_HOST", "set")).suggestFix())
         .endsWith("securityContext");
-    Files.delete(top.resolve("usr"));
-    assertThat(new SandboxDiagnostics(top, Map.of()).remedy()).isEqualTo("install util-linux and tar");
+    Files.delete(fileSystemRoot.resolve("usr"));
+    assertThat(new SandboxDiagnostics(fileSystemRoot, Map.of()).suggestFix()).isEqualTo("install util-linux and tar");
   }
 
   @Test
-  void anOldBubblewrapStopsOnlyRunsThatNeedIt() throws IOException {
-    Path old =
+  void rejectsOutdatedBubblewrapOnlyForRootfsBuilds() throws IOException {
+    Path outdatedBwrap =
         Files.writeString(
-            top.resolve("bwrap"), "#!/bin/sh\n[ $1 = --version ] && echo bubblewrap 0.6.1\n");
-    assertThat(old.toFile().setExecutable(true, false)).isTrue();
-    try (CacheStore store = CacheStore.open(top.resolve("store"))) {
-      SandboxPreflightCheck check = new SandboxPreflightCheck(store, Map.of("PATH", top.toString()));
-      check.require(SandboxKind.AUTO, /* forRoot= */ false);
-      assertThatThrownBy(() -> check.require(SandboxKind.AUTO, /* forRoot= */ true))
+            fileSystemRoot.resolve("bwrap"), "#!/bin/sh\n[ $1 = --version ] && echo bubblewrap 0.6.1\n");
+    assertThat(outdatedBwrap.toFile().setExecutable(true, false)).isTrue();
+    try (CacheStore store = CacheStore.open(fileSystemRoot.resolve("store"))) {
+      SandboxPreflightCheck check = new SandboxPreflightCheck(store, Map.of("PATH", fileSystemRoot.toString()));
+      check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ false);
+      assertThatThrownBy(() -> check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ true))
           .hasMessage(
               "bubblewrap 0.6.1 is too old; install bubblewrap 0.7 or later: --root needs it");
     }

@@ -17,19 +17,19 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// With a small package database of its own, as that of a root file system is.
+/// Tests package lookups against a fake rootfs with a minimal dpkg database.
 final class SystemLibrariesTest {
-  @TempDir Path root;
+  @TempDir Path rootfs;
 
   @Test
-  void aFileIsFoundWhicheverOfItsNamesTheDatabaseKnows() throws IOException {
+  void findsOwningPackageUnderLibAndUsrLib() throws IOException {
     Needed.require(Files.exists(Path.of("/usr/bin/dpkg-query")), "dpkg-query");
-    Files.createDirectories(root.resolve("usr/lib"));
-    Files.createSymbolicLink(root.resolve("lib"), Path.of("usr/lib"));
-    Files.writeString(root.resolve("usr/lib/libold.so.1.2"), "old");
-    Files.createSymbolicLink(root.resolve("usr/lib/libold.so.1"), Path.of("libold.so.1.2"));
-    file("etc/os-release", "NAME=\"Small\"\nID=small\n");
-    file(
+    Files.createDirectories(rootfs.resolve("usr/lib"));
+    Files.createSymbolicLink(rootfs.resolve("lib"), Path.of("usr/lib"));
+    Files.writeString(rootfs.resolve("usr/lib/libold.so.1.2"), "old");
+    Files.createSymbolicLink(rootfs.resolve("usr/lib/libold.so.1"), Path.of("libold.so.1.2"));
+    writeFile("etc/os-release", "NAME=\"Small\"\nID=small\n");
+    writeFile(
         "var/lib/dpkg/status",
         """
         Package: libold1
@@ -39,39 +39,39 @@ final class SystemLibrariesTest {
         Version: 2:1.2-3
         Description: a library
         """);
-    file("var/lib/dpkg/info/libold1.list", "/.\n/lib\n/lib/libold.so.1.2\n");
-    SystemLibraries libraries = new SystemLibraries(new Small(root));
+    writeFile("var/lib/dpkg/info/libold1.list", "/.\n/lib\n/lib/libold.so.1.2\n");
+    SystemLibraries libraries = new SystemLibraries(new FakeRootfsContext(rootfs));
     SystemPackage owner = new SystemPackage("deb", "small", "libold1", "2:1.2-3");
-    assertThat(libraries.owner("/lib/libold.so.1.2")).contains(owner);
-    assertThat(libraries.owner("/usr/lib/libold.so.1.2")).contains(owner);
-    assertThat(libraries.owner("/usr/lib/libother.so.1")).isEmpty();
+    assertThat(libraries.findOwner("/lib/libold.so.1.2")).contains(owner);
+    assertThat(libraries.findOwner("/usr/lib/libold.so.1.2")).contains(owner);
+    assertThat(libraries.findOwner("/usr/lib/libother.so.1")).isEmpty();
     assertThat(libraries.digest("/lib/libold.so.1")).contains(Digest.ofUtf8("old"));
     assertThat(libraries.digest("/lib/libother.so.1")).isEmpty();
   }
 
-  /// A root whose database this machine's programs read.
-  private record Small(Path root) implements ExecutionContext {
+  /// Runs the host's `dpkg-query` against the package database of the fake rootfs.
+  private record FakeRootfsContext(Path rootfs) implements ExecutionContext {
     @Override
-    public ChildProcess.ProcessResult run(ChildProcess process, List<Mount> shown)
+    public ChildProcess.ProcessResult run(ChildProcess process, List<Mount> sharedPaths)
         throws IOException, TimeoutException {
       Map<String, String> environment = new HashMap<>(process.environment());
-      environment.put("DPKG_ADMINDIR", root.resolve("var/lib/dpkg").toString());
-      return new ChildProcess(process.command(), environment, root, "", process.timeout()).run();
+      environment.put("DPKG_ADMINDIR", rootfs.resolve("var/lib/dpkg").toString());
+      return new ChildProcess(process.command(), environment, rootfs, "", process.timeout()).run();
     }
 
     @Override
-    public Path toGuestPath(Path shown) {
-      return shown;
+    public Path toGuestPath(Path hostPath) {
+      return hostPath;
     }
 
     @Override
-    public Path toHostPath(Path seen) {
-      return new RootfsDirectory(root, Digest.ofUtf8("small")).at(seen.toString());
+    public Path toHostPath(Path sandboxPath) {
+      return new RootfsDirectory(rootfs, Digest.ofUtf8("small")).resolve(sandboxPath.toString());
     }
 
     @Override
-    public Map<String, String> environment(Map<String, String> caller) {
-      return caller;
+    public Map<String, String> environment(Map<String, String> callerEnvironment) {
+      return callerEnvironment;
     }
 
     @Override
@@ -80,8 +80,8 @@ final class SystemLibrariesTest {
     }
   }
 
-  private void file(String path, String content) throws IOException {
-    Path file = root.resolve(path);
+  private void writeFile(String path, String content) throws IOException {
+    Path file = rootfs.resolve(path);
     Files.createDirectories(file.getParent());
     Files.writeString(file, content);
   }

@@ -336,11 +336,11 @@ class CrateVendorerTest {
         new CrateVendorer(
             store,
             () ->
-                LocalExecutor.start(
+                LocalExecutor.create(
                     store,
                     SandboxKind.AUTO,
                     List.of(python.basePrefix(), python.prefix()),
-                    SystemToolchain.find(environment, HostFileCache.disabled()),
+                    SystemToolchain.detect(environment, HostFileCache.disabled()),
                     environment),
             python.binary().toString(),
             python.libraryPath(),

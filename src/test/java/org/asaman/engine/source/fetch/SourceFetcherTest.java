@@ -102,7 +102,7 @@ class SourceFetcherTest {
             "foo-1.0.tar.gz", store.put(sdist), Optional.empty(), Optional.empty());
     Digest tree = unpacked.facts(file, PackageConfig.NONE, "").tree();
     for (Digest lost :
-        List.of(tree, new MerkleTreeStore(store).file(tree, "pyproject.toml").orElseThrow())) {
+        List.of(tree, new MerkleTreeStore(store).findFile(tree, "pyproject.toml").orElseThrow())) {
       Files.delete(store.verifiedPath(lost));
       assertThat(unpacked.facts(file, PackageConfig.NONE, "").tree()).isEqualTo(tree);
       assertThat(store.has(lost)).isTrue();

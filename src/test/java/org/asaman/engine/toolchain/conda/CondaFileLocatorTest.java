@@ -22,7 +22,7 @@ final class CondaFileLocatorTest {
       List<String> names = List.of("damaged", "sound");
       for (String name : names) {
         Files.writeString(folder.resolve(name), "sound");
-        tree.file(name, Digest.ofUtf8(name));
+        tree.addFile(name, Digest.ofUtf8(name));
       }
       CondaFileLocator fileLocator = new CondaFileLocator(store);
       fileLocator.addPackage(tree.store(store), folder, /* verified= */ false);

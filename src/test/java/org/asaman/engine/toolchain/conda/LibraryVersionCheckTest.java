@@ -64,9 +64,9 @@ final class LibraryVersionCheckTest {
 
   private static Digest storePackageTree(CacheStore store, String dependency, String... files) {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
-    tree.file("info/index.json", store.putText("{\"depends\": [\"" + dependency + "\"]}"));
+    tree.addFile("info/index.json", store.putText("{\"depends\": [\"" + dependency + "\"]}"));
     for (String file : files) {
-      tree.file(file, store.putText(file + dependency));
+      tree.addFile(file, store.putText(file + dependency));
     }
     return tree.store(store);
   }

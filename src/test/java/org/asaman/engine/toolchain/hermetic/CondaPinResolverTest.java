@@ -239,7 +239,7 @@ final class CondaPinResolverTest {
               new PinnedToolchain(
                   sharedToolchain.spec(), toolchainProvider.resolve(sharedToolchain, libraries, CachePolicy.USE).packages()));
       assertThat(store.has(Digest.ofUtf8("2"))).as("the library is a blob").isFalse();
-      return rootfs.at("usr/lib/libxml.so");
+      return rootfs.resolve("usr/lib/libxml.so");
     }
   }
 

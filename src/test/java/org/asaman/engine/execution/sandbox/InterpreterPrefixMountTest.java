@@ -22,12 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What a build sees of the folder that its interpreter is installed to.
-final class PrefixTest {
+/// Tests which files in the interpreter's installation prefix a build can see.
+final class InterpreterPrefixMountTest {
   @TempDir Path folder;
 
-  /// A virtual environment is often made in the folder of a project, and a Python installed to a
-  /// home.
+  /// A prefix can contain secrets: virtual environments are often created in a project directory,
+  /// and Python is often installed into a home directory.
   @ParameterizedTest
   @CsvSource({
     "BWRAP,python3",
@@ -35,22 +35,22 @@ final class PrefixTest {
     "BWRAP,/usr/bin/python3",
     "UNSHARE,/usr/bin/python3"
   })
-  void holdsNothingElseThatABuildCouldRead(SandboxKind choice, String python) throws Exception {
+  void hidesUnrelatedFilesInInterpreterPrefix(SandboxKind kind, String python) throws Exception {
     Path project = folder.resolve("a project");
-    command(python, "-m", "venv", "--without-pip", project.toString());
+    runOnHost(python, "-m", "venv", "--without-pip", project.toString());
     for (String secret : List.of(".ssh/key", "share/keyrings/login", "ssl/private.pem", "notes")) {
       Path file = project.resolve(secret);
       Path _ = Files.createDirectories(file.getParent());
       Path _ = Files.writeString(file, "secret\n");
     }
-    command("mkfifo", project.resolve("pipe").toString());
-    Interpreter own = Interpreter.probe(project.resolve("bin/python").toString(), System.getenv());
-    assertThat(own.prefix()).isEqualTo(project);
+    runOnHost("mkfifo", project.resolve("pipe").toString());
+    Interpreter interpreter = Interpreter.probe(project.resolve("bin/python").toString(), System.getenv());
+    assertThat(interpreter.prefix()).isEqualTo(project);
 
-    String said =
-        run(
-            choice,
-            own,
+    String output =
+        runInSandbox(
+            kind,
+            interpreter,
             """
             import ensurepip, os, ssl, sys, sysconfig
             print(sys.prefix, sys.base_prefix)
@@ -63,38 +63,38 @@ final class PrefixTest {
                     print("also", folder, files)
             """);
 
-    assertThat(said.lines())
-        .containsExactly(own.prefix() + " " + own.basePrefix(), "True", "bin lib pyvenv.cfg");
+    assertThat(output.lines())
+        .containsExactly(interpreter.prefix() + " " + interpreter.basePrefix(), "True", "bin lib pyvenv.cfg");
   }
 
-  private static void command(String... words) throws Exception {
-    ChildProcess.ProcessResult ended =
-        new ChildProcess(List.of(words), System.getenv(), Path.of("/"), "", Duration.ofMinutes(2))
+  private static void runOnHost(String... arguments) throws Exception {
+    ChildProcess.ProcessResult result =
+        new ChildProcess(List.of(arguments), System.getenv(), Path.of("/"), "", Duration.ofMinutes(2))
             .run();
-    assertThat(ended.exitCode()).as(ended.stdout()).isZero();
+    assertThat(result.exitCode()).as(result.stdout()).isZero();
   }
 
-  private String run(SandboxKind choice, Interpreter python, String script) throws Exception {
+  private String runInSandbox(SandboxKind kind, Interpreter python, String script) throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
-      tree.file("tmp/work/script.py", store.put(script.getBytes(UTF_8)));
+      tree.addFile("tmp/work/script.py", store.put(script.getBytes(UTF_8)));
       ActionCommand command =
           new ActionCommand(
               List.of(python.executable().toString(), "script.py"),
               new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
               "tmp/work",
               List.of("out"));
-      Digest stored = store.put(command.toBytes());
+      Digest commandDigest = store.put(command.toBytes());
       LocalExecutor executor =
-          LocalExecutor.start(
+          LocalExecutor.create(
               store,
-              choice,
+              kind,
               List.of(python.basePrefix(), python.prefix()),
               SystemToolchain.NONE,
               System.getenv());
       ActionResult result =
           executor.execute(
-              new Action(stored, tree.store(store), "", ExecutionProperties.USUAL, Duration.ofMinutes(1)),
+              new Action(commandDigest, tree.store(store), "", ExecutionProperties.DEFAULT, Duration.ofMinutes(1)),
               "");
       return new String(store.read(result.log()), UTF_8);
     }

@@ -1,0 +1,225 @@
+package org.asaman.engine.execution.sandbox;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.project.RealPath;
+
+/// Launches a [Sandbox] as an unprivileged user, even if asaman runs as root.
+///
+/// Root drops its privileges before any part of the sandbox is set up. Files that only root can
+/// reach are first bind-mounted, in a private mount namespace, at paths that the unprivileged user
+/// can access.
+///
+/// @param startedAsRoot true if the launching process is root, as defined by [#isRoot]
+record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits limits, boolean startedAsRoot) {
+  /// The file descriptor from which a sandbox reads the seccomp filter.
+  static final int SECCOMP_FD = 9;
+
+  /// Root runs each sandbox under a random UID from a pool at the top of the UID range, so that no
+  /// other user or build can inspect its processes.
+  private static final int UID_POOL_SIZE = 10_000;
+
+  /// UIDs stay below 2^31, because some programs treat larger ones as negative.
+  private static final long MAX_UID = 2_000_000_000;
+
+  private static final long CAP_KILL = 1 << 5;
+
+  /// Makes the standard pipes accessible to the build's user. They belong to root, but a build may
+  /// reopen them, for example as `/dev/stderr`. This is safe because no other user has a path to
+  /// them.
+  private static final String SHARE_PIPES_SCRIPT =
+      "for pipe in /proc/self/fd/[012]; do [ ! -p $pipe ] || chmod a+rw $pipe || :; done\n";
+
+  /// Holds the bind mounts of files that only root can reach. `/tmp` exists on every system, and
+  /// every user can traverse it.
+  private static final Path STAGING_DIRECTORY = Path.of("/tmp");
+
+  /// Returns true if this process is root and can switch to another user. In a user namespace with
+  /// few mapped UIDs, root counts as an unprivileged user.
+  static boolean isRoot() {
+    return Uncheck.get(() ->
+        Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0) && readIdLimit() > 2 * UID_POOL_SIZE);
+  }
+
+  /// Returns true if builds would run as another user, and this process lacks CAP_KILL to signal
+  /// them.
+  boolean cannotKillBuilds() {
+    try (Stream<String> statusLines =
+        Files.lines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
+      return startedAsRoot
+          && sandbox.hasNamespaces()
+          && statusLines
+              .filter(line -> line.startsWith("CapEff:"))
+              .anyMatch(line ->
+                  (Long.parseLong(line.substring("CapEff:".length()).strip(), 16) & CAP_KILL) == 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Returns the exclusive upper bound of the UIDs and GIDs that this process can switch to.
+  private static long readIdLimit() throws IOException {
+    return Math.min(
+        MAX_UID,
+        Math.min(readIdMapEnd(Path.of("/proc/self/uid_map")), readIdMapEnd(Path.of("/proc/self/gid_map"))));
+  }
+
+  private static long readIdMapEnd(Path idMapFile) throws IOException {
+    return Files.readAllLines(idMapFile).stream()
+        .map(line -> line.strip().split("\\s+"))
+        .mapToLong(range -> Long.parseLong(range[0]) + Long.parseLong(range[2]))
+        .max()
+        .orElse(0);
+  }
+
+  /// Returns a random UID from the top of the range, where no real user is expected.
+  static long randomUnusedUid() throws IOException {
+    return readIdLimit() - 2 - ThreadLocalRandom.current().nextInt(UID_POOL_SIZE);
+  }
+
+  /// Returns a command prefix that permanently switches from root to a random unprivileged user.
+  private static List<String> dropPrivilegesPrefix() throws IOException {
+    long uid = randomUnusedUid();
+    return List.of(
+        "setpriv",
+        "--no-new-privs",
+        "--reuid=" + uid,
+        "--regid=" + uid,
+        "--clear-groups",
+        "--inh-caps=-all",
+        "--bounding-set=-all",
+        "--pdeathsig=KILL",
+        "--");
+  }
+
+  /// Returns the full command line that launches `spec`, and writes its support files into
+  /// `folder`.
+  List<String> commandLine(SandboxSpec spec, Path folder) throws IOException {
+    Path scratch = FilePermissions.createPublicFolder(folder.resolve("root"));
+    HostMounts mounts = hostMounts.forSandbox(spec, FilePermissions.createPublicFolder(folder.resolve("system")));
+    Path filterFile = Files.write(folder.resolve("system-calls"), SeccompFilter.compileForSandbox());
+    List<String> command = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
+    command.addAll(limits.prlimitPrefix());
+    command.addAll(new SimulatedMachine(spec.properties()).commandPrefix());
+    if (!startedAsRoot || !sandbox.hasNamespaces()) {
+      List<String> sandboxCommand = sandbox.commandLine(mounts, spec, scratch, UnaryOperator.identity());
+      command.addAll(List.of("sh", "-c", scriptPreamble(filterFile) + "exec " + UnshareSandbox.quote(sandboxCommand) + "\n"));
+      return command;
+    }
+    Map<Path, Path> stagedPaths = new LinkedHashMap<>();
+    Map<Path, Boolean> traversableCache = new HashMap<>();
+    List<String> sandboxCommand = new ArrayList<>(dropPrivilegesPrefix());
+    sandboxCommand.addAll(
+        sandbox.commandLine(
+            mounts, spec, STAGING_DIRECTORY.resolve("scratch"), source -> toAccessiblePath(source, stagedPaths, traversableCache)));
+    command.addAll(List.of("unshare", "--mount", "--propagation", "private", "--", "sh", "-c"));
+    command.add(
+        scriptPreamble(filterFile)
+            + prepareStagingScript(stagedPaths, scratch, folder.resolve("fstab"))
+            + "exec "
+            + UnshareSandbox.quote(sandboxCommand)
+            + "\n");
+    return command;
+  }
+
+  SandboxLauncher withMounts(HostMounts mounts) {
+    return new SandboxLauncher(mounts, sandbox, limits, startedAsRoot);
+  }
+
+  ChildProcess createProcess(SandboxSpec spec, Path folder, String stdin, Duration timeout) throws IOException {
+    Map<String, String> environment = Map.of("PATH", Sandbox.TRUSTED_PATH);
+    return new ChildProcess(commandLine(spec, folder), environment, Path.of("/"), stdin, timeout);
+  }
+
+  /// Returns the start of the launch script. It opens the seccomp filter, and makes the sandbox's
+  /// processes the first victims of the OOM killer.
+  private String scriptPreamble(Path filterFile) {
+    return """
+    set -eu
+    umask 022
+    export PATH=%s
+    { echo 1000 > /proc/self/oom_score_adj; } 2> /dev/null || :
+    exec %d< %s
+    """
+            .formatted(Sandbox.TRUSTED_PATH, SECCOMP_FD, UnshareSandbox.quote(filterFile.toString()))
+        + (startedAsRoot ? SHARE_PIPES_SCRIPT : "");
+  }
+
+  /// Returns a path at which any user can access `source`. That is its real path if possible, or
+  /// else a path under [#STAGING_DIRECTORY], whose bind mount is added to `stagedPaths`.
+  private static Path toAccessiblePath(Path source, Map<Path, Path> stagedPaths, Map<Path, Boolean> traversableCache) {
+    Path realPath = RealPath.of(source);
+    for (Path folder = realPath.getParent(); folder != null; folder = folder.getParent()) {
+      if (folder.equals(STAGING_DIRECTORY) || !traversableCache.computeIfAbsent(folder, SandboxLauncher::isWorldTraversable)) {
+        Path mountSource = folder.resolve(folder.relativize(realPath).getName(0));
+        Path mountPoint = stagedPaths.computeIfAbsent(mountSource, _ -> STAGING_DIRECTORY.resolve("" + stagedPaths.size()));
+        return mountPoint.resolve(mountSource.relativize(realPath));
+      }
+    }
+    return realPath;
+  }
+
+  private static boolean isWorldTraversable(Path folder) {
+    return ExceptionTranslator.tryRead(() -> Files.getPosixFilePermissions(folder))
+        .orElse(Set.of())
+        .contains(PosixFilePermission.OTHERS_EXECUTE);
+  }
+
+  /// Writes `fstab`, and returns a script that bind-mounts the staged paths. A single `mount` call
+  /// handles all of them, because starting the program costs more than mounting.
+  private static String prepareStagingScript(Map<Path, Path> stagedPaths, Path scratch, Path fstab)
+      throws IOException {
+    StringBuilder mkdirCommand = new StringBuilder("mkdir scratch");
+    StringBuilder createFileCommands = new StringBuilder();
+    StringBuilder fstabEntries = new StringBuilder();
+    stagedPaths.forEach((source, mountPoint) -> {
+      Path name = STAGING_DIRECTORY.relativize(mountPoint);
+      if (Files.isDirectory(source)) {
+        mkdirCommand.append(" " + name);
+      } else {
+        createFileCommands.append(": > " + name + "\n");
+      }
+      fstabEntries.append(escapeForFstab(source) + " " + escapeForFstab(scratch.resolve(name)) + " none rbind 0 0\n");
+    });
+    Files.writeString(fstab, fstabEntries);
+    // Prefer --move, which halves the mount table that bubblewrap reads for each bind mount. Some
+    // containers forbid it, so fall back to --rbind.
+    return "S="
+        + UnshareSandbox.quote(scratch.toString())
+        + "\nmount -n -t tmpfs -o mode=0755 tmpfs \"$S\"\ncd \"$S\"\n"
+        + mkdirCommand
+        + "\n"
+        + createFileCommands
+        + "cd /\nmount -n --all --fstab "
+        + UnshareSandbox.quote(fstab.toString())
+        + "\nmount -n --move \"$S\" %1$s 2> /dev/null || mount -n --rbind \"$S\" %1$s\n"
+            .formatted(STAGING_DIRECTORY);
+  }
+
+  /// Escapes a path for use as a field in fstab(5).
+  private static String escapeForFstab(Path path) {
+    return path.toString()
+        .replace("\\", "\\134")
+        .replace(" ", "\\040")
+        .replace("\t", "\\011")
+        .replace("\n", "\\012");
+  }
+}
