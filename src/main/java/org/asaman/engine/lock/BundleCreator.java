@@ -159,7 +159,7 @@ public final class BundleCreator {
       fetches.add(() ->
           fetchWithProgress(
               packagePlan.sdistRequest().subject(),
-              () -> add("sources", SourceFetcher.fileName(source.url()), sourcePreparer.sourceFetcher().get(source))));
+              () -> add("sources", SourceFetcher.safeFileName(source.url()), sourcePreparer.sourceFetcher().fetchExtraSource(source))));
     }
   }
 

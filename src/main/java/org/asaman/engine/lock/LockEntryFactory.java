@@ -51,7 +51,7 @@ public record LockEntryFactory(
         file.fileName(),
         url,
         FileHasher.hashFile(sourceFetcher.store().verifiedPath(file.digest()), algorithms),
-        sourceFetcher.uploadTime(source),
+        sourceFetcher.findUploadTime(source),
         OptionalLong.of(file.digest().size()));
   }
 

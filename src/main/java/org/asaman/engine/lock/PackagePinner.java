@@ -246,15 +246,15 @@ public final class PackagePinner {
         Optional.of(
             entryFactory.sdistEntry(
                 source,
-                request instanceof SdistRequest.Line line
+                request instanceof SdistRequest.FromRequirement line
                     ? Optional.of(line.line())
                     : Optional.empty())),
-        !(request instanceof SdistRequest.ForBuild),
+        !(request instanceof SdistRequest.BuildTool),
         resolution.cutoff(),
         resolution.undatedProjects(),
         source.buildSystem().backend(),
         source.buildSystem().backendPath(),
-        source.requires(),
+        source.buildRequirements(),
         attempt.dynamicRequirements(),
         resolution.pins().stream().map(PinnedBuildRequirement::release).toList(),
         source.config().lockLines(),

@@ -79,7 +79,7 @@ public record ProjectLocker(
     BuildSystemTable buildSystem = requirements.sdist().buildSystem();
     LockedPackage entry =
         new LockedPackage(
-            SourcePackage.FOLDER,
+            SourcePackage.PLACEHOLDER_RELEASE,
             /* source= */ Optional.empty(),
             /* requested= */ true,
             tools.cutoff(),

@@ -212,7 +212,7 @@ public final class RequirementsLocker {
   private PackagePlan planToolBuild(Release release) {
     LockedRequirement requirement = requirement(release);
     return new PackagePlan(
-        new SdistRequest.ForBuild(
+        new SdistRequest.BuildTool(
             release,
             sdistHashes(release),
             plan.config(),

@@ -82,7 +82,7 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
         plan.request().sources().stream()
             .map(file ->
                 new PackagePlan(
-                    new SdistRequest.File(file, installer.config()), new PinSource.None(), installer))
+                    new SdistRequest.LocalFile(file, installer.config()), new PinSource.None(), installer))
             .toList(),
         List.of(),
         List.of());

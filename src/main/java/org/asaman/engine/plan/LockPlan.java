@@ -66,7 +66,7 @@ public record LockPlan(
         Stream.concat(unlockedPlan.packages().stream(), readyPackages)
             .filter(plan ->
                 !fromSource
-                    && plan.sdistRequest() instanceof SdistRequest.Line source
+                    && plan.sdistRequest() instanceof SdistRequest.FromRequirement source
                     && requirementFilter.test(source.line()))
             .toList(),
         unlockedPlan.publishedWheels().stream().filter(wheel -> requirementFilter.test(wheel.line())).toList(),

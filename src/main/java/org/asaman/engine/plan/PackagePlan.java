@@ -26,7 +26,7 @@ public record PackagePlan(SdistRequest sdistRequest, PinSource pins, InstallerCo
       Optional<PinSource.Locked> lockedPins,
       InstallerConfig installer) {
     SdistRequest sdistRequest =
-        new SdistRequest.Line(line, config, lockedPins.map(pins -> pins.entry().sdist()));
+        new SdistRequest.FromRequirement(line, config, lockedPins.map(pins -> pins.entry().sdist()));
     return new PackagePlan(sdistRequest, lockedPins, installer);
   }
 
@@ -39,7 +39,7 @@ public record PackagePlan(SdistRequest sdistRequest, PinSource pins, InstallerCo
     PinSource.Locked dependentPins = lockedPins().orElseThrow();
     LockedPackage entry = Objects.requireNonNull(dependentPins.lock().packages().get(release));
     return new PackagePlan(
-        new SdistRequest.ForBuild(release, List.of(), installer.config(), entry.source()),
+        new SdistRequest.BuildTool(release, List.of(), installer.config(), entry.source()),
         new PinSource.Locked(dependentPins.pinFile(), dependentPins.lock(), entry),
         installer);
   }

@@ -42,6 +42,6 @@ public record ProjectPlan(
   }
 
   public InstallerSettings currentInstallerSettings() {
-    return installer.forPackage(LocalProjects.readName(folder).orElse(SourcePackage.FOLDER.name()));
+    return installer.forPackage(LocalProjects.readName(folder).orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
   }
 }

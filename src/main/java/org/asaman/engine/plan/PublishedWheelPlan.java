@@ -13,7 +13,7 @@ import org.asaman.formats.requirements.RequirementLine;
 public record PublishedWheelPlan(
     RequirementLine line, Optional<DistributionFile> lockedWheel, Optional<PinFile> lockFile) {
   public SdistRequest toSdistRequest() {
-    return new SdistRequest.Line(line, Config.NONE, Optional.empty());
+    return new SdistRequest.FromRequirement(line, Config.NONE, Optional.empty());
   }
 
   public String subject() {

@@ -61,7 +61,7 @@ public record BuildTraces(
       Pattern.compile("rustc version ([\\d.]{5,9}-(?:nightly|beta|dev))");
   private static final Pattern CLANG = Pattern.compile("clang version " + VERSION);
   private static final Pattern CRATE =
-      Pattern.compile("/registry/src/[\\w.-]{1,80}/(" + Crate.FOLDER + ")/");
+      Pattern.compile("/registry/src/[\\w.-]{1,80}/(" + Crate.FOLDER_REGEX + ")/");
   private static final Pattern MYPYC = Pattern.compile("__mypyc\\.init_(\\w{1,200})\0");
   private static final Pattern HEADERS =
       Pattern.compile("[\0\1](/[\\w./+-]{1,150}/include/python3\\.\\d{1,2}[mt]?)[/\0]");

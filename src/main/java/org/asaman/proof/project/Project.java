@@ -82,7 +82,7 @@ public record Project(
   private static Project read(ProjectFolder folder, TomlTableReader pyproject) {
     TomlTableReader system = pyproject.tableAt("build-system");
     TomlTableReader caller =
-        system.optionalString("build-backend").equals(Optional.of(BuildSystemTable.OWN_BACKEND))
+        system.optionalString("build-backend").equals(Optional.of(BuildSystemTable.ASAMAN_BACKEND))
             ? pyproject.tableAt("tool.asaman")
             : system;
     String module =

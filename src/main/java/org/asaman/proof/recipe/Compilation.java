@@ -83,7 +83,7 @@ public record Compilation(
     checkouts.forEach(folder -> Recipe.check(folder, FOLDER));
     options = List.copyOf(options);
     crateVersions = List.copyOf(crateVersions);
-    crateVersions.forEach(crate -> Recipe.check(crate, Crate.FOLDER));
+    crateVersions.forEach(crate -> Recipe.check(crate, Crate.FOLDER_REGEX));
     adjustments = List.copyOf(adjustments);
     linked = linked.stream().map(List::copyOf).toList();
     linked.forEach(files -> files.forEach(file -> Recipe.check(file, "\\w[\\w.+-]{0,79}")));
@@ -117,8 +117,8 @@ public record Compilation(
         ? with(
             made.crates().stream()
                 .map(Crate::parse)
-                .map(Crate::folder)
-                .filter(one -> one.matches(Crate.FOLDER))
+                .map(Crate::folderName)
+                .filter(one -> one.matches(Crate.FOLDER_REGEX))
                 .toList(),
             linked,
             adjustments)

@@ -162,7 +162,7 @@ final class Prefetch implements AutoCloseable {
     }
 
     private void fetchLocked(PlannedWheel wheel, LockedPackage entry) {
-      SourcePackage _ = sources.get(wheel.toBuild(false).sdistRequest());
+      SourcePackage _ = sources.fetch(wheel.toBuild(false).sdistRequest());
       IndexClient index = indexes.toolIndex();
       for (Release tool : entry.buildRequirements()) {
         // Only the Python itself can choose among several wheels.
@@ -193,10 +193,10 @@ final class Prefetch implements AutoCloseable {
       InstallerConfig installer = target.input().installer();
       SourcePackage source =
           sources
-              .get(new SdistRequest.Line(line, installer.config(), Optional.empty()))
+              .fetch(new SdistRequest.FromRequirement(line, installer.config(), Optional.empty()))
               .with(installer.forPackage(name));
       submit(fromChannel, () -> layOutRoot(choosePins(source)));
-      source.requires().stream()
+      source.buildRequirements().stream()
           .map(Requirement::parse)
           .filter(tool ->
               tool.appliesTo(target.markers(), Set.of())

@@ -165,7 +165,7 @@ public final class CanonicaliseCommand extends ProgramCommand {
   }
 
   private static Form form(Path file, Path work, long seconds) {
-    if (CanonicalSdist.isNamed(file)) {
+    if (CanonicalSdist.hasSdistExtension(file)) {
       CanonicalSdist sdist = CanonicalSdist.write(file, work, seconds);
       return new Form(sdist.file(), sdist.digest(), sdist.changes());
     }

@@ -143,7 +143,7 @@ public final class StressCommand extends ProgramCommand {
         && TomlTableReader.read(file, 1L << 20, "")
             .tableOrEmpty("build-system")
             .optionalString("build-backend")
-            .filter(BuildSystemTable.OWN_BACKEND::equals)
+            .filter(BuildSystemTable.ASAMAN_BACKEND::equals)
             .isPresent();
   }
 

@@ -128,7 +128,7 @@ public final class ActionRunner {
   /// which materializes them in the form that it needs.
   public void offerInputs(
       ActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
-    executor.registerInput(sourceFetcher.input(source));
+    executor.registerInput(sourceFetcher.inputDirectory(source));
     system.compilers().map(Supplier::get).ifPresent(executor::registerInput);
     environment.ifPresent(preparedEnvironment -> executor.registerInput(environmentFactory.asActionInput(source.subject(), preparedEnvironment)));
   }

@@ -158,7 +158,7 @@ public final class BuildActionFactory {
   /// archives that Meson would download.
   private Digest createSourceTree(SourcePackage source, Optional<VendoredCrates> crates) {
     Digest tree = source.tree();
-    for (var cargoLock : crates.map(VendoredCrates::madeLocks).orElse(NO_CARGO_LOCKS).entrySet()) {
+    for (var cargoLock : crates.map(VendoredCrates::generatedLocks).orElse(NO_CARGO_LOCKS).entrySet()) {
       tree = new MerkleTreeStore(store).withFile(tree, cargoLock.getKey(), cargoLock.getValue());
     }
     if (source.pins().wraps().isEmpty()) {
@@ -169,7 +169,7 @@ public final class BuildActionFactory {
         .pins()
         .wraps()
         .forEach(
-            wrap -> mesonCache.addFile(source.inProject(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()), wrap.content()));
+            wrap -> mesonCache.addFile(source.resolveProjectPath(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()), wrap.content()));
     return new MerkleTreeStore(store).merge(tree, mesonCache.store(store));
   }
 

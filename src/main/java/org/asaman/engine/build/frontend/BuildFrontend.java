@@ -174,7 +174,7 @@ public record BuildFrontend(
   }
 
   private static boolean usesSetuptools(SourcePackage source) {
-    return source.heedsBackend()
+    return source.usesBackendRequirements()
         && source.buildSystem().backend().startsWith("setuptools.build_meta");
   }
 
@@ -200,12 +200,12 @@ public record BuildFrontend(
     if (provider instanceof BuildRequirementProvider.Locked locked) {
       dynamicRequirements.addAll(locked.dynamicRequirements());
     }
-    Set<String> seenRequirements = new LinkedHashSet<>(source.requires());
+    Set<String> seenRequirements = new LinkedHashSet<>(source.buildRequirements());
     seenRequirements.addAll(dynamicRequirements);
     ResolvedBuildRequirements requirements = resolveRequirements(source, dynamicRequirements, provider);
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
       Optional<List<String>> satisfiedRequirements =
-          provider instanceof BuildRequirementProvider.Preinstalled || !source.heedsBackend()
+          provider instanceof BuildRequirementProvider.Preinstalled || !source.usesBackendRequirements()
               ? Optional.empty()
               : Optional.of(listSatisfiedRequirements(seenRequirements, requirements));
       Attempt attempt =
@@ -282,7 +282,7 @@ public record BuildFrontend(
       case BuildRequirementProvider.Preinstalled _ -> ResolvedBuildRequirements.NONE;
       case BuildRequirementProvider.Locked locked -> locked.requirements();
       case BuildRequirementProvider.Resolved resolved -> {
-        List<Requirement> requirements = new ArrayList<>(parseRequirements(source, source.requires()));
+        List<Requirement> requirements = new ArrayList<>(parseRequirements(source, source.buildRequirements()));
         requirements.addAll(parseRequirements(source, dynamicRequirements));
         yield resolved.resolver().apply(requirements);
       }
@@ -318,7 +318,7 @@ public record BuildFrontend(
       action = actionFactory.withToolchain(runner.systemToolchain(), pureAction);
       cachedResult = runner.cache().get(action);
     }
-    if (cachedResult.isEmpty() && !request.isQueryOnly() && source.looksLong()) {
+    if (cachedResult.isEmpty() && !request.isQueryOnly() && source.isLikelySlowToBuild()) {
       listener.onEvent(new ProgressEvent.LongBuild(source.release()));
     }
     ActionResult result =

@@ -53,9 +53,9 @@ public final class BuildToolPinCheck {
       RequirementQuery backend)
       throws InterruptedException {
     BuildToolGraph graph = new BuildToolGraph(pinnedTools, this::readDependencies, markers);
-    graph.addRequired(BuildFrontend.parseRequirements(source, source.requires()));
+    graph.addRequired(BuildFrontend.parseRequirements(source, source.buildRequirements()));
     boolean _ = graph.addOptional(allowedRequirements);
-    if ((source.heedsBackend() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
+    if ((source.usesBackendRequirements() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
         && graph.unsatisfiedRequirements().isEmpty()) {
       // Also query without the system's programs, because many backends request CMake or Ninja only
       // if it is not installed. Query for an sdist build too, because a project's lock includes

@@ -32,7 +32,7 @@ public final class CrateProvider {
   private final Function<SourcePackage, CrateVendorer> vendorerFactory;
   private final boolean writesLock;
   private final ProgressListener listener;
-  private final Map<CrateVendorer.Order, VendoredCrates> cratesByRequest = new ConcurrentHashMap<>();
+  private final Map<CrateVendorer.Request, VendoredCrates> cratesByRequest = new ConcurrentHashMap<>();
   private final Set<String> warnedPackages = ConcurrentHashMap.newKeySet();
 
   /// @param writesLock true if this run pins the crate versions that it chooses in the build lock
@@ -72,8 +72,8 @@ public final class CrateProvider {
     if (!needsCrates) {
       return Optional.empty();
     }
-    VendoredCrates vendoredCrates = vendor(source, LockedCrates.NONE.madeLocks(), variant.crateConstraints());
-    if (!writesLock && !vendoredCrates.madeLocks().isEmpty() && warnedPackages.add(source.subject())) {
+    VendoredCrates vendoredCrates = vendor(source, LockedCrates.NONE.generatedLocks(), variant.crateConstraints());
+    if (!writesLock && !vendoredCrates.generatedLocks().isEmpty() && warnedPackages.add(source.subject())) {
       listener.warn(
           source.subject()
               + ": has no Cargo.lock, so asaman chose the versions of its crates; "
@@ -109,13 +109,13 @@ public final class CrateProvider {
 
   private VendoredCrates vendorLocked(SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
       throws InterruptedException {
-    CrateVendorer.Order request = createRequest(source, lockedCrates.madeLocks(), CrateVersionConstraints.NEWEST);
+    CrateVendorer.Request request = createRequest(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
     if (pinFile.strict()
         && pinFile.kind() == PinFile.Kind.REQUIREMENTS_LOCK
         && !cratesByRequest.containsKey(request)) {
-      vendorerFactory.apply(source).fetchAgain(request);
+      vendorerFactory.apply(source).refetch(request);
     }
-    VendoredCrates vendoredCrates = vendor(source, lockedCrates.madeLocks(), CrateVersionConstraints.NEWEST);
+    VendoredCrates vendoredCrates = vendor(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
     if (!vendoredCrates.crates().equals(lockedCrates.crates())) {
       throw new AsamanException(
           new Problem.StaleLock(
@@ -129,7 +129,7 @@ public final class CrateProvider {
   private VendoredCrates vendor(
       SourcePackage source, SortedMap<String, String> generatedLocks, CrateVersionConstraints constraints)
       throws InterruptedException {
-    CrateVendorer.Order request = createRequest(source, generatedLocks, constraints);
+    CrateVendorer.Request request = createRequest(source, generatedLocks, constraints);
     VendoredCrates vendoredCrates = cratesByRequest.get(request);
     if (vendoredCrates == null) {
       listener.onEvent(new ProgressEvent.Phase(source.subject(), "crates"));
@@ -150,11 +150,11 @@ public final class CrateProvider {
     return vendoredCrates;
   }
 
-  private CrateVendorer.Order createRequest(
+  private CrateVendorer.Request createRequest(
       SourcePackage source, SortedMap<String, String> generatedLocks, CrateVersionConstraints constraints) {
     SortedMap<String, Digest> lockDigests = new TreeMap<>();
     generatedLocks.forEach((path, text) -> lockDigests.put(path, store.putText(text)));
-    return new CrateVendorer.Order(
+    return new CrateVendorer.Request(
         source.subject(),
         source.sdist().fileName(),
         source.tree(),
@@ -168,7 +168,7 @@ public final class CrateProvider {
   public static LockedCrates toLockedCrates(Optional<VendoredCrates> vendoredCrates, CacheStore store) {
     SortedMap<String, String> lockContents = new TreeMap<>();
     vendoredCrates
-        .map(VendoredCrates::madeLocks)
+        .map(VendoredCrates::generatedLocks)
         .ifPresent(lockDigests -> lockDigests.forEach((path, digest) -> lockContents.put(path, store.readText(digest))));
     return new LockedCrates(vendoredCrates.map(VendoredCrates::crates).orElse(List.of()), lockContents);
   }

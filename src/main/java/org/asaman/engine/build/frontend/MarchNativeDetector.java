@@ -49,7 +49,7 @@ public final class MarchNativeDetector {
 
   /// Returns a warning if the package's Cargo configuration sets `target-cpu=native`.
   public static Optional<String> findWarning(VendoredCrates crates) {
-    return crates.ownProcessor()
+    return crates.targetsNativeCpu()
         ? Optional.of(formatWarning("target-cpu=native in its .cargo/config.toml"))
         : Optional.empty();
   }

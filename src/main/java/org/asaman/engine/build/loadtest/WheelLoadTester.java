@@ -381,11 +381,11 @@ public record WheelLoadTester(
           "such a program fits only the Python that built it; take another server or tool, or build with this machine's Python by the setting hermetic = false";
       case LIBRARY ->
           "copy it to where the package looks for it"
-              + source.advice(
+              + source.settingSnippet(
                   formatIncludeSetting(defect, source) + "\n# Or else leave it to the system: " + systemLibrariesSetting);
       case OPENED_LIBRARY ->
           "take it from the system that runs the wheel"
-              + source.advice(
+              + source.settingSnippet(
                   systemLibrariesSetting
                       + ("\nOr else, if the package also looks in a folder of its own:\n"
                               + formatIncludeSetting(defect, source))
@@ -393,7 +393,7 @@ public record WheelLoadTester(
       default ->
           workaround
               + ", or set libraries, environment or patches in "
-              + source.settingsTable()
+              + source.settingsLocation()
               + "; if the wheel works for you, set imports = [] there";
     };
   }

@@ -115,7 +115,7 @@ public final class IncompleteWheelCheck {
     }
     return pinnedLibraries.get().hasLibrary(library + ".so")
         ? "this build had them and did not use them, so if you miss a feature, " + publishedWheelHint(wheel)
-        : "if you miss a feature, set 'libraries' in " + wheel.source().settingsTable();
+        : "if you miss a feature, set 'libraries' in " + wheel.source().settingsLocation();
   }
 
   private String publishedWheelHint(BuiltWheel wheel) {
@@ -126,7 +126,7 @@ public final class IncompleteWheelCheck {
     String fallbackHint = publishedWheelHint(wheel);
     if (missingFiles.stream().anyMatch(WheelContents::isExtension)) {
       return "its build probably missed a library, a compiler or a switch; "
-          + system.packageNames().missingExtensionHint(wheel.source().settingsTable())
+          + system.packageNames().missingExtensionHint(wheel.source().settingsLocation())
           + ", or "
           + fallbackHint;
     }

@@ -104,7 +104,7 @@ public record BackendSdistBuilder(
   /// Verifiers need that lock, and few backends would include it.
   private Map<String, Path> extraFiles(SourcePackage source) {
     return new MerkleTreeStore(store)
-        .findFile(source.tree(), source.inProject(BuildLockFile.PROJECT_LOCK_NAME))
+        .findFile(source.tree(), source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(_ -> system.locksLibraries())
         .map(lock -> Map.of(BuildLockFile.PROJECT_LOCK_NAME, store.verifiedPath(lock)))
         .orElse(Map.of());

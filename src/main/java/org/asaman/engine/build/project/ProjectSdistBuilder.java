@@ -61,7 +61,7 @@ public record ProjectSdistBuilder(
             OperatingSystem.current());
     return new ProjectSnapshot(
         checkout,
-        sourceFetcher.get(
+        sourceFetcher.readFolder(
             checkout.files(),
             projectFolder,
             ProjectSdistSettings.read(projectFolder, checkout.subdirectory(), context.environment())));
@@ -97,7 +97,7 @@ public record ProjectSdistBuilder(
     listener.onEvent(new ProgressEvent.Waiting(source.subject()));
     return new ProjectSdist(
         buildResult,
-        new SdistRequest.File(
+        new SdistRequest.LocalFile(
             sdistBuilder.materialize(buildResult, context.store().createTempFolder("project")),
             plan.installer().config(),
             SourcePackage.Kind.PROJECT_SDIST),
@@ -124,7 +124,7 @@ public record ProjectSdistBuilder(
     ProjectPlan plan = pins.plan();
     return toolSelector.select(
         new PackagePlan(
-            new SdistRequest.File(plan.folder(), Config.NONE, source.kind()),
+            new SdistRequest.LocalFile(plan.folder(), Config.NONE, source.kind()),
             pins,
             plan.installer()),
         source);
@@ -150,7 +150,7 @@ public record ProjectSdistBuilder(
     }
     if (cutoff.reason() == ResolutionCutoff.Reason.TODAY
         && settings.isolation()
-        && !snapshot.source().requires().isEmpty()) {
+        && !snapshot.source().buildRequirements().isEmpty()) {
       listener.warn(
           snapshot.source().subject()
               + " uses today's build tools; to pin them, run asaman lock "

@@ -34,8 +34,8 @@ public final class ProjectSdistSettings {
                     TomlTableReader.read(pyproject, 1L << 20, "")
                         .tableOrEmpty("project")
                         .parseOptional("name", ProjectName::of))
-                .orElse(SourcePackage.FOLDER.name()),
-            SourcePackage.FOLDER.version());
+                .orElse(SourcePackage.PLACEHOLDER_RELEASE.name()),
+            SourcePackage.PLACEHOLDER_RELEASE.version());
     SortedMap<String, String> variables = new TreeMap<>(hostEnvironment);
     variables
         .keySet()

@@ -138,13 +138,13 @@ public record RecipeRebuilder(
   }
 
   public SourcePackage fetchSdist(SdistRequest request) {
-    return sourceFetcher.get(request);
+    return sourceFetcher.fetch(request);
   }
 
   /// Reads a folder as the source of a release. Temporary files go to `workDirectory`.
   public SourcePackage readFolder(Path projectFolder, Release release, PackageConfig config, Path workDirectory) {
     String archiveName = "repository.tar.gz";
-    return sourceFetcher.get(
+    return sourceFetcher.readArchive(
         new CommitArchive(plan.request().settings().epoch(), GeneratedDirectories::isGenerated)
             .pack(projectFolder, workDirectory, archiveName),
         release,
@@ -159,8 +159,8 @@ public record RecipeRebuilder(
     Digest key = Digest.ofUtf8("checkout 1\n" + commit.commit() + tags);
     Digest archive = store().findDigest(key).filter(store()::has).orElse(null);
     if (archive == null) {
-      CommitArchive.Packed<Boolean> packedCommit =
-          CommitArchive.ofCommit(
+      CommitArchive.PackedCommit<Boolean> packedCommit =
+          CommitArchive.packCommit(
               store(),
               BuildSettings.DEFAULT_EPOCH,
               CommitArchive.GitDirectory.INCLUDE,
@@ -171,7 +171,7 @@ public record RecipeRebuilder(
         store().putValue(key, archive);
       }
     }
-    return sourceFetcher.get(
+    return sourceFetcher.readArchive(
         SourcePackage.Kind.COMMIT,
         new SourcePackage.SdistFile(archiveName, archive, Optional.empty(), Optional.of(commit.time())),
         release,
@@ -180,7 +180,7 @@ public record RecipeRebuilder(
 
   public SourcePackage readCachedSdist(
       String filename, Digest sdist, Release release, PackageConfig config) {
-    return sourceFetcher.get(
+    return sourceFetcher.readArchive(
         SourcePackage.Kind.ARCHIVE,
         new SourcePackage.SdistFile(filename, sdist, Optional.empty(), Optional.empty()),
         release,

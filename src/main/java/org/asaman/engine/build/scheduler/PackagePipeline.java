@@ -204,7 +204,7 @@ public final class PackagePipeline {
       SdistRequest sdistRequest = plans.get(task).sdistRequest();
       Problem problem = toProblem(subject, e);
       listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
-      Problem reportedProblem = addLocation ? sdistRequest.located(problem) : problem;
+      Problem reportedProblem = addLocation ? sdistRequest.addContext(problem) : problem;
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
       steps.onFailure(task, new PackageOutcome.Failed(subject, sdistRequest.project(), reportedProblem, elapsed));
     }

@@ -219,8 +219,8 @@ public final class BuildToolSelector {
   /// mirror may lack the tools from that date.
   private List<ResolutionCutoff> defaultCutoffs(SourcePackage source, Optional<Instant> newestUploadTime) {
     Optional<Instant> uploadTime =
-        uploadTimes.get(source.sdist(), () -> new Lazy<>(() -> sourceFetcher.uploadTime(source))).get();
-    return Stream.of(uploadTime.or(source::lockedTime), uploadTime)
+        uploadTimes.get(source.sdist(), () -> new Lazy<>(() -> sourceFetcher.findUploadTime(source))).get();
+    return Stream.of(uploadTime.or(source::lockedUploadTime), uploadTime)
         .distinct()
         .flatMap(time -> ResolutionCutoff.candidates(time, newestUploadTime, system.python(), Instant.now()).stream())
         .toList();

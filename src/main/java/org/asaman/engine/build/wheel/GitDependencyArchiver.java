@@ -61,14 +61,14 @@ public record GitDependencyArchiver(
   /// @param cachePolicy controls whether a cached version number is reused, since a new tag may
   ///   have changed it
   SourcePackage fetch(
-      SdistRequest.Line request, RequirementTarget.Git target, PackagePlan plan, CachePolicy cachePolicy)
+      SdistRequest.FromRequirement request, RequirementTarget.Git target, PackagePlan plan, CachePolicy cachePolicy)
       throws InterruptedException {
     Optional<Version> version =
         target
             .version()
             .or(() ->
                 request
-                    .known()
+                    .lockedSdist()
                     .flatMap(file ->
                         Version.tryParse(
                             file.filename()
@@ -95,7 +95,7 @@ public record GitDependencyArchiver(
     }
     Digest archive = archivedCommit.archive();
     request
-        .known()
+        .lockedSdist()
         .ifPresent(file -> FileHasher.verify(file.filename(), store.verifiedPath(archive), file.hashes()));
     return readArchive(request, target, Kind.COMMIT, archivedCommit);
   }
@@ -111,7 +111,7 @@ public record GitDependencyArchiver(
   /// The version that the commit had before the newest tags were added is also accepted, provided
   /// that it selects the same settings.
   private void requireLockedVersion(
-      Version lockedVersion, SdistRequest.Line request, RequirementTarget.Git target, PackagePlan plan)
+      Version lockedVersion, SdistRequest.FromRequirement request, RequirementTarget.Git target, PackagePlan plan)
       throws InterruptedException {
     // Compare strings: 1.0 and 1.0.0 are equal versions, but produce different wheels.
     String expectedVersion = lockedVersion.toString();
@@ -151,8 +151,8 @@ public record GitDependencyArchiver(
   /// Returns the commit's archive from an offline bundle. Only a bundle is trusted to identify the
   /// archive by hash, because a lock alone could point to any file in the cache.
   private ArchivedCommit readFromBundle(
-      SdistRequest.Line request, RequirementTarget.Git target, Optional<Version> version, String location) {
-    DistributionFile file = request.known().orElseThrow();
+      SdistRequest.FromRequirement request, RequirementTarget.Git target, Optional<Version> version, String location) {
+    DistributionFile file = request.lockedSdist().orElseThrow();
     Optional<Digest> archive = file.digest().filter(store::has);
     if (archive.isEmpty() || version.isEmpty()) {
       throw AsamanException.notFound(target.toString(), location, "run asaman bundle again");
@@ -166,7 +166,7 @@ public record GitDependencyArchiver(
   ///
   /// @param hiddenTags the number of newest tags to omit from the checkout
   private Version determineVersion(
-      SdistRequest.Line request, RequirementTarget.Git target, PackagePlan plan, int hiddenTags)
+      SdistRequest.FromRequirement request, RequirementTarget.Git target, PackagePlan plan, int hiddenTags)
       throws InterruptedException {
     SourcePackage unversionedSource =
         readArchive(request, target, Kind.UNVERSIONED_COMMIT, archiveCommit(target, Optional.empty(), hiddenTags));
@@ -199,8 +199,8 @@ public record GitDependencyArchiver(
     try (CachedClone repository =
         new GitCache(store, environment, GitHostAllowlist.includingParentServer())
             .open(GitRemote.fromUser(target.source().repositoryUrl()))) {
-      CommitArchive.Packed<Instant> packedCommit =
-          CommitArchive.ofCommit(
+      CommitArchive.PackedCommit<Instant> packedCommit =
+          CommitArchive.packCommit(
               store,
               BuildSettings.DEFAULT_EPOCH,
               CommitArchive.GitDirectory.INCLUDE,
@@ -215,17 +215,17 @@ public record GitDependencyArchiver(
                 return checkout.commitTime();
               });
       return new ArchivedCommit(
-          version.orElse(SourcePackage.FOLDER.version()).toString(),
+          version.orElse(SourcePackage.PLACEHOLDER_RELEASE.version()).toString(),
           packedCommit.archive(),
           packedCommit.result());
     }
   }
 
   private SourcePackage readArchive(
-      SdistRequest.Line request, RequirementTarget.Git target, Kind kind, ArchivedCommit archivedCommit) {
+      SdistRequest.FromRequirement request, RequirementTarget.Git target, Kind kind, ArchivedCommit archivedCommit) {
     Release release = new Release(target.project(), Version.parse(archivedCommit.version()));
     String fileName = release.name() + "-" + release.version() + target.source().archiveSuffix();
-    return sourceFetcher.get(
+    return sourceFetcher.readArchive(
         kind,
         new SdistFile(fileName, archivedCommit.archive(), Optional.empty(), Optional.of(archivedCommit.time())),
         release,

@@ -37,11 +37,11 @@ public final class LockedBuildTools {
         || !buildSystem.backendPath().equals(entry.backendPath())) {
       throw staleLockError(pins, "its sdist has the build backend " + buildSystem.backend());
     }
-    if (!source.requires().equals(entry.requires())) {
+    if (!source.buildRequirements().equals(entry.requires())) {
       throw staleLockError(
           pins,
           "its sdist requires "
-              + (source.requires().isEmpty() ? "nothing" : BackendResponse.abbreviate(source.requires())));
+              + (source.buildRequirements().isEmpty() ? "nothing" : BackendResponse.abbreviate(source.buildRequirements())));
     }
     List<Requirement> directRequirements;
     try {
@@ -80,7 +80,7 @@ public final class LockedBuildTools {
     // Settings can add tools for the wheel, so the sdist build may require only a subset of the
     // locked requirements.
     if (!source.buildSystem().backend().equals(entry.backend())
-        || !entry.requires().containsAll(source.requires())
+        || !entry.requires().containsAll(source.buildRequirements())
         || (!source.isFolder() && !sdistAndWheelRequirements(source).equals(entry.requires()))) {
       throw AsamanException.staleLock(
           pinFile, "the project has another build backend or other build requirements");
@@ -95,7 +95,7 @@ public final class LockedBuildTools {
 
   /// Returns the union of the build requirements for a project's sdist and for its wheel.
   public static List<String> sdistAndWheelRequirements(SourcePackage sdist) {
-    return Stream.concat(sdist.buildSystem().requires().stream(), sdist.requires().stream())
+    return Stream.concat(sdist.buildSystem().requires().stream(), sdist.buildRequirements().stream())
         .distinct()
         .toList();
   }

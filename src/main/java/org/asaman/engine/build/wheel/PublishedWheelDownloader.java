@@ -87,7 +87,7 @@ public record PublishedWheelDownloader(
           file.uploadTime(),
           OptionalLong.of(digest.size()));
     } catch (AsamanException e) {
-      throw new AsamanException(plan.toSdistRequest().located(e.problem()), e);
+      throw new AsamanException(plan.toSdistRequest().addContext(e.problem()), e);
     }
   }
 

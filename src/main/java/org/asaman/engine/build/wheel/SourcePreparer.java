@@ -65,12 +65,12 @@ public record SourcePreparer(
   public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
 
     SourcePackage source =
-        plan.sdistRequest() instanceof SdistRequest.Line request
+        plan.sdistRequest() instanceof SdistRequest.FromRequirement request
                 && request.line().target() instanceof RequirementTarget.Git git
             ? gitArchiver.fetch(request, git, plan, cachePolicy)
-            : sourceFetcher.get(plan.sdistRequest());
+            : sourceFetcher.fetch(plan.sdistRequest());
     InstallerSettings settings = plan.installerSettings(source.name());
-    if (plan.sdistRequest() instanceof SdistRequest.ForBuild) {
+    if (plan.sdistRequest() instanceof SdistRequest.BuildTool) {
       checkBuildConstraints(source, settings);
     }
     return source.with(settings);
@@ -151,13 +151,13 @@ public record SourcePreparer(
   /// requirement already pins that file.
   private SourcePackage requireListedOnIndex(PinFile pinFile, SdistRequest request, SourcePackage source) {
     switch (request) {
-      case SdistRequest.Line lineRequest ->
-          lineRequest.known()
+      case SdistRequest.FromRequirement lineRequest ->
+          lineRequest.lockedSdist()
               .filter(_ -> !lineRequest.line().pinsSdist())
-              .ifPresent(file -> sdistIndexCheck.requireListed(source.pinnedAs(pinFile, file)));
-      case SdistRequest.ForBuild toolRequest ->
-          toolRequest.known().ifPresent(file -> toolIndexCheck.requireListed(source.pinnedAs(pinFile, file)));
-      case SdistRequest.File _ -> {}
+              .ifPresent(file -> sdistIndexCheck.requireListed(source.toPin(pinFile, file)));
+      case SdistRequest.BuildTool toolRequest ->
+          toolRequest.lockedSdist().ifPresent(file -> toolIndexCheck.requireListed(source.toPin(pinFile, file)));
+      case SdistRequest.LocalFile _ -> {}
     }
     return source;
   }

@@ -261,9 +261,9 @@ public final class SourceToolBuilder {
     }
     DistributionFile sdist = lockedRequirement.files().stream().findFirst().orElseThrow(lockedTool::staleLockError);
     SdistRequest request =
-        new SdistRequest.ForBuild(
+        new SdistRequest.BuildTool(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
-    toolIndexCheck.requireListed(sourceFetcher.get(request).pinnedAs(lockedTool.pinFile(), sdist));
+    toolIndexCheck.requireListed(sourceFetcher.fetch(request).toPin(lockedTool.pinFile(), sdist));
     // Without a lock entry, the tool's own build requirements would be resolved as of a date that
     // the untrusted lock controls.
     if (lockedTool.entry().isEmpty()
@@ -286,8 +286,8 @@ public final class SourceToolBuilder {
             .filter(file -> file.uploadTime().isPresent())
             .findFirst();
     datedSdist.ifPresent(file -> {
-      SourcePackage source = sourceFetcher.get(new SdistRequest.Line(line, Config.NONE, datedSdist));
-      sdistIndexCheck.requireListed(source.pinnedAs(lockedTool.pinFile(), file));
+      SourcePackage source = sourceFetcher.fetch(new SdistRequest.FromRequirement(line, Config.NONE, datedSdist));
+      sdistIndexCheck.requireListed(source.toPin(lockedTool.pinFile(), file));
     });
     return datedSdist.isPresent();
   }
@@ -320,9 +320,9 @@ public final class SourceToolBuilder {
             installer,
             line ->
                 sourceFetcher
-                    .uploadTime(
-                        sourceFetcher.get(
-                            new SdistRequest.Line(line, installer.config(), Optional.empty())))
+                    .findUploadTime(
+                        sourceFetcher.fetch(
+                            new SdistRequest.FromRequirement(line, installer.config(), Optional.empty())))
                     .isPresent());
   }
 
@@ -369,7 +369,7 @@ public final class SourceToolBuilder {
         requester,
         name,
         new PackagePlan(
-            new SdistRequest.Line(line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
+            new SdistRequest.FromRequirement(line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
             entry,
             installer));
   }
@@ -406,7 +406,7 @@ public final class SourceToolBuilder {
                 hashes.isEmpty()
                     && line.target() instanceof RequirementTarget.Named(Requirement applicationRequirement)
                     && applicationRequirement.specifier().pinnedVersion().filter(allowedVersions::contains).isPresent())
-            .map(line -> new SdistRequest.Line(line, config, Optional.empty()));
+            .map(line -> new SdistRequest.FromRequirement(line, config, Optional.empty()));
     Cooldown cooldown = constraints.settings().cooldown(requirement.name());
     return pinnedSdist.or(() ->
         options.cutoffs().all().stream()
@@ -420,7 +420,7 @@ public final class SourceToolBuilder {
                         .stream())
             .findFirst()
             .map(candidate ->
-                new SdistRequest.ForBuild(
+                new SdistRequest.BuildTool(
                     new Release(requirement.name(), candidate.version()),
                     hashes,
                     config,

@@ -120,7 +120,7 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
 
   private Optional<Instant> readNewestTimestamp(DistributionFile file, Digest content) {
     if (!file.isWheel()) {
-      return newestPlausibleTime(SdistListing.read(file.filename(), content, store).times());
+      return newestPlausibleTime(SdistListing.read(file.filename(), content, store).modificationTimes());
     }
     try (ZipArchive wheel = ZipArchive.open(store.verifiedPath(content), ArchiveLimits.DEFAULT)) {
       return newestPlausibleTime(

@@ -85,7 +85,7 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, A
   private static Set<Release> releases(MultiTargetLock lock) {
     return lock.locks().stream()
         .flatMap(target -> target.releases().stream())
-        .filter(release -> !release.equals(SourcePackage.FOLDER))
+        .filter(release -> !release.equals(SourcePackage.PLACEHOLDER_RELEASE))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 

@@ -246,7 +246,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   private LockedPackage readPackage(
       TomlTableReader table, Optional<PinnedToolchain> toolchain, List<Release> tools) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.PACKAGE);
-    Release release = isProjectLock ? SourcePackage.FOLDER : readRelease(table);
+    Release release = isProjectLock ? SourcePackage.PLACEHOLDER_RELEASE : readRelease(table);
     Optional<DistributionFile> sdist =
         isProjectLock ? Optional.empty() : Optional.of(readSdist(table.table("sdist")));
     if (sdist.filter(file -> file.digest().isEmpty()).isPresent()) {

@@ -138,7 +138,7 @@ public final class BuildLockWriter {
       writeMultiline("build-requirements", entry.buildRequirements(), TomlLiterals::string);
     }
     writeMultilineIfAny("crates", entry.crates().crates(), TomlLiterals::string);
-    writeMultilineIfAny("cargo-locks", entry.crates().madeLocks().entrySet(), BuildLockWriter::formatCargoLock);
+    writeMultilineIfAny("cargo-locks", entry.crates().generatedLocks().entrySet(), BuildLockWriter::formatCargoLock);
     writeMultilineIfAny("toolchain", entry.pins().packages(), TomlLiterals::string);
     writeArrayIfAny("switches", entry.pins().switches());
     writeMultilineIfAny("wraps", entry.pins().wraps(), TomlLiterals::string);

@@ -134,7 +134,7 @@ public final class BuildRecordComparison {
         "crate",
         recorded.crates(),
         entry.crates().crates().stream().map(Object::toString).toList());
-    compareMaps("file", hashContents(recorded.cargoLocks()), hashContents(entry.crates().madeLocks()));
+    compareMaps("file", hashContents(recorded.cargoLocks()), hashContents(entry.crates().generatedLocks()));
     compareLists(
         "setting",
         buildSystem.settings(),

@@ -197,7 +197,7 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
             ? installer.config()
             : installer.config().withAutoBuildTag(name().hasAutoBuildTag());
     return new PackagePlan(
-        new SdistRequest.Line(line, config, sdist),
+        new SdistRequest.FromRequirement(line, config, sdist),
         lockedPins.isPresent() ? lockedPins.get() : recordedPins,
         installer);
   }

@@ -83,7 +83,7 @@ final class CheckoutSnapshot {
   }
 
   void addSymlink(Path path, String target) {
-    entries.put(relativePath(path), new SourceTree.Entry.Link(target));
+    entries.put(relativePath(path), new SourceTree.Entry.Symlink(target));
   }
 
   /// Formats a symlink target with forward slashes, as git stores it.

@@ -156,14 +156,14 @@ public final class ProjectCheckout {
     Set<Path> trackedPaths = new HashSet<>();
     workTrees.forEach(
         workTree -> workTree.indexEntries().keySet().forEach(path -> trackedPaths.add(workTree.root().resolve(path))));
-    SourceTree projectFiles = files.below(subdirectory);
+    SourceTree projectFiles = files.subtree(subdirectory);
     Stream<String> copiedPaths =
         sdist.files().entrySet().stream()
             .filter(file ->
-                projectFiles.file(file.getKey()).stream()
+                projectFiles.findFile(file.getKey()).stream()
                     .allMatch(digest -> digest.hash().equals(file.getValue().sha256())))
             .map(Map.Entry::getKey);
-    return Stream.concat(copiedPaths, sdist.links().stream())
+    return Stream.concat(copiedPaths, sdist.symlinks().stream())
         .filter(path ->
             projectFiles.entries().containsKey(path)
                 && !trackedPaths.contains(root.resolve(subdirectory).resolve(path)))

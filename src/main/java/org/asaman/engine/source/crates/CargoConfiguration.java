@@ -6,15 +6,17 @@ import java.util.Set;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlLiterals;
 
-/// What Cargo is told for a build, in a file above the source: where crates are, and which flags
-/// rustc gets beside the source's own.
+/// Generates the Cargo `config.toml` that a build gets in a parent directory of its source. The
+/// file points Cargo to the vendored crates and adds rustc flags.
 ///
-/// The variable RUSTFLAGS would take the place of flags that a source states; a file adds to them.
+/// The `RUSTFLAGS` variable would override the package's own flags, whereas Cargo merges the flags
+/// of configuration files.
 ///
-/// @param own the configurations that the source has
-record CargoConfiguration(List<TomlTableReader> own) {
-  /// Their folder is beside the one that the file lies in.
-  private static final String CRATES =
+/// @param sourceConfigs the package's own `.cargo/config.toml` files
+record CargoConfiguration(List<TomlTableReader> sourceConfigs) {
+  /// Replaces Cargo's default registry with the `crates` directory, a sibling of the directory that
+  /// holds the generated file.
+  private static final String CRATES_IO_REPLACEMENT =
       """
       [source.crates-io]
       replace-with = "asaman"
@@ -24,34 +26,35 @@ record CargoConfiguration(List<TomlTableReader> own) {
 
       """;
 
-  /// Whether the source brings its crates along.
-  boolean vendors() {
-    return own.stream()
+  /// Returns true if the package ships its own crates, as shown by a `replace-with` setting for the
+  /// default registry.
+  boolean hasVendoredCrates() {
+    return sourceConfigs.stream()
         .flatMap(table -> table.optionalTable("source").stream())
         .flatMap(sources -> sources.optionalTable("crates-io").stream())
         .anyMatch(source -> source.has("replace-with"));
   }
 
-  /// Whether rustc is asked for code for the processor that it runs on.
-  boolean isForOwnProcessor() {
-    return own.stream()
+  /// Returns true if the package tells rustc to optimize for the build machine's CPU.
+  boolean targetsNativeCpu() {
+    return sourceConfigs.stream()
         .map(table -> table.toToml(Set.of("build", "target", "profile"), Set.of()))
         .anyMatch(text -> text.contains("target-cpu=native"));
   }
 
-  byte[] text(List<String> flags, String repositories) {
-    // Cargo heeds the flags of [build] only where no [target] has any.
+  byte[] render(List<String> rustFlags, String gitReplacements) {
+    // Cargo ignores the rustflags in [build] if a [target] table also sets rustflags.
     String text =
-        (vendors() ? "" : CRATES + repositories)
-            + (targetHasFlags() ? "[target.'cfg(all())']\n" : "[build]\n")
+        (hasVendoredCrates() ? "" : CRATES_IO_REPLACEMENT + gitReplacements)
+            + (hasTargetRustFlags() ? "[target.'cfg(all())']\n" : "[build]\n")
             + "rustflags = "
-            + TomlLiterals.array(flags)
+            + TomlLiterals.array(rustFlags)
             + "\n";
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private boolean targetHasFlags() {
-    return own.stream()
+  private boolean hasTargetRustFlags() {
+    return sourceConfigs.stream()
         .flatMap(table -> table.optionalTable("target").stream())
         .flatMap(
             targets -> targets.keys().stream().flatMap(key -> targets.optionalTable(key).stream()))

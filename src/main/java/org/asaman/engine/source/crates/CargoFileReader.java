@@ -4,37 +4,38 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Reads the manifests, locks and configurations of one source, and refuses too much of them:
-/// reading TOML takes far more memory and time than the size of the text suggests.
+/// Reads the Cargo manifests, lock files and configuration files of one package, and limits their
+/// individual and total size. Parsing TOML takes far more memory and time than the file size
+/// suggests.
 final class CargoFileReader {
-  private static final int MOST_OF_ONE = 1 << 20;
-  private static final int MOST_OF_ALL = 16 << 20;
+  private static final int MAX_FILE_BYTES = 1 << 20;
+  private static final int MAX_TOTAL_BYTES = 16 << 20;
 
   private final CacheStore store;
-  private final String shown;
-  private long sum;
+  private final String displayName;
+  private long totalBytes;
 
-  CargoFileReader(CacheStore store, String shown) {
+  CargoFileReader(CacheStore store, String displayName) {
     this.store = store;
-    this.shown = shown;
+    this.displayName = displayName;
   }
 
   String read(String path, Digest content) {
-    sum += content.size();
-    if (content.size() > MOST_OF_ONE) {
-      throw refuse(path, "is larger than " + (MOST_OF_ONE >> 20) + " MiB");
+    totalBytes += content.size();
+    if (content.size() > MAX_FILE_BYTES) {
+      throw tooLarge(path, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
     }
-    if (sum > MOST_OF_ALL) {
-      throw refuse(
+    if (totalBytes > MAX_TOTAL_BYTES) {
+      throw tooLarge(
           path,
           "is one too many: Cargo's files are larger than "
-              + (MOST_OF_ALL >> 20)
+              + (MAX_TOTAL_BYTES >> 20)
               + " MiB together");
     }
     return store.readText(content);
   }
 
-  private AsamanException refuse(String path, String what) {
-    return AsamanException.badArchive(shown, path, what + "; tell the maintainers of the package");
+  private AsamanException tooLarge(String path, String message) {
+    return AsamanException.badArchive(displayName, path, message + "; tell the maintainers of the package");
   }
 }

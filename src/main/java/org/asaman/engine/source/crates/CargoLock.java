@@ -5,47 +5,47 @@ import java.util.Optional;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the crates that a `Cargo.lock` takes from a registry or from git; those of the source
-/// itself are left out.
+/// Parses the registry and git dependencies in a `Cargo.lock`. Local crates, which have no `source`
+/// key, are skipped.
 final class CargoLock {
   private static final String HINT = "tell the maintainers of the package";
 
   private CargoLock() {}
 
-  static List<Crate> read(String shown, String text) {
-    TomlTableReader root = TomlTableReader.parse(shown, text, HINT);
+  static List<Crate> parseRegistryCrates(String displayName, String text) {
+    TomlTableReader root = TomlTableReader.parse(displayName, text, HINT);
     Optional<TomlTableReader> metadata = root.optionalTable("metadata");
     return root.tables("package").stream()
         .flatMap(entry ->
             entry
                 .optionalString("source")
                 .filter(source -> !source.startsWith("git+"))
-                .map(source -> crate(entry, source, metadata))
+                .map(source -> parseCrate(entry, source, metadata))
                 .stream())
         .distinct()
         .sorted()
         .toList();
   }
 
-  static List<GitCrate> fromGit(String shown, String text) {
+  static List<GitCrate> parseGitCrates(String displayName, String text) {
     return !text.contains("git+")
         ? List.of()
-        : TomlTableReader.parse(shown, text, HINT).tables("package").stream()
+        : TomlTableReader.parse(displayName, text, HINT).tables("package").stream()
             .filter(entry -> entry.optionalString("source").orElse("").startsWith("git+"))
-            .map(entry -> entry.parseRequired("source", source -> GitCrate.of(entry.string("name"), source)))
+            .map(entry -> entry.parseRequired("source", source -> GitCrate.parse(entry.string("name"), source)))
             .toList();
   }
 
-  private static Crate crate(TomlTableReader entry, String source, Optional<TomlTableReader> metadata) {
+  private static Crate parseCrate(TomlTableReader entry, String source, Optional<TomlTableReader> metadata) {
     String name = entry.string("name");
     String version = entry.string("version");
 
-    // Until 2020 checksums stood in a table of their own.
-    String key = "checksum " + name + " " + version + " (" + source + ")";
+    // Lock files from before 2020 have their checksums in a separate [metadata] table.
+    String legacyKey = "checksum " + name + " " + version + " (" + source + ")";
     String checksum =
         entry
             .optionalString("checksum")
-            .or(() -> metadata.flatMap(table -> table.optionalString(key)))
+            .or(() -> metadata.flatMap(table -> table.optionalString(legacyKey)))
             .orElseThrow(() ->
                 entry.error(
                     "name", "the crate " + name + " " + version + " has no checksum", HINT));

@@ -3,47 +3,49 @@ package org.asaman.engine.source.crates;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A crate of a registry, as a `Cargo.lock` pins it.
+/// A Rust crate from a registry, pinned by a `Cargo.lock`.
 ///
-/// @param sha256 of its `.crate` file, in lower-case hexadecimal digits
+/// @param sha256 the checksum of the `.crate` file, in lower-case hex
 public record Crate(String name, String version, String sha256) implements Comparable<Crate> {
-  /// The folder of a crate; its groups are the name and the version.
-  public static final String FOLDER =
+  /// Matches a crate's folder name, such as `itoa-1.0.11`. Group 1 is the name, and group 2 is the
+  /// version without build metadata.
+  public static final String FOLDER_REGEX =
       "([A-Za-z][\\w-]{0,63}?)-(\\d{1,9}\\.\\d{1,9}\\.\\d{1,9}(?:-[A-Za-z0-9.]{1,40})?)(?:\\+[A-Za-z0-9.-]{1,60})?";
 
-  static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-  private static final Pattern VERSION = Pattern.compile("[0-9][0-9A-Za-z.+-]{0,127}");
-  private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
-  private static final Pattern TEXT = Pattern.compile("(\\S+) (\\S+) sha256:(\\S+)");
+  static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+  private static final Pattern VERSION_PATTERN = Pattern.compile("[0-9][0-9A-Za-z.+-]{0,127}");
+  private static final Pattern SHA256_PATTERN = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern PIN_PATTERN = Pattern.compile("(\\S+) (\\S+) sha256:(\\S+)");
 
   public Crate {
-    require(NAME, name, "the name of a crate");
-    require(VERSION, version, "the version of a crate");
-    require(SHA256, sha256, "a SHA-256");
+    requireMatch(NAME_PATTERN, name, "the name of a crate");
+    requireMatch(VERSION_PATTERN, version, "the version of a crate");
+    requireMatch(SHA256_PATTERN, sha256, "a SHA-256");
   }
 
-  private static void require(Pattern pattern, String text, String what) {
+  private static void requireMatch(Pattern pattern, String text, String description) {
     if (!pattern.matcher(text).matches()) {
-      throw new IllegalArgumentException("'" + text + "' is not " + what);
+      throw new IllegalArgumentException("'" + text + "' is not " + description);
     }
   }
 
-  /// Reads what [#toString] writes.
+  /// Parses `NAME VERSION sha256:HASH`, the format of [#toString].
   public static Crate parse(String text) {
-    Matcher matcher = TEXT.matcher(text);
+    Matcher matcher = PIN_PATTERN.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException("'" + text + "' is not NAME VERSION sha256:HASH");
     }
     return new Crate(matcher.group(1), matcher.group(2), matcher.group(3));
   }
 
-  /// The folder that holds it among others; also the name of its one top folder.
-  public String folder() {
+  /// Returns the name of the crate's folder, both in the vendor directory and inside the `.crate`
+  /// archive.
+  public String folderName() {
     return name + "-" + version;
   }
 
   public String fileName() {
-    return folder() + ".crate";
+    return folderName() + ".crate";
   }
 
   @Override

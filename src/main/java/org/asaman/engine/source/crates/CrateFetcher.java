@@ -31,47 +31,50 @@ import org.asaman.formats.resource.Resource;
 import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Fetches crates with Cargo, in a sandbox that has the network; what comes out is untrusted.
+/// Downloads crates by running Cargo in a sandbox with network access. Callers must treat the
+/// output as untrusted.
 ///
-/// @param environment the caller's environment, of which Cargo gets the proxies, and which tells
-///   where Cargo is configured; both may hold passwords
+/// @param environment the user's environment variables, used to find the proxy settings and the
+///   Cargo configuration. Both may contain passwords.
 record CrateFetcher(
     CacheStore store,
     String python,
     PythonLibraryPath libraryPath,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,
-    Optional<InstalledToolchain> rust) {
-  private static final String WORK = "tmp/asaman-crates";
-  private static final String OUTPUT = "out";
-  private static final Duration LIMIT = Duration.ofMinutes(30);
-  private static final int LINES = 6;
-  private static final List<String> PROXIES =
+    Optional<InstalledToolchain> rustToolchain) {
+  private static final String WORK_DIRECTORY = "tmp/asaman-crates";
+  private static final String OUTPUT_DIRECTORY = "out";
+  private static final Duration TIMEOUT = Duration.ofMinutes(30);
+  private static final int LOG_TAIL_LINES = 6;
+  private static final List<String> PROXY_VARIABLES =
       List.of("http_proxy", "https_proxy", "all_proxy", "no_proxy");
-  private static final long CONFIGURATION_LIMIT = 1L << 20;
-  private static final Set<String> REGISTRIES =
+  private static final long MAX_CONFIG_BYTES = 1L << 20;
+  private static final Set<String> REGISTRY_TABLES =
       Set.of("source", "registry", "registries", "http", "net");
-  private static final Set<String> SECRETS =
+  private static final Set<String> SECRET_KEYS =
       Set.of("token", "secret-key", "credential-provider", "global-credential-providers");
-  private static final Pattern LOGIN = Pattern.compile("://[^\\s\"']*@");
+  private static final Pattern URL_CREDENTIALS_PATTERN = Pattern.compile("://[^\\s\"']*@");
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// Every file that Cargo brought, by its name, and every lock that it made, by its number.
+  /// Downloads the dependencies of `manifests`. The result contains each `.crate` file under its
+  /// file name, and each generated `Cargo.lock` as `N.lock`, where N is an index into
+  /// `manifestsToLock`.
   ///
-  /// @param withoutLock the manifests that a lock is made for first
-  /// @param wanted the versions that those locks should have
-  ActionResult run(
+  /// @param manifestsToLock the manifests that need a `Cargo.lock` generated first
+  /// @param constraints the preferred versions for the generated lock files
+  ActionResult fetch(
       LocalExecutor executor,
       String subject,
-      Digest source,
+      Digest sourceTree,
       List<String> manifests,
-      List<String> withoutLock,
-      CrateVersionConstraints wanted)
+      List<String> manifestsToLock,
+      CrateVersionConstraints constraints)
       throws InterruptedException {
-    MerkleTreeBuilder root = new MerkleTreeBuilder();
-    root.addDirectory(WORK + "/input", new SanitizedCargoWorkspace(store).of(subject, source));
+    MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
+    inputRoot.addDirectory(WORK_DIRECTORY + "/input", new SanitizedCargoWorkspace(store).create(subject, sourceTree));
     String script = Resource.text("engine/crates/fetch.py");
-    root.addFile(WORK + "/fetch.py", store.putText(script));
+    inputRoot.addFile(WORK_DIRECTORY + "/fetch.py", store.putText(script));
     byte[] request =
         JSON.writeValueAsBytes(
             new TreeMap<>(
@@ -79,98 +82,100 @@ record CrateFetcher(
                     "manifests",
                     manifests,
                     "without_lock",
-                    withoutLock,
+                    manifestsToLock,
                     "date",
-                    wanted.asOf().map(Instant::toString).orElse(""),
+                    constraints.asOf().map(Instant::toString).orElse(""),
                     "wanted",
-                    wanted.versions().stream()
-                        .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
+                    constraints.versions().stream()
+                        .map(crate -> crate.replaceFirst(Crate.FOLDER_REGEX, "$1 $2"))
                         .toList())));
-    root.addFile(WORK + "/request.json", store.put(request));
-    SortedMap<String, String> variables = libraryPath.addTo(variables());
-    rust.ifPresent(tools -> {
-      tools.addTo(root, WORK);
-      executor.registerInput(tools); // all actions share one copy on disk
-      variables.put("PATH", InstalledToolchain.pathEntry(WORK) + ":" + variables.get("PATH"));
+    inputRoot.addFile(WORK_DIRECTORY + "/request.json", store.put(request));
+    SortedMap<String, String> variables = libraryPath.addTo(baseVariables());
+    rustToolchain.ifPresent(toolchain -> {
+      toolchain.addTo(inputRoot, WORK_DIRECTORY);
+      executor.registerInput(toolchain); // Let all actions share one copy of the toolchain on disk.
+      variables.put("PATH", InstalledToolchain.pathEntry(WORK_DIRECTORY) + ":" + variables.get("PATH"));
     });
     certificates
         .get()
         .filter(Files::isRegularFile)
         .ifPresent(file -> {
-          root.addFile(WORK + "/certificates.pem", store.putFile(real(file)));
-          variables.put("CARGO_HTTP_CAINFO", "/" + WORK + "/certificates.pem");
+          inputRoot.addFile(WORK_DIRECTORY + "/certificates.pem", store.putFile(realPath(file)));
+          variables.put("CARGO_HTTP_CAINFO", "/" + WORK_DIRECTORY + "/certificates.pem");
         });
-    ActionCommand command = new ActionCommand(List.of(python, "fetch.py"), variables, WORK, List.of(OUTPUT));
+    ActionCommand command = new ActionCommand(List.of(python, "fetch.py"), variables, WORK_DIRECTORY, List.of(OUTPUT_DIRECTORY));
     ActionResult result =
         executor.execute(
             new Action(
                 store.put(command.toBytes()),
-                root.store(store),
+                inputRoot.store(store),
                 "",
                 ExecutionProperties.DEFAULT.with(ExecutionProperties.NETWORK, "host"),
-                LIMIT),
+                TIMEOUT),
             JSON.writeValueAsString(
-                Map.of("environment", proxies(), "configuration", registries().orElse(""))));
+                Map.of("environment", proxyVariables(), "configuration", readRegistryConfig().orElse(""))));
     if (result.exitCode() != 0) {
-      throw failed(subject, store.readText(result.log()));
+      throw fetchError(subject, store.readText(result.log()));
     }
     return result;
   }
 
-  private static Path real(Path file) {
+  private static Path realPath(Path file) {
     return ExceptionTranslator.read(file, () -> file.toRealPath());
   }
 
-  /// What tells the registries from others; no password goes into a key.
-  String identity() {
-    return registries().map(text -> LOGIN.matcher(text).replaceAll("://"))
-        + rust.map(tools -> " " + tools.directory()).orElse("");
+  /// Returns a cache key for the registry configuration and the Rust toolchain. Credentials are
+  /// stripped from URLs, so the key contains no passwords.
+  String cacheKey() {
+    return readRegistryConfig().map(text -> URL_CREDENTIALS_PATTERN.matcher(text).replaceAll("://"))
+        + rustToolchain.map(toolchain -> " " + toolchain.directory()).orElse("");
   }
 
-  /// What the caller's own configuration of Cargo says of registries and of the way to them.
-  private Optional<String> registries() {
-    String home = environment.getOrDefault("CARGO_HOME", "");
-    String user = environment.getOrDefault("HOME", "");
-    Path folder = home.isEmpty() ? Path.of(user, ".cargo") : Path.of(home);
+  /// Returns the registry and network settings of the user's Cargo configuration as TOML, without
+  /// tokens and credential providers.
+  private Optional<String> readRegistryConfig() {
+    String cargoHome = environment.getOrDefault("CARGO_HOME", "");
+    String userHome = environment.getOrDefault("HOME", "");
+    Path folder = cargoHome.isEmpty() ? Path.of(userHome, ".cargo") : Path.of(cargoHome);
     return Stream.of("config", "config.toml")
         .map(folder::resolve)
         .filter(file -> file.isAbsolute() && Files.isReadable(file))
         .findFirst()
         .map(file ->
-            TomlTableReader.read(file, CONFIGURATION_LIMIT, "correct it").toToml(REGISTRIES, SECRETS));
+            TomlTableReader.read(file, MAX_CONFIG_BYTES, "correct it").toToml(REGISTRY_TABLES, SECRET_KEYS));
   }
 
-  /// A file that the fetch left.
-  static Optional<Digest> file(ActionResult result, String name) {
-    return result.findOutput(OUTPUT + "/" + name).map(ActionResult.OutputFile::digest);
+  /// Returns the digest of the named output file of [#fetch], if it exists.
+  static Optional<Digest> findOutput(ActionResult result, String name) {
+    return result.findOutput(OUTPUT_DIRECTORY + "/" + name).map(ActionResult.OutputFile::digest);
   }
 
-  private SortedMap<String, String> variables() {
+  private SortedMap<String, String> baseVariables() {
     return new TreeMap<>(
         Map.of(
             "PATH", "/usr/local/bin:/usr/bin:/bin",
-            "HOME", "/" + WORK,
-            "CARGO_HOME", "/" + WORK + "/cargo",
+            "HOME", "/" + WORK_DIRECTORY,
+            "CARGO_HOME", "/" + WORK_DIRECTORY + "/cargo",
             "CARGO_TERM_PROGRESS_WHEN", "never",
             "CARGO_TERM_COLOR", "never",
             "PYTHONDONTWRITEBYTECODE", "1",
             "LC_ALL", "C.UTF-8"));
   }
 
-  private SortedMap<String, String> proxies() {
+  private SortedMap<String, String> proxyVariables() {
     SortedMap<String, String> proxies = new TreeMap<>(environment);
-    proxies.keySet().removeIf(name -> !PROXIES.contains(name.toLowerCase(Locale.ROOT)));
+    proxies.keySet().removeIf(name -> !PROXY_VARIABLES.contains(name.toLowerCase(Locale.ROOT)));
     return proxies;
   }
 
-  private static AsamanException failed(String subject, String log) {
-    List<String> lines = log.lines().map(String::stripTrailing).filter(l -> !l.isEmpty()).toList();
-    List<String> last = lines.subList(Math.max(0, lines.size() - LINES), lines.size());
+  private static AsamanException fetchError(String subject, String log) {
+    List<String> lines = log.lines().map(String::stripTrailing).filter(line -> !line.isEmpty()).toList();
+    List<String> logTail = lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size());
     return new AsamanException(
-        new Problem.BuildFailed(subject, "could not fetch its crates", last, "", hint(log)));
+        new Problem.BuildFailed(subject, "could not fetch its crates", logTail, "", hintFor(log)));
   }
 
-  private static String hint(String log) {
+  private static String hintFor(String log) {
     if (log.contains("asaman: cargo is not installed")) {
       return "install Rust so that cargo and rustc are on PATH";
     }

@@ -31,15 +31,16 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Brings the crates that a source locks into the store, each checked against its checksum, so that
-/// the build needs no network.
+/// Vendors a package's locked Rust crates into the cache and verifies their checksums, so that the
+/// build needs no network.
 ///
-/// Cargo fetches them, in a step of its own; what is known from before, or was taken from a bundle,
-/// is not fetched again.
+/// Cargo downloads the crates in a separate step. That step is skipped if all crates are already
+/// cached or were imported from an offline bundle.
 ///
-/// @param executor runs Cargo, if something has to be fetched
-/// @param salt tells the system that Cargo runs in from others
-/// @param offline where everything is taken from, if no network is used
+/// @param executor runs Cargo, and is only requested if a download is needed
+/// @param salt identifies the system that Cargo runs on, for cache keys
+/// @param offlineLocation present in offline mode, where it tells error messages where the files
+///   were expected
 public record CrateVendorer(
     CacheStore store,
     Supplier<LocalExecutor> executor,
@@ -48,231 +49,239 @@ public record CrateVendorer(
     String salt,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,
-    Optional<String> offline,
-    Supplier<Optional<InstalledToolchain>> rust) {
+    Optional<String> offlineLocation,
+    Supplier<Optional<InstalledToolchain>> rustToolchain) {
 
-  /// What Cargo is asked for.
+  /// A request to vendor the crates of one package.
   ///
-  /// @param madeLocks by path, what stands for each `Cargo.lock` that the source lacks; they are
-  ///   made where they are empty
-  public record Order(
+  /// @param subject the package's name and version, for error messages
+  /// @param displayName the sdist's file name, for error messages
+  /// @param generatedLocks previously generated `Cargo.lock` files by path, for a package that
+  ///   ships none. If the map is empty, such a package gets new ones.
+  public record Request(
       String subject,
-      String shown,
-      Digest source,
-      CargoFilePaths files,
-      SortedMap<String, Digest> madeLocks,
-      CrateVersionConstraints wanted,
-      List<String> flags) {}
+      String displayName,
+      Digest sourceTree,
+      CargoFilePaths cargoFiles,
+      SortedMap<String, Digest> generatedLocks,
+      CrateVersionConstraints constraints,
+      List<String> rustFlags) {}
 
-  /// The crates of a source, and how Cargo is told of them.
-  public VendoredCrates vendor(Order order) throws InterruptedException {
-    checkMadeLocks(order);
-    CargoFileReader texts = new CargoFileReader(store, order.shown());
-    CargoConfiguration configuration = new CargoConfiguration(configurations(order, texts));
-    SortedMap<String, Digest> madeLocks = new TreeMap<>();
+  /// Returns the package's vendored crates, with the Cargo configuration that points to them.
+  public VendoredCrates vendor(Request request) throws InterruptedException {
+    validateGeneratedLocks(request);
+    CargoFileReader fileReader = new CargoFileReader(store, request.displayName());
+    CargoConfiguration configuration = new CargoConfiguration(readConfigurations(request, fileReader));
+    SortedMap<String, Digest> generatedLocks = new TreeMap<>();
     TreeSet<Crate> crates = new TreeSet<>();
-    List<GitCrate> fromGit = new ArrayList<>();
-    if (!configuration.vendors()) {
+    List<GitCrate> gitCrates = new ArrayList<>();
+    if (!configuration.hasVendoredCrates()) {
       SortedMap<String, Digest> locks = new TreeMap<>();
-      order.files().locks().forEach(path -> locks.put(path, file(order, path)));
+      request.cargoFiles().locks().forEach(path -> locks.put(path, sourceFileDigest(request, path)));
       if (locks.isEmpty()) {
-        madeLocks.putAll(order.madeLocks().isEmpty() ? makeLocks(order) : order.madeLocks());
-        locks.putAll(madeLocks);
+        generatedLocks.putAll(request.generatedLocks().isEmpty() ? generateLocks(request) : request.generatedLocks());
+        locks.putAll(generatedLocks);
       }
       locks.forEach((path, content) -> {
-        String text = texts.read(path, content);
-        crates.addAll(CargoLock.read(order.shown() + ": " + path, text));
-        fromGit.addAll(CargoLock.fromGit(order.shown() + ": " + path, text));
+        String text = fileReader.read(path, content);
+        crates.addAll(CargoLock.parseRegistryCrates(request.displayName() + ": " + path, text));
+        gitCrates.addAll(CargoLock.parseGitCrates(request.displayName() + ": " + path, text));
       });
-      fetch(order, crates, locks.keySet(), madeLocks);
+      fetchIfMissing(request, crates, locks.keySet(), generatedLocks);
     }
-    MerkleTreeBuilder tree = new MerkleTreeBuilder();
-    Set<String> folders = new HashSet<>();
+    MerkleTreeBuilder vendorTree = new MerkleTreeBuilder();
+    Set<String> folderNames = new HashSet<>();
     for (Crate crate : crates) {
-      if (!folders.add(crate.folder())) {
-        throw missing(order, "its locks pin two different crates " + crate.folder());
+      if (!folderNames.add(crate.folderName())) {
+        throw vendoringError(request, "its locks pin two different crates " + crate.folderName());
       }
-      Digest file =
-          file(order, crate)
+      Digest archive =
+          findCachedCrate(request, crate)
               .orElseThrow(() ->
-                  missing(
-                      order,
+                  vendoringError(
+                      request,
                       "no registry has %s %s with the checksum of its Cargo.lock"
                           .formatted(crate.name(), crate.version())));
-      tree.addDirectory(crate.folder(), unpacked(crate, file));
+      vendorTree.addDirectory(crate.folderName(), unpack(crate, archive));
     }
-    String repositories =
-        new GitCrateVendorer(store, environment, offline).addTo(tree, fromGit, order.shown());
+    String gitReplacements =
+        new GitCrateVendorer(store, environment, offlineLocation).addTo(vendorTree, gitCrates, request.displayName());
     return new VendoredCrates(
         List.copyOf(crates),
-        !fromGit.isEmpty(),
-        tree.store(store),
-        store.put(configuration.text(order.flags(), repositories)),
-        configuration.isForOwnProcessor(),
-        madeLocks);
+        !gitCrates.isEmpty(),
+        vendorTree.store(store),
+        store.put(configuration.render(request.rustFlags(), gitReplacements)),
+        configuration.targetsNativeCpu(),
+        generatedLocks);
   }
 
-  /// A lock may be made where the source has none, and nothing else may be put in its place.
-  private static void checkMadeLocks(Order order) {
-    Set<String> lacking =
-        order.files().manifests().stream().map(CrateVendorer::lockOf).collect(Collectors.toSet());
-    boolean fits =
-        order.files().locks().isEmpty() && lacking.containsAll(order.madeLocks().keySet());
-    if (!order.madeLocks().isEmpty() && !fits) {
+  /// Throws unless every generated lock is the `Cargo.lock` of a manifest in a package that ships
+  /// no lock. This keeps a build lock from replacing other source files.
+  private static void validateGeneratedLocks(Request request) {
+    Set<String> allowedPaths =
+        request.cargoFiles().manifests().stream().map(CrateVendorer::lockPathFor).collect(Collectors.toSet());
+    boolean valid =
+        request.cargoFiles().locks().isEmpty() && allowedPaths.containsAll(request.generatedLocks().keySet());
+    if (!request.generatedLocks().isEmpty() && !valid) {
       throw AsamanException.badFile(
-          order.shown(),
+          request.displayName(),
           "has a Cargo.lock of its own, and the lock file adds another",
           "run asaman lock again");
     }
   }
 
-  private static String lockOf(String manifest) {
+  private static String lockPathFor(String manifest) {
     return manifest.replaceAll("Cargo\\.toml$", "Cargo.lock");
   }
 
-  private List<TomlTableReader> configurations(Order order, CargoFileReader texts) {
-    return order.files().configurations().stream()
+  private List<TomlTableReader> readConfigurations(Request request, CargoFileReader fileReader) {
+    return request.cargoFiles().configurations().stream()
         .map(path ->
             TomlTableReader.parse(
-                order.shown() + ": " + path,
-                texts.read(path, file(order, path)),
+                request.displayName() + ": " + path,
+                fileReader.read(path, sourceFileDigest(request, path)),
                 "tell the maintainers of the package"))
         .toList();
   }
 
-  private Digest file(Order order, String path) {
-    return new MerkleTreeStore(store).findFile(order.source(), path).orElseThrow();
+  private Digest sourceFileDigest(Request request, String path) {
+    return new MerkleTreeStore(store).findFile(request.sourceTree(), path).orElseThrow();
   }
 
-  /// A `Cargo.lock` from asaman's lock or a record could name any file of the cache. So its crates
-  /// count only if Cargo fetched them under their names.
-  private Optional<Digest> file(Order order, Crate crate) {
+  /// Returns the cached `.crate` file with the crate's checksum.
+  ///
+  /// A `Cargo.lock` from a build lock or build record could name the hash of any file in the cache.
+  /// Except in offline mode, its crates are therefore accepted only if Cargo has downloaded that
+  /// file under the crate's name.
+  private Optional<Digest> findCachedCrate(Request request, Crate crate) {
     return store
         .findBySha256(crate.sha256())
         .filter(_ ->
-            order.madeLocks().isEmpty()
-                || offline.isPresent()
-                || store.findValue(fetchedKey(crate.fileName(), crate.sha256())).isPresent());
+            request.generatedLocks().isEmpty()
+                || offlineLocation.isPresent()
+                || store.findValue(downloadKey(crate.fileName(), crate.sha256())).isPresent());
   }
 
-  private static Digest fetchedKey(String fileName, String sha256) {
+  private static Digest downloadKey(String fileName, String sha256) {
     return Digest.ofLines("fetched crate 1", fileName, sha256);
   }
 
-  /// Locks for the manifests of a source that has none; they are remembered, so that every build
-  /// with this store has the same ones.
-  private SortedMap<String, Digest> makeLocks(Order order) throws InterruptedException {
+  /// Generates a `Cargo.lock` for each manifest of a package that ships none. The results are
+  /// cached, so that all builds with this cache use the same versions.
+  private SortedMap<String, Digest> generateLocks(Request request) throws InterruptedException {
     SortedMap<String, Digest> locks = new TreeMap<>();
-    Optional<ActionResult> made = Optional.empty();
-    List<String> manifests = order.files().manifests();
+    Optional<ActionResult> cargoResult = Optional.empty();
+    List<String> manifests = request.cargoFiles().manifests();
     for (int i = 0; i < manifests.size(); i++) {
-      String path = lockOf(manifests.get(i));
+      String path = lockPathFor(manifests.get(i));
       Digest key =
           Digest.ofLines(
               "cargo lock 2",
-              order.source().toString(),
+              request.sourceTree().toString(),
               path,
-              cargo().identity(),
-              salt + order.wanted().key());
+              newFetcher().cacheKey(),
+              salt + request.constraints().cacheKey());
       Optional<Digest> lock = store.findDigest(key).filter(store::has);
       if (lock.isEmpty()) {
-        if (made.isEmpty()) {
-          made = Optional.of(fetched(order, order.source(), manifests, manifests));
+        if (cargoResult.isEmpty()) {
+          cargoResult = Optional.of(runCargo(request, request.sourceTree(), manifests, manifests));
         }
-        lock = CrateFetcher.file(made.get(), i + ".lock");
-        store.putValue(key, lock.orElseThrow(() -> missing(order, "Cargo made no " + path)));
+        lock = CrateFetcher.findOutput(cargoResult.get(), i + ".lock");
+        store.putValue(key, lock.orElseThrow(() -> vendoringError(request, "Cargo made no " + path)));
       }
       locks.put(path, lock.get());
     }
     return locks;
   }
 
-  /// Fetches what is not known yet of the crates.
-  private void fetch(
-      Order order,
+  /// Runs Cargo to download the crates, unless all of them are already cached.
+  private void fetchIfMissing(
+      Request request,
       Collection<Crate> crates,
-      Collection<String> locks,
-      SortedMap<String, Digest> madeLocks)
+      Collection<String> lockPaths,
+      SortedMap<String, Digest> generatedLocks)
       throws InterruptedException {
-    if (!crates.stream().allMatch(crate -> file(order, crate).isPresent())) {
-      fetch(order, locks, madeLocks);
+    if (!crates.stream().allMatch(crate -> findCachedCrate(request, crate).isPresent())) {
+      fetch(request, lockPaths, generatedLocks);
     }
   }
 
-  /// Has Cargo fetch the crates that only asaman's lock pins, whatever the cache has. That fails if
-  /// the registry has deleted one.
-  public void fetchAgain(Order order) throws InterruptedException {
-    if (!order.madeLocks().isEmpty()) {
-      checkMadeLocks(order);
-      fetch(order, order.madeLocks().keySet(), order.madeLocks());
+  /// Downloads the crates that only the build lock pins, even if they are cached. Fails if one of
+  /// them was deleted from the registry.
+  public void refetch(Request request) throws InterruptedException {
+    if (!request.generatedLocks().isEmpty()) {
+      validateGeneratedLocks(request);
+      fetch(request, request.generatedLocks().keySet(), request.generatedLocks());
     }
   }
 
-  private void fetch(Order order, Collection<String> locks, SortedMap<String, Digest> madeLocks)
+  private void fetch(Request request, Collection<String> lockPaths, SortedMap<String, Digest> generatedLocks)
       throws InterruptedException {
-    Digest source = order.source();
-    for (var lock : madeLocks.entrySet()) {
-      source = new MerkleTreeStore(store).withFile(source, lock.getKey(), lock.getValue());
+    Digest sourceTree = request.sourceTree();
+    for (var lock : generatedLocks.entrySet()) {
+      sourceTree = new MerkleTreeStore(store).withFile(sourceTree, lock.getKey(), lock.getValue());
     }
     List<String> manifests =
-        locks.stream().map(p -> p.replaceAll("Cargo\\.lock$", "Cargo.toml")).toList();
-    ActionResult _ = fetched(order, source, manifests, List.of());
+        lockPaths.stream().map(lockPath -> lockPath.replaceAll("Cargo\\.lock$", "Cargo.toml")).toList();
+    ActionResult _ = runCargo(request, sourceTree, manifests, List.of());
   }
 
-  /// Runs Cargo; every crate that it brought is known afterwards by the hash that it really has.
-  private ActionResult fetched(
-      Order order, Digest source, List<String> manifests, List<String> withoutLock)
+  /// Runs Cargo, and indexes each downloaded crate in the cache by the hash of its actual content.
+  private ActionResult runCargo(
+      Request request, Digest sourceTree, List<String> manifests, List<String> manifestsToLock)
       throws InterruptedException {
-    if (offline.isPresent()) {
-      throw missing(order, "its crates are not all " + offline.get());
+    if (offlineLocation.isPresent()) {
+      throw vendoringError(request, "its crates are not all " + offlineLocation.get());
     }
     ActionResult result =
-        cargo()
-            .run(executor.get(), order.subject(), source, manifests, withoutLock, order.wanted());
+        newFetcher()
+            .fetch(executor.get(), request.subject(), sourceTree, manifests, manifestsToLock, request.constraints());
     result.outputs().stream()
-        .filter(file -> file.path().endsWith(".crate"))
-        .forEach(file -> {
-          store.indexBySha256(file.digest());
+        .filter(output -> output.path().endsWith(".crate"))
+        .forEach(output -> {
+          store.indexBySha256(output.digest());
           store.putValue(
-              fetchedKey(file.path().replaceFirst(".*/", ""), file.digest().hash()), file.digest());
+              downloadKey(output.path().replaceFirst(".*/", ""), output.digest().hash()), output.digest());
         });
     return result;
   }
 
-  private CrateFetcher cargo() {
-    return new CrateFetcher(store, python, libraryPath, environment, certificates, rust.get());
+  private CrateFetcher newFetcher() {
+    return new CrateFetcher(store, python, libraryPath, environment, certificates, rustToolchain.get());
   }
 
-  private AsamanException missing(Order order, String what) {
+  private AsamanException vendoringError(Request request, String message) {
     return new AsamanException(
         new Problem.BuildFailed(
-            order.subject(),
-            what,
+            request.subject(),
+            message,
             List.of(),
             "",
-            offline.isPresent() ? "run asaman bundle again" : "tell its maintainers"));
+            offlineLocation.isPresent() ? "run asaman bundle again" : "tell its maintainers"));
   }
 
-  /// The folder of one crate, with the file that Cargo checks it by.
-  private Digest unpacked(Crate crate, Digest file) {
+  /// Unpacks a crate into the cache and returns the directory's digest. Adds the
+  /// `.cargo-checksum.json` that Cargo requires of vendored crates.
+  private Digest unpack(Crate crate, Digest archive) {
     Digest key = Digest.ofUtf8("crate 1\n" + crate);
-    Optional<Digest> remembered =
+    Optional<Digest> cachedFolder =
         store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
-    if (remembered.isPresent()) {
-      return remembered.get();
+    if (cachedFolder.isPresent()) {
+      return cachedFolder.get();
     }
     SortedMap<String, SourceTree.Entry> entries =
-        new TreeMap<>(SdistReader.readCrate(crate.fileName(), file, store).entries());
+        new TreeMap<>(SdistReader.readCrate(crate.fileName(), archive, store).entries());
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
-      // Here one file stands for all whose names differ in case alone.
-      Set<String> seen = new HashSet<>();
-      entries.keySet().removeIf(path -> !seen.add(FileNameNormalizer.fold(path)));
+      // The file system may be case-insensitive, so keep only the first of any paths that differ
+      // only in case.
+      Set<String> foldedPaths = new HashSet<>();
+      entries.keySet().removeIf(path -> !foldedPaths.add(FileNameNormalizer.fold(path)));
     }
-    String checksum = "{\"files\":{},\"package\":\"" + crate.sha256() + "\"}";
-    Digest content = store.putText(checksum);
+    String checksumJson = "{\"files\":{},\"package\":\"" + crate.sha256() + "\"}";
+    Digest content = store.putText(checksumJson);
     entries.keySet().removeIf(path -> path.startsWith(".cargo-checksum.json/"));
     entries.put(".cargo-checksum.json", new SourceTree.Entry.File(content));
-    Digest folder = SourceFetcher.store(new SourceTree(entries), store);
+    Digest folder = SourceFetcher.storeTree(new SourceTree(entries), store);
     store.putValue(key, folder);
     return folder;
   }

@@ -4,15 +4,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// What a `Cargo.lock` should have that asaman makes for a source.
+/// The crate versions to prefer when asaman generates a `Cargo.lock`. The component names are
+/// serialized and must not change.
 ///
-/// @param versions each as `NAME-VERSION`
-/// @param asOf other crates get their versions of this moment, if the registry dates them
+/// @param versions exact versions, each as `NAME-VERSION`
+/// @param asOf the cutoff date for all other crates, applied if the registry provides publication
+///   times
 public record CrateVersionConstraints(List<String> versions, Optional<Instant> asOf) {
   public static final CrateVersionConstraints NEWEST = new CrateVersionConstraints(List.of(), Optional.empty());
 
-  /// Empty for the newest.
-  String key() {
-    return String.join(" ", versions) + asOf.map(moment -> " " + moment).orElse("");
+  /// Returns these constraints as part of a cache key. The result is empty for [#NEWEST].
+  String cacheKey() {
+    return String.join(" ", versions) + asOf.map(cutoff -> " " + cutoff).orElse("");
   }
 }

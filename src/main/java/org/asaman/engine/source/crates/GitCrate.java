@@ -9,23 +9,24 @@ import java.util.regex.Pattern;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 
-/// A crate that a `Cargo.lock` pins to a commit.
+/// A Rust crate that a `Cargo.lock` pins to a git commit.
 ///
-/// @param url as the manifest spells it
-/// @param reference such as `branch=main`; empty for the default branch
+/// @param url the repository URL exactly as written in the manifest
+/// @param reference a selector such as `branch=main`, or empty for the default branch
 record GitCrate(String name, String url, String reference, String commit, GitRemote remote) {
-  private static final Pattern SOURCE =
+  private static final Pattern SOURCE_PATTERN =
       Pattern.compile("git\\+([^?#]+)(?:\\?((?:branch|tag|rev)=[^#&]+))?#([0-9a-f]{40})");
 
-  /// A package may name any address, so only known code hosts are asked, and without a login.
-  static GitCrate of(String name, String source) {
-    Matcher parts = SOURCE.matcher(source);
-    if (!parts.matches() || !Crate.NAME.matcher(name).matches()) {
+  /// Parses a `git+URL#COMMIT` source from a `Cargo.lock`. An untrusted package can name any URL,
+  /// so only known code hosts are allowed, and they are contacted without credentials.
+  static GitCrate parse(String name, String source) {
+    Matcher matcher = SOURCE_PATTERN.matcher(source);
+    if (!matcher.matches() || !Crate.NAME_PATTERN.matcher(name).matches()) {
       throw new IllegalArgumentException("the crate " + name + " is not pinned to a whole commit");
     }
-    String address =
+    String repositoryUrl =
         new GitHostAllowlist(List.of())
-            .toRepositoryUrl(parts.group(1))
+            .toRepositoryUrl(matcher.group(1))
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     "the crate "
@@ -33,9 +34,9 @@ record GitCrate(String name, String url, String reference, String commit, GitRem
                         + " comes from a git repository that is not on a known code host"));
     return new GitCrate(
         name,
-        parts.group(1),
-        URLDecoder.decode(Objects.requireNonNullElse(parts.group(2), ""), StandardCharsets.UTF_8),
-        parts.group(3),
-        GitRemote.fromPackage(address));
+        matcher.group(1),
+        URLDecoder.decode(Objects.requireNonNullElse(matcher.group(2), ""), StandardCharsets.UTF_8),
+        matcher.group(3),
+        GitRemote.fromPackage(repositoryUrl));
   }
 }

@@ -26,35 +26,38 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlLiterals;
 
-/// Lays out crates from git for a Cargo without a network.
+/// Vendors crates from git repositories, so that Cargo can build them offline.
 ///
-/// Each commit lies whole in a hidden folder beside the other crates, since a crate inherits from
-/// its workspace. Its subfolder `.asaman` has a link to each crate, and replaces the repository.
+/// A crate can inherit settings from its workspace, so the whole commit is placed in a hidden
+/// folder next to the registry crates. Its `.asaman` subfolder holds a symlink to each crate, and
+/// serves as Cargo's source replacement for the repository.
 ///
-/// @param offline where everything is taken from, if no network is used
-record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optional<String> offline) {
-  private static final int MOST_COMMITS = 50;
+/// @param offlineLocation present in offline mode, where it tells error messages where the files
+///   were expected
+record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optional<String> offlineLocation) {
+  private static final int MAX_COMMITS = 50;
   private static final String MANIFEST = "Cargo.toml";
 
-  /// Adds the commits to the folder of crates, and returns Cargo's configuration for them.
-  String addTo(MerkleTreeBuilder vendored, List<GitCrate> crates, String shown) {
-    Map<String, List<GitCrate>> byCommit =
+  /// Adds the crates' commits to `vendorTree`, and returns the Cargo configuration (TOML) that
+  /// redirects their git URLs there.
+  String addTo(MerkleTreeBuilder vendorTree, List<GitCrate> crates, String displayName) {
+    Map<String, List<GitCrate>> cratesByCommit =
         crates.stream()
             .collect(Collectors.groupingBy(GitCrate::commit, TreeMap::new, Collectors.toList()));
-    if (byCommit.size() > MOST_COMMITS) {
+    if (cratesByCommit.size() > MAX_COMMITS) {
       throw AsamanException.badFile(
-          shown, "has crates from more than " + MOST_COMMITS + " commits", "");
+          displayName, "has crates from more than " + MAX_COMMITS + " commits", "");
     }
-    Set<String> tables = new LinkedHashSet<>();
-    byCommit.forEach((commit, some) -> {
-      vendored.addDirectory("." + commit, withLinks(some));
-      tables.add("[source.%1$s]\ndirectory = \"crates/.%1$s/.asaman\"\n".formatted(commit));
-      some.forEach(crate -> tables.add(replacement(crate)));
+    Set<String> configTables = new LinkedHashSet<>();
+    cratesByCommit.forEach((commit, commitCrates) -> {
+      vendorTree.addDirectory("." + commit, vendorCommit(commitCrates));
+      configTables.add("[source.%1$s]\ndirectory = \"crates/.%1$s/.asaman\"\n".formatted(commit));
+      commitCrates.forEach(crate -> configTables.add(renderSourceReplacement(crate)));
     });
-    return String.join("", tables);
+    return String.join("", configTables);
   }
 
-  private static String replacement(GitCrate crate) {
+  private static String renderSourceReplacement(GitCrate crate) {
     String[] reference = crate.reference().split("=", 2);
     return "[source.%s]\ngit = %s\n%sreplace-with = \"%s\"\n"
         .formatted(
@@ -66,42 +69,43 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
             crate.commit());
   }
 
-  private Digest withLinks(List<GitCrate> crates) {
-    GitCrate first = crates.getFirst();
-    Digest files;
+  private Digest vendorCommit(List<GitCrate> crates) {
+    GitCrate firstCrate = crates.getFirst();
+    Digest commitTree;
     try {
-      files = files(first);
+      commitTree = fetchCommit(firstCrate);
     } catch (AsamanException e) {
-      throw new AsamanException(new Problem.BuildDependencyFailed("the crate " + first.name(), e.problem()), e);
+      throw new AsamanException(new Problem.BuildDependencyFailed("the crate " + firstCrate.name(), e.problem()), e);
     }
-    MerkleTreeStore folders = new MerkleTreeStore(store);
-    CargoFileReader texts = new CargoFileReader(store, first.remote().toString());
-    Set<String> wanted =
+    MerkleTreeStore treeStore = new MerkleTreeStore(store);
+    CargoFileReader fileReader = new CargoFileReader(store, firstCrate.remote().toString());
+    Set<String> missingNames =
         crates.stream().map(GitCrate::name).collect(Collectors.toCollection(TreeSet::new));
-    MerkleTreeBuilder added = new MerkleTreeBuilder();
+    MerkleTreeBuilder overlay = new MerkleTreeBuilder();
     for (String path :
-        folders.listFiles(files, "").stream()
-            .filter(one -> ("/" + one).endsWith("/" + MANIFEST))
+        treeStore.listFiles(commitTree, "").stream()
+            .filter(file -> ("/" + file).endsWith("/" + MANIFEST))
             .sorted(Comparator.comparingInt(String::length))
             .toList()) {
-      String name = name(texts.read(path, folders.findFile(files, path).orElseThrow()));
-      if (wanted.remove(name)) {
+      String name = parseCrateName(fileReader.read(path, treeStore.findFile(commitTree, path).orElseThrow()));
+      if (missingNames.remove(name)) {
         String folder = path.substring(0, path.length() - MANIFEST.length());
-        added.addSymlink(".asaman/" + name, ("../" + folder).replaceFirst("/$", ""));
-        added.addFile(folder + ".cargo-checksum.json", store.putText("{\"files\":{}}"));
+        overlay.addSymlink(".asaman/" + name, ("../" + folder).replaceFirst("/$", ""));
+        overlay.addFile(folder + ".cargo-checksum.json", store.putText("{\"files\":{}}"));
       }
     }
-    if (!wanted.isEmpty() || folders.readEntries(files).containsKey(".asaman")) {
+    if (!missingNames.isEmpty() || treeStore.readEntries(commitTree).containsKey(".asaman")) {
       throw AsamanException.badFile(
-          first.remote(),
-          "does not have the crates of Cargo.lock at " + first.commit(),
+          firstCrate.remote(),
+          "does not have the crates of Cargo.lock at " + firstCrate.commit(),
           "tell the maintainers of the package");
     }
-    return folders.merge(files, added.store(store));
+    return treeStore.merge(commitTree, overlay.store(store));
   }
 
-  /// Empty for a workspace, and for the broken manifests of tests and templates.
-  private static String name(String manifest) {
+  /// Returns the package name in a `Cargo.toml`. Returns an empty string for a workspace-only
+  /// manifest or an invalid one, such as a test fixture or template.
+  private static String parseCrateName(String manifest) {
     return ExceptionTranslator.tryGet(() ->
             TomlTableReader.parse(MANIFEST, manifest, "")
                 .tableOrEmpty("package")
@@ -110,21 +114,21 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
         .orElse("");
   }
 
-  private Digest files(GitCrate crate) {
+  private Digest fetchCommit(GitCrate crate) {
     Digest key = Digest.ofUtf8("git crates 1\n" + crate.commit());
-    Optional<Digest> known = store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
-    if (known.isPresent()) {
-      return known.get();
+    Optional<Digest> cachedTree = store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
+    if (cachedTree.isPresent()) {
+      return cachedTree.get();
     }
-    if (offline.isPresent()) {
+    if (offlineLocation.isPresent()) {
       throw AsamanException.badFile(
-          crate.remote(), "is not " + offline.get(), "a crate from git needs the network");
+          crate.remote(), "is not " + offlineLocation.get(), "a crate from git needs the network");
     }
 
     try (CachedClone repository =
         new GitCache(store, environment, new GitHostAllowlist(List.of())).open(crate.remote())) {
       Digest archive =
-          CommitArchive.ofCommit(
+          CommitArchive.packCommit(
                   store,
                   0,
                   CommitArchive.GitDirectory.EXCLUDE,
@@ -133,10 +137,10 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
                     return tree;
                   })
               .archive();
-      Digest files =
-          SourceFetcher.store(SdistReader.readCrate(crate.remote().toString(), archive, store), store);
-      store.putValue(key, files);
-      return files;
+      Digest commitTree =
+          SourceFetcher.storeTree(SdistReader.readCrate(crate.remote().toString(), archive, store), store);
+      store.putValue(key, commitTree);
+      return commitTree;
     }
   }
 }

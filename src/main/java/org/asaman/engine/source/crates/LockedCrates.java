@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The crates of one source as a build lock or a record states them.
+/// The Rust crates that a build lock or build record pins for one package.
 ///
-/// @param madeLocks the text of every `Cargo.lock` that the source lacks, by its path in the source
-public record LockedCrates(List<Crate> crates, SortedMap<String, String> madeLocks) {
-  /// Those of a source without any.
+/// @param generatedLocks the text of each `Cargo.lock` that asaman generated because the package
+///   ships none, by path in the source tree
+public record LockedCrates(List<Crate> crates, SortedMap<String, String> generatedLocks) {
+  /// The value for a package that uses no crates.
   public static final LockedCrates NONE = new LockedCrates(List.of(), new TreeMap<>());
 
   public LockedCrates {

@@ -10,143 +10,154 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// What Cargo gets of a source while it has the network: manifests and locks written here, which
-/// lead to folders of the source and to Cargo's own registry.
+/// Creates the sanitized copy of a source tree that Cargo sees while it has network access. The
+/// rewritten manifests and lock files refer only to folders in that tree and to Cargo's default
+/// registry.
 ///
-/// A manifest may name any address, such as one of this machine, in many places. So what is known
-/// to be harmless is taken over, and nothing else. Code is not read: its files are there, and
-/// empty.
+/// Many manifest keys can make Cargo contact an arbitrary URL, including one on localhost, so only
+/// allowlisted keys are copied. Rust files are replaced with empty files, because Cargo only needs
+/// them to exist.
 record SanitizedCargoWorkspace(CacheStore store) {
-  private static final Set<String> TABLES =
-      words(
+  private static final Set<String> ALLOWED_TABLES =
+      splitKeys(
           "package project workspace features lib bin target patch replace dependencies"
               + " dev-dependencies dev_dependencies build-dependencies build_dependencies");
 
-  /// Where Cargo is told of folders that hold more manifests.
-  private static final Set<String> FOLDERS =
-      words("package.workspace project.workspace workspace.members workspace.default-members");
+  /// The manifest keys that point Cargo to folders with further manifests.
+  private static final Set<String> WORKSPACE_PATH_KEYS =
+      splitKeys("package.workspace project.workspace workspace.members workspace.default-members");
 
-  /// What a dependency may say.
-  private static final Set<String> DEPENDENCY =
-      words(
+  private static final Set<String> ALLOWED_DEPENDENCY_KEYS =
+      splitKeys(
           "version path package workspace optional features default-features default_features"
               + " public");
 
-  /// Parts of a path that lead upwards, also as a pattern of Cargo's.
-  private static final Pattern UP = Pattern.compile("\\.[.*?\\[].*");
+  /// Matches the path segment `..`, and Cargo globs such as `.*` that could expand to it.
+  private static final Pattern PARENT_SEGMENT_PATTERN = Pattern.compile("\\.[.*?\\[].*");
 
-  private static final String REGISTRY = "crates-io";
+  private static final String DEFAULT_REGISTRY = "crates-io";
 
-  /// The SHA-256 of the name that Cargo's own registry has in locks, whatever stands in for it.
-  private static final String REGISTRY_IN_LOCKS =
+  /// The SHA-256 of the default registry's `source` value in a `Cargo.lock`. That value is the same
+  /// even when a mirror is configured.
+  private static final String DEFAULT_SOURCE_SHA256 =
       "c19b7c6f923b580ac259164a89f2577984ad5ab09ee9d583b888f934adbbe8d0";
 
-  private static final Pattern SOURCE = Pattern.compile("[a-z]+\\+[a-z]+:[^\\s\"()]+");
+  private static final Pattern SOURCE_URL_PATTERN = Pattern.compile("[a-z]+\\+[a-z]+:[^\\s\"()]+");
 
-  private static Set<String> words(String text) {
+  private static Set<String> splitKeys(String text) {
     return Set.of(text.split(" "));
   }
 
-  Digest of(String shown, Digest source) {
-    CargoFileReader texts = new CargoFileReader(store, shown);
-    return new MerkleTreeStore(store).transformFiles(source, (path, content) -> file(path, content, texts));
+  Digest create(String displayName, Digest sourceTree) {
+    CargoFileReader fileReader = new CargoFileReader(store, displayName);
+    return new MerkleTreeStore(store).transformFiles(sourceTree, (path, content) -> sanitizeFile(path, content, fileReader));
   }
 
-  private Optional<Digest> file(String path, Digest content, CargoFileReader texts) {
-    String name = path.substring(path.lastIndexOf('/') + 1);
+  private Optional<Digest> sanitizeFile(String path, Digest content, CargoFileReader fileReader) {
+    String fileName = path.substring(path.lastIndexOf('/') + 1);
     Optional<String> text =
-        switch (name) {
+        switch (fileName) {
           case "Cargo.toml", "Cargo.lock" ->
-              Optional.of(harmless(path, name, texts.read(path, content)));
-          default -> name.endsWith(".rs") ? Optional.of("") : Optional.empty();
+              Optional.of(sanitizeToml(path, fileName, fileReader.read(path, content)));
+          default -> fileName.endsWith(".rs") ? Optional.of("") : Optional.empty();
         };
     return text.map(store::putText);
   }
 
-  /// Most sources have manifests that Cargo never reads, as for tests. So one that cannot be taken
-  /// over is no error here: Cargo stumbles over the words that stand in its place, and shows them.
-  private static String harmless(String path, String name, String text) {
+  /// Returns the sanitized manifest or lock file, or an error message in its place if the file is
+  /// rejected.
+  ///
+  /// Throwing would be wrong, because most packages contain manifests that Cargo never reads, such
+  /// as test fixtures. If Cargo does read the file, it fails with a parse error that quotes the
+  /// message.
+  private static String sanitizeToml(String path, String fileName, String text) {
     int depth = path.split("/", -1).length - 1;
     try {
-      return name.equals("Cargo.lock")
-          ? lock(text)
-          : TomlTableReader.parse(path, text, "").toToml((keys, around) -> isWanted(keys, around, depth));
+      return fileName.equals("Cargo.lock")
+          ? sanitizeLock(text)
+          : TomlTableReader.parse(path, text, "").toToml((keys, table) -> isAllowedKey(keys, table, depth));
     } catch (AsamanException e) {
       return "not taken: " + e.getMessage() + "\n";
     }
   }
 
-  /// Nothing in a lock may be an address but the name of the registry, however it is written. A
-  /// comment takes the place of each repository, and `fetch.py` looks for it.
-  private static String lock(String text) {
-    String plain =
+  /// Replaces each git source in a `Cargo.lock` with a marker comment that `fetch.py` looks for.
+  /// Returns an error message instead if the rest could contain any URL other than the default
+  /// registry's, even an escaped one.
+  private static String sanitizeLock(String text) {
+    String strippedText =
         text.replaceAll("(?m)^#.*", "")
             .replaceAll("(?m)^source = \"git\\+.*", "# from git")
             .replaceAll(" \\(git\\+[^\\s\"()]+\\)", "");
-    boolean harmless =
-        SOURCE.splitAsStream(plain).noneMatch(part -> part.contains(":") || part.contains("\\"));
-    boolean known =
-        SOURCE
-            .matcher(plain)
+    boolean hasNoOtherUrls =
+        SOURCE_URL_PATTERN.splitAsStream(strippedText).noneMatch(part -> part.contains(":") || part.contains("\\"));
+    boolean usesDefaultRegistry =
+        SOURCE_URL_PATTERN
+            .matcher(strippedText)
             .results()
-            .allMatch(name -> Digest.ofUtf8(name.group()).hash().equals(REGISTRY_IN_LOCKS));
-    return harmless && known ? plain : "not taken: it names another registry than Cargo's own\n";
+            .allMatch(match -> Digest.ofUtf8(match.group()).hash().equals(DEFAULT_SOURCE_SHA256));
+    return hasNoOtherUrls && usesDefaultRegistry ? strippedText : "not taken: it names another registry than Cargo's own\n";
   }
 
-  /// @param depth how many folders of the source the manifest lies in
-  private static boolean isWanted(List<String> path, TomlTableReader around, int depth) {
-    String first = path.getFirst();
-    if (!TABLES.contains(first)) {
+  /// Returns true if the manifest key at `keyPath` is safe to copy.
+  ///
+  /// @param table the table that contains the key
+  /// @param depth the number of folders between the source root and the manifest
+  private static boolean isAllowedKey(List<String> keyPath, TomlTableReader table, int depth) {
+    String topLevelKey = keyPath.getFirst();
+    if (!ALLOWED_TABLES.contains(topLevelKey)) {
       return false;
     }
-    if (first.equals("patch") && path.size() == 2) {
-      return path.getLast().equals(REGISTRY);
+    if (topLevelKey.equals("patch") && keyPath.size() == 2) {
+      return keyPath.getLast().equals(DEFAULT_REGISTRY);
     }
-    if (FOLDERS.contains(String.join(".", path))) {
-      checkFolders(path.getLast(), around, depth);
+    if (WORKSPACE_PATH_KEYS.contains(String.join(".", keyPath))) {
+      requireInsideSource(keyPath.getLast(), table, depth);
     }
-    int keysOfDependencies =
-        switch (first) {
-          case "target" -> 4; // target.PLATFORM.dependencies.NAME
+    int dependencyKeyIndex =
+        switch (topLevelKey) {
+          case "target" -> 4; // The key follows target.PLATFORM.dependencies.NAME.
           case "patch", "workspace" -> 3;
           default -> 2;
         };
-    if (path.size() <= keysOfDependencies) {
+    if (keyPath.size() <= dependencyKeyIndex) {
       return true;
     }
-    if (path.get(keysOfDependencies).equals("path")) {
-      checkFolders("path", around, depth);
+    if (keyPath.get(dependencyKeyIndex).equals("path")) {
+      requireInsideSource("path", table, depth);
     }
-    return DEPENDENCY.contains(path.get(keysOfDependencies)) && !isElsewhere(around);
+    return ALLOWED_DEPENDENCY_KEYS.contains(keyPath.get(dependencyKeyIndex)) && !usesGitOrOtherRegistry(table);
   }
 
-  /// Beside the source there may be manifests that nobody has checked, such as those of crates.
-  private static void checkFolders(String key, TomlTableReader around, int depth) {
-    if (around.stringOrStrings(key).stream().anyMatch(folder -> leaves(folder, depth))) {
-      throw around.error(key, "'" + key + "' leads out of the source", "");
+  /// Throws if a path under `key` escapes the source tree. Cargo could find unsanitized manifests
+  /// outside it, such as those of downloaded crates.
+  private static void requireInsideSource(String key, TomlTableReader table, int depth) {
+    if (table.stringOrStrings(key).stream().anyMatch(folder -> escapesSource(folder, depth))) {
+      throw table.error(key, "'" + key + "' leads out of the source", "");
     }
   }
 
-  private static boolean leaves(String folder, int depth) {
-    int below = depth;
-    for (String part : folder.split("/", -1)) {
-      if (UP.matcher(part).matches()) {
-        below--;
-      } else if (!part.isEmpty() && !part.equals(".") && !part.equals("**")) {
-        below++;
+  private static boolean escapesSource(String folder, int depth) {
+    int currentDepth = depth;
+    for (String segment : folder.split("/", -1)) {
+      if (PARENT_SEGMENT_PATTERN.matcher(segment).matches()) {
+        currentDepth--;
+      } else if (!segment.isEmpty() && !segment.equals(".") && !segment.equals("**")) {
+        currentDepth++;
       }
-      if (below < 0) {
+      if (currentDepth < 0) {
         return true;
       }
     }
     return folder.startsWith("/");
   }
 
-  /// Nothing is left of such a dependency, so that Cargo refuses it instead of taking a crate of
-  /// the same name.
-  private static boolean isElsewhere(TomlTableReader dependency) {
+  /// Returns true for a dependency from git or a non-default registry. All keys of such a
+  /// dependency are dropped, so that Cargo rejects it instead of downloading a crate of the same
+  /// name from the default registry.
+  private static boolean usesGitOrOtherRegistry(TomlTableReader dependency) {
     return dependency.has("git")
         || dependency.has("registry-index")
-        || !dependency.optionalString("registry").orElse(REGISTRY).equals(REGISTRY);
+        || !dependency.optionalString("registry").orElse(DEFAULT_REGISTRY).equals(DEFAULT_REGISTRY);
   }
 }

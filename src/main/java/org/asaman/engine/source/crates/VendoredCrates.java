@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.SortedMap;
 import org.asaman.formats.digest.Digest;
 
-/// What a build with Cargo gets beside its source.
+/// The crates and configuration that Cargo needs to build a package offline.
 ///
-/// @param crates all that its locks pin in a registry, sorted
-/// @param tree a directory of the store with a folder for each crate, as Cargo's directory sources
-///   have them
-/// @param configuration a `config.toml` for Cargo that names that directory
-/// @param ownProcessor whether the source's own configuration asks for code for the processor that
-///   it is built on
-/// @param madeLocks every `Cargo.lock` that the source lacks, by its path in the source
+/// @param crates the registry crates in the package's lock files, sorted
+/// @param tree the cached vendor directory, with one folder per crate as in a Cargo directory
+///   source
+/// @param configuration a Cargo `config.toml` that points to the vendor directory
+/// @param targetsNativeCpu true if the package's own configuration sets `target-cpu=native`
+/// @param generatedLocks each `Cargo.lock` that asaman generated because the package ships none, by
+///   path in the source tree
 public record VendoredCrates(
     List<Crate> crates,
     boolean usesGit,
     Digest tree,
     Digest configuration,
-    boolean ownProcessor,
-    SortedMap<String, Digest> madeLocks) {}
+    boolean targetsNativeCpu,
+    SortedMap<String, Digest> generatedLocks) {}

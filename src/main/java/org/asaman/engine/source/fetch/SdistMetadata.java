@@ -6,10 +6,11 @@ import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 
-/// What reading an sdist told.
+/// The result of parsing an sdist. It is cached as JSON, so the component names must not change.
 ///
-/// @param stated the release that its PKG-INFO names, if it has one, as `NAME==VERSION`
-/// @param requiresPython the interpreters that it is for, if it says so
+/// @param tree the digest of the unpacked source tree
+/// @param stated the `NAME==VERSION` from PKG-INFO, if the sdist has that file
+/// @param requiresPython the `Requires-Python` value from PKG-INFO, if any
 record SdistMetadata(
     Digest tree,
     Optional<String> stated,

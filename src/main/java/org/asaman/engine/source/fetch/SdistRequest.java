@@ -13,45 +13,45 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// One thing that a wheel is wanted of.
+/// Identifies an sdist to fetch and build: a requirement, a local file or a build tool.
 public sealed interface SdistRequest {
 
-  /// How it is shown before anything is known of it.
+  /// Returns the name to display before the sdist has been fetched.
   String subject();
 
-  /// The problem that fetching this led to, with the place that names it.
-  Problem located(Problem problem);
+  /// Wraps a fetch error with the origin of this request, such as a line in a requirements file.
+  Problem addContext(Problem problem);
 
-  /// Its project, if a line names one.
+  /// Returns the project name if this request comes from a requirement that has one.
   default Optional<ProjectName> project() {
-    return this instanceof Line one ? one.line().project() : Optional.empty();
+    return this instanceof FromRequirement request ? request.line().project() : Optional.empty();
   }
 
-  /// A line of a requirements file.
+  /// Requests the sdist for an entry in a requirements file.
   ///
-  /// @param known its sdist, where a lock says which it is
-  record Line(RequirementLine line, Config config, Optional<DistributionFile> known)
+  /// @param lockedSdist the exact file, if a lock pins one
+  record FromRequirement(RequirementLine line, Config config, Optional<DistributionFile> lockedSdist)
       implements SdistRequest {
     @Override
     public String subject() {
-      return line.target() instanceof RequirementTarget.Named(Requirement named)
-          ? named
+      return line.target() instanceof RequirementTarget.Named(Requirement requirement)
+          ? requirement
               .specifier()
               .pinnedVersion()
-              .map(version -> named.name() + " " + version)
-              .orElse(named.toString())
+              .map(version -> requirement.name() + " " + version)
+              .orElse(requirement.toString())
           : line.target().toString();
     }
 
     @Override
-    public Problem located(Problem problem) {
+    public Problem addContext(Problem problem) {
       return new Problem.AtLine(line.origin().file(), line.origin().line(), problem);
     }
   }
 
-  /// An sdist on this machine: named on the command line, or made of a project's folder.
-  record File(Path path, Config config, SourcePackage.Kind kind) implements SdistRequest {
-    public File(Path path, Config config) {
+  /// Requests a local sdist, either given on the command line or built from a project folder.
+  record LocalFile(Path path, Config config, SourcePackage.Kind kind) implements SdistRequest {
+    public LocalFile(Path path, Config config) {
       this(path, config, SourcePackage.Kind.ARCHIVE);
     }
 
@@ -61,17 +61,17 @@ public sealed interface SdistRequest {
     }
 
     @Override
-    public Problem located(Problem problem) {
+    public Problem addContext(Problem problem) {
       return problem;
     }
   }
 
-  /// A build requirement that is built from its own sdist.
+  /// Requests the sdist of a build requirement that is itself built from source.
   ///
-  /// @param hashes of the files that may stand for it; the sdist's among them
-  /// @param known as in [Line]
-  record ForBuild(
-      Release release, List<Hash> hashes, Config config, Optional<DistributionFile> known)
+  /// @param hashes the allowed file hashes of the release, which must include the sdist's
+  /// @param lockedSdist the exact file, if a lock pins one
+  record BuildTool(
+      Release release, List<Hash> hashes, Config config, Optional<DistributionFile> lockedSdist)
       implements SdistRequest {
     @Override
     public String subject() {
@@ -79,7 +79,7 @@ public sealed interface SdistRequest {
     }
 
     @Override
-    public Problem located(Problem problem) {
+    public Problem addContext(Problem problem) {
       return new Problem.BuildDependencyFailed(release.displayName(), problem);
     }
   }

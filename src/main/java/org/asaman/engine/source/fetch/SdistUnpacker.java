@@ -25,38 +25,42 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 
-/// Reads sdists of the store, each once, as they are or with what the user's settings change: extra
-/// sources first, then patches.
-record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
+/// Unpacks downloaded sdists and caches the results. Applies any changes from the user's settings:
+/// first extra sources, then patches.
+record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSourceFetcher) {
 
-  /// What is remembered of a source, or is read now. Whether the store still holds all of it is
-  /// looked at before it is built ([#input]), or here where Cargo's files are read before that.
+  /// Returns an sdist's cached metadata, or reads the sdist on a cache miss.
   ///
-  /// @param settings the file that the settings stand in, for messages
-  SdistMetadata facts(SdistFile file, PackageConfig config, String settings) {
-    return JsonCache.find(store, key(file, config), SdistMetadata.class)
-        .filter(facts -> facts.cargo().isEmpty() || MerkleTreeBuilder.isFullyCached(facts.tree(), store))
-        .filter(facts -> config.changesSource() || hasTop(facts.tree()))
-        .or(() -> config.changesSource() ? Optional.empty() : readPacked(file))
-        .orElseGet(() -> read(file, config, settings));
+  /// The source files may have been pruned from the cache. Normally [#inputDirectory] checks that
+  /// just before the build. Rust packages are checked here, because their Cargo files are read
+  /// earlier.
+  ///
+  /// @param settingsFile the file that `config` came from, for error messages
+  SdistMetadata loadMetadata(SdistFile sdist, PackageConfig config, String settingsFile) {
+    return JsonCache.find(store, metadataKey(sdist, config), SdistMetadata.class)
+        .filter(metadata -> metadata.cargo().isEmpty() || MerkleTreeBuilder.isFullyCached(metadata.tree(), store))
+        .filter(metadata -> config.changesSource() || hasMetadataFiles(metadata.tree()))
+        .or(() -> config.changesSource() ? Optional.empty() : repackAsTarball(sdist))
+        .orElseGet(() -> unpack(sdist, config, settingsFile));
   }
 
-  /// Whether the store has the files that asaman reads itself. A build from the tar neither
-  /// restores them nor marks them as used.
-  private boolean hasTop(Digest tree) {
+  /// Returns true if the cache still has the top-level files that asaman parses, such as
+  /// `pyproject.toml`. They can get pruned, because a build from a [SourceTarball] neither restores
+  /// them nor marks them as used.
+  private boolean hasMetadataFiles(Digest tree) {
     try {
       return new MerkleTreeStore(store)
           .readEntries(tree).entrySet().stream()
-              .filter(top -> SourceTarball.READ_HERE.contains(top.getKey()))
-              .allMatch(top ->
-                  !(top.getValue() instanceof MerkleDirectory.Node.File file)
+              .filter(entry -> SourceTarball.METADATA_FILES.contains(entry.getKey()))
+              .allMatch(entry ->
+                  !(entry.getValue() instanceof MerkleDirectory.Node.File file)
                       || store.has(file.content()));
     } catch (AsamanException _) {
-      return false; // the listing is lost or damaged
+      return false; // The cached directory listing is missing or corrupt.
     }
   }
 
-  LazyInputDirectory input(SourcePackage source) {
+  LazyInputDirectory inputDirectory(SourcePackage source) {
     return new LazyInputDirectory() {
       @Override
       public Digest directory() {
@@ -66,7 +70,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
       @Override
       public void storeFiles() {
         if (!source.isFolder() && !MerkleTreeBuilder.isFullyCached(source.tree(), store)) {
-          SdistMetadata _ = read(source.sdist(), source.config(), source.subject());
+          SdistMetadata _ = unpack(source.sdist(), source.config(), source.subject());
         }
       }
 
@@ -81,79 +85,79 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> fetch) {
     return Digest.ofUtf8("tar of source 1\n" + tree);
   }
 
-  private Optional<SdistMetadata> readPacked(SdistFile file) {
-    return SourceTarball.read(file.fileName(), file.digest(), store)
-        .map(packed -> {
-          Digest directory = SourceFetcher.tree(packed.files()).storeTopLevel(store);
-          store.putValue(tarKey(directory), packed.tar());
-          return remember(file, PackageConfig.NONE, packed.files(), directory);
+  private Optional<SdistMetadata> repackAsTarball(SdistFile sdist) {
+    return SourceTarball.repack(sdist.fileName(), sdist.digest(), store)
+        .map(tarball -> {
+          Digest treeDigest = SourceFetcher.toMerkleTree(tarball.files()).storeTopLevel(store);
+          store.putValue(tarKey(treeDigest), tarball.tar());
+          return parseAndCacheMetadata(sdist, PackageConfig.NONE, tarball.files(), treeDigest);
         });
   }
 
-  private static Digest key(SdistFile file, PackageConfig config) {
+  private static Digest metadataKey(SdistFile sdist, PackageConfig config) {
     return Digest.ofUtf8(
         config.changesSource()
-            ? "changed source 5\n" + file.digest() + "\n" + String.join("\n", config.sourceLockLines())
-            : "source 6\n" + file.digest());
+            ? "changed source 5\n" + sdist.digest() + "\n" + String.join("\n", config.sourceLockLines())
+            : "source 6\n" + sdist.digest());
   }
 
-  private SdistMetadata read(SdistFile file, PackageConfig config, String settings) {
-    SourceTreeEditor edit = new SourceTreeEditor(tree(file.fileName(), file.digest()), store);
-    config.sources().forEach(source -> add(edit, source, file, settings));
-    config.patches().forEach(patch -> apply(edit, patch, file, settings));
-    SourceTree tree = edit.result();
-    return remember(file, config, tree, SourceFetcher.store(tree, store));
+  private SdistMetadata unpack(SdistFile sdist, PackageConfig config, String settingsFile) {
+    SourceTreeEditor editor = new SourceTreeEditor(readTree(sdist.fileName(), sdist.digest()), store);
+    config.sources().forEach(source -> addExtraSource(editor, source, sdist, settingsFile));
+    config.patches().forEach(patch -> applyPatch(editor, patch, sdist, settingsFile));
+    SourceTree tree = editor.build();
+    return parseAndCacheMetadata(sdist, config, tree, SourceFetcher.storeTree(tree, store));
   }
 
-  private SdistMetadata remember(
-      SdistFile file, PackageConfig config, SourceTree tree, Digest directory) {
-    SdistMetadata facts =
+  private SdistMetadata parseAndCacheMetadata(
+      SdistFile sdist, PackageConfig config, SourceTree tree, Digest treeDigest) {
+    SdistMetadata metadata =
         new SdistMetadata(
-            directory,
-            PkgInfo.read(tree, store, file.fileName()).map(Release::toString),
-            PkgInfo.requiresPython(tree, store),
-            BuildSystemTable.read(tree.below(config.directory()), store, file.fileName()),
-            CargoFilePaths.of(tree, ""));
-    JsonCache.put(store, key(file, config), facts);
-    return facts;
+            treeDigest,
+            PkgInfo.readRelease(tree, store, sdist.fileName()).map(Release::toString),
+            PkgInfo.readRequiresPython(tree, store),
+            BuildSystemTable.read(tree.subtree(config.directory()), store, sdist.fileName()),
+            CargoFilePaths.find(tree, ""));
+    JsonCache.put(store, metadataKey(sdist, config), metadata);
+    return metadata;
   }
 
-  private void add(SourceTreeEditor edit, ExtraSource source, SdistFile file, String settings) {
-    Digest digest = fetch.apply(source);
+  private void addExtraSource(SourceTreeEditor editor, ExtraSource source, SdistFile sdist, String settingsFile) {
+    Digest digest = extraSourceFetcher.apply(source);
     try {
       if (source.unpack()) {
-        edit.add(source.destination(), tree(SourceFetcher.fileName(source.url()), digest));
+        editor.addTree(source.destination(), readTree(SourceFetcher.safeFileName(source.url()), digest));
       } else {
-        edit.add(source.destination(), digest);
+        editor.addFile(source.destination(), digest);
       }
     } catch (IllegalArgumentException e) {
-      throw refuse(settings, "the extra source '" + source.destination() + "'", file, e);
+      throw cannotApply(settingsFile, "the extra source '" + source.destination() + "'", sdist, e);
     }
   }
 
-  private void apply(SourceTreeEditor edit, Patch patch, SdistFile file, String settings) {
+  private void applyPatch(SourceTreeEditor editor, Patch patch, SdistFile sdist, String settingsFile) {
     try {
       byte[] bytes = Patch.read(patch.file());
       if (!Digest.of(bytes).equals(patch.digest())) {
         throw new IllegalArgumentException("it was changed while this ran");
       }
-      edit.apply(bytes);
+      editor.applyPatch(bytes);
     } catch (IOException e) {
       throw AsamanException.unreadable(patch.file(), e);
     } catch (IllegalArgumentException e) {
-      throw refuse(settings, "the patch '" + patch.name() + "'", file, e);
+      throw cannotApply(settingsFile, "the patch '" + patch.name() + "'", sdist, e);
     }
   }
 
-  private static AsamanException refuse(
-      String settings, String what, SdistFile file, IllegalArgumentException e) {
+  private static AsamanException cannotApply(
+      String settingsFile, String description, SdistFile sdist, IllegalArgumentException cause) {
     return new AsamanException(
         new Problem.BadFile(
-            settings, what + " does not fit " + file.fileName() + ": " + e.getMessage(), ""),
-        e);
+            settingsFile, description + " does not fit " + sdist.fileName() + ": " + cause.getMessage(), ""),
+        cause);
   }
 
-  private SourceTree tree(String fileName, Digest content) {
+  private SourceTree readTree(String fileName, Digest content) {
     return SdistReader.read(fileName, fileName, content, store);
   }
 }

@@ -43,112 +43,116 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// Brings what is wanted into the store: fetched from an index or taken from disk, checked, read.
+/// Fetches sdists from an index, a URL or a local path into the cache, verifies their hashes and
+/// reads their metadata.
 public record SourceFetcher(
     CacheStore store,
     IndexClient index,
     Function<ProjectName, PrereleaseMode> prereleases,
-    Version python) {
-  /// What is remembered of an sdist that an index gave.
-  private record Known(String release, SdistFile file) {}
+    Version pythonVersion) {
+  /// The cache entry for an sdist found on an index. The component names are stored as JSON.
+  private record CachedSdist(String release, SdistFile file) {}
 
-  public SourcePackage get(SdistRequest wanted) {
-    return wanted
+  public SourcePackage fetch(SdistRequest request) {
+    return request
         .project()
-        .map(name -> index.withFetchLock(name, () -> fetch(wanted)))
-        .orElseGet(() -> fetch(wanted));
+        .map(name -> index.withFetchLock(name, () -> fetchAndRead(request)))
+        .orElseGet(() -> fetchAndRead(request));
   }
 
-  private SourcePackage fetch(SdistRequest wanted) {
-    return switch (wanted) {
-      case SdistRequest.File(Path path, Config config, Kind kind) ->
-          read(
+  private SourcePackage fetchAndRead(SdistRequest request) {
+    return switch (request) {
+      case SdistRequest.LocalFile(Path path, Config config, Kind kind) ->
+          readPackage(
               kind,
-              local(path, List.of()),
+              importLocalFile(path, List.of()),
               Optional.empty(),
               Optional.empty(),
               config,
               Optional.empty());
-      case SdistRequest.Line(
+      case SdistRequest.FromRequirement(
               RequirementLine line,
               Config config,
-              Optional<DistributionFile> known) -> {
-        Optional<Version> pin =
+              Optional<DistributionFile> lockedSdist) -> {
+        Optional<Version> pinnedVersion =
             line.target() instanceof RequirementTarget.Named(Requirement requirement)
                 ? requirement.specifier().pinnedVersion()
                 : Optional.empty();
-        SdistFile file = known.isPresent() ? known(line, known.get()) : get(line);
-        yield read(Kind.ARCHIVE, file, line.target().name(), pin, config, Optional.of(line))
-            .datedBy(line.files());
+        SdistFile file = lockedSdist.isPresent() ? fetchLocked(line, lockedSdist.get()) : fetchRequirement(line);
+        yield readPackage(Kind.ARCHIVE, file, line.target().name(), pinnedVersion, config, Optional.of(line))
+            .withUploadTimeFrom(line.files());
       }
-      case SdistRequest.ForBuild(
+      case SdistRequest.BuildTool(
               Release release,
               List<Hash> hashes,
               Config config,
-              Optional<DistributionFile> known) -> {
+              Optional<DistributionFile> lockedSdist) -> {
         Optional<ProjectName> name = Optional.of(release.name());
         SdistFile file =
-            known.isPresent()
-                ? known(known.get(), hashes, name)
-                : fromIndex(release.name(), SpecifierSet.parse("==" + release.version()), hashes);
-        yield read(
+            lockedSdist.isPresent()
+                ? fetchLocked(lockedSdist.get(), hashes, name)
+                : fetchFromIndex(release.name(), SpecifierSet.parse("==" + release.version()), hashes);
+        yield readPackage(
             Kind.ARCHIVE, file, name, Optional.of(release.version()), config, Optional.empty());
       }
     };
   }
 
-  /// Reads an archive of a repository. Its top folder need not hold a project.
-  public SourcePackage get(Path archive, Release release, PackageConfig config) {
-    return get(Kind.ARCHIVE, local(archive, List.of()), release, config);
+  /// Reads an archive of a repository. The project may be in a subdirectory.
+  public SourcePackage readArchive(Path archive, Release release, PackageConfig config) {
+    return readArchive(Kind.ARCHIVE, importLocalFile(archive, List.of()), release, config);
   }
 
-  public SourcePackage get(Kind kind, SdistFile file, Release release, PackageConfig config) {
-    return sourcePackage(kind, release, file, unpacked().facts(file, config, ""), config);
+  public SourcePackage readArchive(Kind kind, SdistFile file, Release release, PackageConfig config) {
+    return createPackage(kind, release, file, unpacker().loadMetadata(file, config, ""), config);
   }
 
-  /// Takes the files of a checkout as a source.
+  /// Creates a source package from the files of a local checkout.
   ///
-  /// @param folder the project as the user named it
-  /// @param own its `directory` is where the project lies in the files
-  public SourcePackage get(SourceTree files, Path folder, PackageConfig own) {
-    Digest tree = store(files, store);
-    String shown =
+  /// @param folder the project path that the user gave, for messages
+  /// @param packageConfig the package's settings, whose `directory` locates the project within
+  ///   `files`
+  public SourcePackage readFolder(SourceTree files, Path folder, PackageConfig packageConfig) {
+    Digest tree = storeTree(files, store);
+    String displayName =
         folder.normalize().toString().isEmpty()
             ? "the project"
             : "the project in " + folder.normalize();
-    return sourcePackage(
+    return createPackage(
         Kind.FOLDER,
-        SourcePackage.FOLDER,
-        new SdistFile(shown, tree, Optional.empty(), Optional.empty()),
+        SourcePackage.PLACEHOLDER_RELEASE,
+        new SdistFile(displayName, tree, Optional.empty(), Optional.empty()),
         new SdistMetadata(
             tree,
             Optional.empty(),
             Optional.empty(),
-            BuildSystemTable.ofFolder(files, own.directory(), store, folder),
-            CargoFilePaths.of(files, own.directory())),
-        own);
+            BuildSystemTable.readFromCheckout(files, packageConfig.directory(), store, folder),
+            CargoFilePaths.find(files, packageConfig.directory())),
+        packageConfig);
   }
 
-  /// An extra source, checked against its hashes.
-  public Digest get(ExtraSource source) {
+  /// Returns an additional source file that the settings request. On a cache miss, downloads it and
+  /// verifies its hashes.
+  public Digest fetchExtraSource(ExtraSource source) {
     return source.hashes().stream()
         .flatMap(hash -> store.findBySha256(hash.hex()).stream())
         .findFirst()
         .orElseGet(() -> index.download(DistributionFile.of(source.url()), source.hashes(), store));
   }
 
-  /// A name on disk that cannot lead anywhere else, and tells how an archive is packed.
-  public static String fileName(URI url) {
+  /// Returns the URL's last path segment with unsafe characters replaced, to prevent path
+  /// traversal. The extension is preserved because it identifies the archive format.
+  public static String safeFileName(URI url) {
     String path = String.valueOf(url.getPath());
     return path.substring(path.lastIndexOf('/') + 1).replaceAll("[^A-Za-z0-9._+!-]", "_");
   }
 
-  /// Stores a source as a directory.
-  public static Digest store(SourceTree source, CacheStore store) {
-    return tree(source).store(store);
+  /// Writes a source tree to the cache, and returns the digest of its root directory.
+  public static Digest storeTree(SourceTree source, CacheStore store) {
+    return toMerkleTree(source).store(store);
   }
 
-  static MerkleTreeBuilder tree(SourceTree source) {
+  static MerkleTreeBuilder toMerkleTree(SourceTree source) {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
     source
         .entries()
@@ -156,59 +160,62 @@ public record SourceFetcher(
           switch (entry) {
             case Entry.File(var content, boolean executable) ->
                 tree.addFile(path, content, executable);
-            case Entry.Link(String target) -> tree.addSymlink(path, target);
+            case Entry.Symlink(String target) -> tree.addSymlink(path, target);
             case Entry.Folder() -> tree.addDirectory(path);
           }
         });
     return tree;
   }
 
-  /// A source as the input of a build.
-  public LazyInputDirectory input(SourcePackage source) {
-    return unpacked().input(source);
+  /// Returns the package's source tree as an input directory for a build action.
+  public LazyInputDirectory inputDirectory(SourcePackage source) {
+    return unpacker().inputDirectory(source);
   }
 
-  private SdistUnpacker unpacked() {
-    return new SdistUnpacker(store, this::get);
+  private SdistUnpacker unpacker() {
+    return new SdistUnpacker(store, this::fetchExtraSource);
   }
 
-  /// When a source was uploaded, as an index states it now or stated it once.
-  public Optional<Instant> uploadTime(SourcePackage source) {
+  /// Returns the sdist's upload time. Queries the index only if the time is neither known nor
+  /// cached.
+  public Optional<Instant> findUploadTime(SourcePackage source) {
     return source
         .sdist()
         .uploadTime()
-        .or(() -> known(source.sdist().digest().hash()).flatMap(known -> known.file().uploadTime()))
-        .or(() -> askUploadTime(source));
+        .or(() -> findCachedSdist(source.sdist().digest().hash()).flatMap(entry -> entry.file().uploadTime()))
+        .or(() -> queryUploadTime(source));
   }
 
-  /// Asks the index for an sdist that came from elsewhere, and remembers what it states.
-  private Optional<Instant> askUploadTime(SourcePackage source) {
+  /// Looks up the upload time of an sdist that was not downloaded from the index, by matching its
+  /// hash there, and caches the result.
+  private Optional<Instant> queryUploadTime(SourcePackage source) {
     SdistFile sdist = source.sdist();
     Hash hash = Hash.sha256(sdist.digest().hash());
-    Optional<DistributionFile> listed =
+    Optional<DistributionFile> indexFile =
         index.listFiles(source.name()).stream()
             .filter(file -> file.hashes().contains(hash) && file.uploadTime().isPresent())
             .findFirst();
-    listed.ifPresent(
-        file -> remember(source.release(), SdistFile.of(sdist.fileName(), sdist.digest(), file)));
-    return listed.flatMap(DistributionFile::uploadTime);
+    indexFile.ifPresent(
+        file -> cacheSdist(source.release(), SdistFile.of(sdist.fileName(), sdist.digest(), file)));
+    return indexFile.flatMap(DistributionFile::uploadTime);
   }
 
-  private void remember(Release release, SdistFile file) {
-    JsonCache.put(store, key(file.digest().hash()), new Known(release.toString(), file));
+  private void cacheSdist(Release release, SdistFile file) {
+    JsonCache.put(store, cacheKey(file.digest().hash()), new CachedSdist(release.toString(), file));
   }
 
-  private Optional<Known> known(String sha256) {
-    return JsonCache.find(store, key(sha256), Known.class);
+  private Optional<CachedSdist> findCachedSdist(String sha256) {
+    return JsonCache.find(store, cacheKey(sha256), CachedSdist.class);
   }
 
-  /// With a hash in hand no index is asked twice, and what one stated counts only while it is in
-  /// use.
-  private Digest key(String sha256) {
+  /// Returns the cache key for an sdist's index metadata, which saves repeated queries for a known
+  /// hash. The key includes the configured indexes, so data from an index is ignored once that
+  /// index is no longer used.
+  private Digest cacheKey(String sha256) {
     return Digest.ofUtf8("sdist 3\n" + index.describeLocations() + "\n" + sha256);
   }
 
-  private SdistFile get(RequirementLine line) {
+  private SdistFile fetchRequirement(RequirementLine line) {
     if (line.listsOnlyWheels()) {
       throw new AsamanException(
           Problem.NotFound.missingSdist(
@@ -224,31 +231,33 @@ public record SourceFetcher(
     return switch (line.target()) {
       case RequirementTarget.Git _ -> throw new IllegalArgumentException("a commit is no sdist");
       case RequirementTarget.Named(Requirement requirement) ->
-          fromIndex(requirement.name(), requirement.specifier(), line.hashes());
-      case RequirementTarget.Unbuildable other ->
+          fetchFromIndex(requirement.name(), requirement.specifier(), line.hashes());
+      case RequirementTarget.Unbuildable target ->
           throw AsamanException.notFound(
-              "an sdist or a pinned git commit of " + other,
+              "an sdist or a pinned git commit of " + target,
               "in this file",
               "lock one of these, or build its folder with asaman build FOLDER");
-      case RequirementTarget.ArchivePath path -> local(path.path(), line.hashes());
+      case RequirementTarget.ArchivePath path -> importLocalFile(path.path(), line.hashes());
       case RequirementTarget.Url url -> {
         DistributionFile file = DistributionFile.of(url.uri());
-        yield SdistFile.of(fileName(url.uri()), index.download(file, line.hashes(), store), file);
+        yield SdistFile.of(safeFileName(url.uri()), index.download(file, line.hashes(), store), file);
       }
     };
   }
 
-  private SdistFile known(RequirementLine line, DistributionFile file) {
-    return known(
+  private SdistFile fetchLocked(RequirementLine line, DistributionFile file) {
+    return fetchLocked(
         line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file,
         line.hashes(),
         line.target().name());
   }
 
-  /// An sdist of which file and hash are known: no index is asked what there is.
+  /// Fetches an sdist whose file name and hash are locked, without searching the index for
+  /// candidates.
   ///
-  /// @param expected what the requirements say beside that
-  private SdistFile known(DistributionFile file, List<Hash> expected, Optional<ProjectName> name) {
+  /// @param expectedHashes the requirement's hashes, which are checked in addition to the locked
+  ///   hash
+  private SdistFile fetchLocked(DistributionFile file, List<Hash> expectedHashes, Optional<ProjectName> name) {
     Digest digest =
         file.digest()
             .filter(store::has)
@@ -256,34 +265,34 @@ public record SourceFetcher(
                 name.isPresent()
                     ? index.downloadPinned(name.get(), file, store)
                     : index.download(file, file.hashes(), store));
-    FileHasher.verify(file.filename(), store.verifiedPath(digest), expected);
+    FileHasher.verify(file.filename(), store.verifiedPath(digest), expectedHashes);
     return SdistFile.of(file.filename(), digest, file);
   }
 
-  private SdistFile fromIndex(ProjectName name, SpecifierSet versions, List<Hash> hashes) {
+  private SdistFile fetchFromIndex(ProjectName name, SpecifierSet versions, List<Hash> hashes) {
     SdistFinder finder = new SdistFinder(index);
-    Optional<Version> pin = versions.pinnedVersion();
-    return pin.flatMap(version ->
+    Optional<Version> pinnedVersion = versions.pinnedVersion();
+    return pinnedVersion.flatMap(version ->
             hashes.stream()
-                .flatMap(hash -> known(hash.hex()).stream())
-                .filter(known -> known.release().equals(new Release(name, version).toString()))
-                .map(Known::file)
+                .flatMap(hash -> findCachedSdist(hash.hex()).stream())
+                .filter(entry -> entry.release().equals(new Release(name, version).toString()))
+                .map(CachedSdist::file)
                 .filter(file -> store.has(file.digest()))
                 .findFirst())
         .orElseGet(() -> {
           List<SdistCandidate> candidates =
-              pin.isPresent()
-                  ? finder.findPinned(name, pin.get(), hashes)
-                  : List.of(finder.selectBest(name, versions, prereleases.apply(name), python, hashes));
-          SdistFinder.FetchedSdist fetched = finder.fetch(candidates, hashes, store);
-          SdistCandidate sdist = fetched.sdist();
-          SdistFile file = SdistFile.of(sdist.normalizedFileName(), fetched.digest(), sdist.file());
-          remember(new Release(name, sdist.version()), file);
+              pinnedVersion.isPresent()
+                  ? finder.findPinned(name, pinnedVersion.get(), hashes)
+                  : List.of(finder.selectBest(name, versions, prereleases.apply(name), pythonVersion, hashes));
+          SdistFinder.FetchedSdist download = finder.fetch(candidates, hashes, store);
+          SdistCandidate sdist = download.sdist();
+          SdistFile file = SdistFile.of(sdist.normalizedFileName(), download.digest(), sdist.file());
+          cacheSdist(new Release(name, sdist.version()), file);
           return file;
         });
   }
 
-  private SdistFile local(Path path, List<Hash> hashes) {
+  private SdistFile importLocalFile(Path path, List<Hash> hashes) {
     if (!Files.isRegularFile(path)) {
       throw AsamanException.badFile(path, "is not a file", "name an sdist");
     }
@@ -295,92 +304,94 @@ public record SourceFetcher(
         String.valueOf(path.getFileName()), digest, Optional.empty(), Optional.empty());
   }
 
-  private SourcePackage read(
+  private SourcePackage readPackage(
       Kind kind,
       SdistFile file,
       Optional<ProjectName> name,
       Optional<Version> version,
       Config config,
       Optional<RequirementLine> line) {
-    SdistMetadata facts = unpacked().facts(file, PackageConfig.NONE, "");
-    // Without PKG-INFO the file name gives the version, so a lock must not rename the file.
+    SdistMetadata metadata = unpacker().loadMetadata(file, PackageConfig.NONE, "");
+    // Without PKG-INFO, the version comes from the file name. Prefer the name in the requirement,
+    // so that a lock cannot change the version by renaming the file.
     String fileName =
-        line.filter(_ -> facts.release().isEmpty())
+        line.filter(_ -> metadata.release().isEmpty())
             .flatMap(SourceFetcher::archiveName)
             .orElse(file.fileName());
-    Release release = identity(file, ofFileName(fileName), facts, name, version);
-    PackageConfig own = config.forDependency(release, line);
-    SdistMetadata built = own.changesSource() ? unpacked().facts(file, own, config.file()) : facts;
-    return sourcePackage(kind, release, file, built, own);
+    Release release = identifyRelease(file, parseFileName(fileName), metadata, name, version);
+    PackageConfig packageConfig = config.forDependency(release, line);
+    SdistMetadata patchedMetadata = packageConfig.changesSource() ? unpacker().loadMetadata(file, packageConfig, config.file()) : metadata;
+    return createPackage(kind, release, file, patchedMetadata, packageConfig);
   }
 
   private static Optional<String> archiveName(RequirementLine line) {
     return line.target() instanceof RequirementTarget.Url url
-        ? Optional.of(fileName(url.uri()))
+        ? Optional.of(safeFileName(url.uri()))
         : line.target().fileName();
   }
 
-  private static SourcePackage sourcePackage(
-      Kind kind, Release release, SdistFile file, SdistMetadata built, PackageConfig own) {
+  private static SourcePackage createPackage(
+      Kind kind, Release release, SdistFile file, SdistMetadata metadata, PackageConfig packageConfig) {
     return new SourcePackage(
         release.name(),
         release.version(),
         file,
-        built.tree(),
-        built.requiresPython(),
-        built.buildSystem(),
-        built.cargo(),
-        own,
-        /* lockedTime= */ Optional.empty(),
+        metadata.tree(),
+        metadata.requiresPython(),
+        metadata.buildSystem(),
+        metadata.cargo(),
+        packageConfig,
+        /* lockedUploadTime= */ Optional.empty(),
         kind,
         PackagePins.NONE,
         InstallerSettings.NONE);
   }
 
-  /// The name and version of an sdist; all that states them must agree.
-  private static Release identity(
+  /// Returns the sdist's name and version. Throws if PKG-INFO, the request and the file name
+  /// disagree.
+  private static Release identifyRelease(
       SdistFile file,
-      List<Release> named,
-      SdistMetadata facts,
+      List<Release> fileNameReleases,
+      SdistMetadata metadata,
       Optional<ProjectName> name,
       Optional<Version> version) {
-    Release stated =
-        facts
+    Release release =
+        metadata
             .release()
-            .or(() -> name.flatMap(n -> version.map(v -> new Release(n, v))))
-            .or(() -> named.stream().findFirst())
+            .or(() -> name.flatMap(projectName -> version.map(requestedVersion -> new Release(projectName, requestedVersion))))
+            .or(() -> fileNameReleases.stream().findFirst())
             .orElseThrow(() ->
-                refuse(
+                invalidSdist(
                     file,
                     "",
                     "its name and version are unknown; rename it to NAME-VERSION.tar.gz"));
-    if (!name.orElse(stated.name()).equals(stated.name())
+    if (!name.orElse(release.name()).equals(release.name())
         || !version
             .map(SpecifierSet::pinnedTo)
             .orElse(SpecifierSet.ANY)
-            .contains(stated.version())) {
-      String asked = name.map(Object::toString).orElse("") + version.map(v -> " " + v).orElse("");
-      throw refuse(file, "PKG-INFO", "says it is " + stated.displayName() + ", not " + asked);
+            .contains(release.version())) {
+      String requestedRelease = name.map(Object::toString).orElse("") + version.map(requestedVersion -> " " + requestedVersion).orElse("");
+      throw invalidSdist(file, "PKG-INFO", "says it is " + release.displayName() + ", not " + requestedRelease);
     }
-    if (!named.isEmpty() && !named.contains(stated)) {
-      throw refuse(
+    if (!fileNameReleases.isEmpty() && !fileNameReleases.contains(release)) {
+      throw invalidSdist(
           file,
-          facts.stated().isPresent() ? "PKG-INFO" : "",
+          metadata.stated().isPresent() ? "PKG-INFO" : "",
           "says it is "
-              + stated.displayName()
+              + release.displayName()
               + ", but the file is named as "
-              + named.getFirst().displayName());
+              + fileNameReleases.getFirst().displayName());
     }
-    return stated;
+    return release;
   }
 
-  private static AsamanException refuse(SdistFile file, String member, String what) {
-    return AsamanException.badArchive(file.fileName(), member, what);
+  private static AsamanException invalidSdist(SdistFile file, String member, String message) {
+    return AsamanException.badArchive(file.fileName(), member, message);
   }
 
-  /// `NAME-VERSION`, split at any dash after which a version follows; a name such as `main.zip`
-  /// states nothing.
-  private static List<Release> ofFileName(String fileName) {
+  /// Returns every way to parse a file name as `NAME-VERSION`, trying each dash as the separator.
+  /// The list is empty for a name such as `main.zip`.
+  private static List<Release> parseFileName(String fileName) {
     String stem = fileName.replaceAll("\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)$", "");
     return IntStream.range(1, stem.length())
         .filter(i -> stem.charAt(i) == '-')

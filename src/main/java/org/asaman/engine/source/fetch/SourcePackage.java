@@ -26,15 +26,16 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// An sdist that was fetched, checked and read: all that a build needs to know of it.
+/// A fetched and verified sdist or project folder, with the metadata and settings needed to build
+/// it.
 ///
-/// @param tree the source as a directory of the store, without its top folder, as the settings have
-///   it
-/// @param requiresPython the interpreters that it is for, if it says so
-/// @param config what the user's settings and the requirements line change
-/// @param lockedTime the sdist's upload time in the lock file of another program
-/// @param pins what a hermetic build of it gets for itself
-/// @param installer what the project's installer would apply to its build
+/// @param tree the cached source directory, without the archive's top-level folder and with the
+///   user's patches and extra sources applied
+/// @param requiresPython the `Requires-Python` value from PKG-INFO, if any
+/// @param config the overrides from the user's settings and from the requirement
+/// @param lockedUploadTime the sdist's upload time according to the application's lock
+/// @param pins the toolchain pins specific to this package's hermetic build
+/// @param installer the build settings that uv or pip would apply to this package
 public record SourcePackage(
     ProjectName name,
     Version version,
@@ -44,111 +45,115 @@ public record SourcePackage(
     BuildSystemTable buildSystem,
     CargoFilePaths cargo,
     PackageConfig config,
-    Optional<Instant> lockedTime,
+    Optional<Instant> lockedUploadTime,
     Kind kind,
     PackagePins pins,
     InstallerSettings installer) {
-  /// What the source is.
+  /// The origin of a package's source code.
   public enum Kind {
-    /// An archive that the user or an index gave.
+    /// An archive supplied by the user or downloaded from an index.
     ARCHIVE,
-    /// The archive that asaman made of a locked git commit.
+    /// An archive that asaman created from a locked git commit.
     COMMIT,
-    /// The same with its history, for a build that finds out its version.
+    /// Like [#COMMIT], but includes the git history so that the backend can determine the version.
     UNVERSIONED_COMMIT,
-    /// A project's folder.
+    /// A local project folder.
     FOLDER,
-    /// The source distribution that this run made of a project's folder.
+    /// An sdist built from a local project folder during this run.
     PROJECT_SDIST
   }
 
-  private static final long LARGE = 10_000_000;
+  private static final long LARGE_SDIST_BYTES = 10_000_000;
 
-  /// Stands for the name and version of a project's folder.
-  public static final Release FOLDER = Release.parse("project==0");
+  /// The name and version used for a project folder until its backend reports the real ones.
+  public static final Release PLACEHOLDER_RELEASE = Release.parse("project==0");
 
-  /// Takes the time from the entry with this sdist's hash.
-  SourcePackage datedBy(List<LockedFile> files) {
+  /// Returns a copy with the upload time of the locked file that matches this sdist's hash.
+  SourcePackage withUploadTimeFrom(List<LockedFile> files) {
     Hash hash = Hash.sha256(sdist.digest().hash());
-    Optional<Instant> time =
+    Optional<Instant> lockedUpload =
         files.stream()
             .filter(file -> file.hash().equals(hash))
             .flatMap(file -> file.uploaded().stream())
             .findFirst();
-    return with(release(), config, time, pins, installer);
+    return copyWith(release(), config, lockedUpload, pins, installer);
   }
 
-  public SourcePackage with(PackageConfig other) {
-    return with(release(), other, lockedTime, pins, installer);
+  public SourcePackage with(PackageConfig newConfig) {
+    return copyWith(release(), newConfig, lockedUploadTime, pins, installer);
   }
 
-  public SourcePackage with(PackagePins other) {
-    return with(release(), config, lockedTime, other, installer);
+  public SourcePackage with(PackagePins newPins) {
+    return copyWith(release(), config, lockedUploadTime, newPins, installer);
   }
 
-  /// A folder under the name that its backend gave it.
-  public SourcePackage with(Release named) {
-    return with(named, config, lockedTime, pins, installer);
+  /// Returns a copy with the name and version that the backend reported for a project folder.
+  public SourcePackage with(Release release) {
+    return copyWith(release, config, lockedUploadTime, pins, installer);
   }
 
-  public SourcePackage with(InstallerSettings other) {
-    return with(release(), config, lockedTime, pins, other);
+  public SourcePackage with(InstallerSettings newInstaller) {
+    return copyWith(release(), config, lockedUploadTime, pins, newInstaller);
   }
 
-  private SourcePackage with(
-      Release as,
-      PackageConfig own,
-      Optional<Instant> time,
-      PackagePins conda,
-      InstallerSettings settings) {
+  private SourcePackage copyWith(
+      Release release,
+      PackageConfig newConfig,
+      Optional<Instant> newUploadTime,
+      PackagePins newPins,
+      InstallerSettings newInstaller) {
     return new SourcePackage(
-        as.name(),
-        as.version(),
+        release.name(),
+        release.version(),
         sdist,
         tree,
         requiresPython,
         buildSystem,
         cargo,
-        own,
-        time,
+        newConfig,
+        newUploadTime,
         kind,
-        conda,
-        settings);
+        newPins,
+        newInstaller);
   }
 
-  /// Its sdist, as a lock or a record describes it. Only a lock's address counts.
-  public PinnedFileCheck.Pin pinnedAs(PinFile from, DistributionFile file) {
+  /// Describes how `pinFile` pins this sdist, for validation by [PinnedFileCheck]. The URL is
+  /// included for a lock, but not for a build record or recipe.
+  public PinnedFileCheck.Pin toPin(PinFile pinFile, DistributionFile file) {
     return new PinnedFileCheck.Pin(
-        from,
+        pinFile,
         release(),
         file.filename(),
         sdist.digest(),
-        Optional.of(file.url()).filter(_ -> from.kind() != PinFile.Kind.RECORD_OR_RECIPE));
+        Optional.of(file.url()).filter(_ -> pinFile.kind() != PinFile.Kind.RECORD_OR_RECIPE));
   }
 
-  /// The variables that settings give to its build. Those for asaman win over the installer's.
+  /// Returns the configured environment variables for the build. asaman's settings override those
+  /// of uv or pip.
   public SortedMap<String, String> environment() {
     return PackageConfig.mergeMaps(installer.variables(), config.environment());
   }
 
-  /// The same for the settings of its backend.
+  /// Returns the PEP 517 `config_settings` for the backend. asaman's settings override those of uv
+  /// or pip.
   public SortedMap<String, List<String>> configSettings() {
     return PackageConfig.mergeMaps(installer.configSettings(), config.configSettings());
   }
 
-  /// An sdist in the store, and where it came from.
+  /// A cached sdist archive and its origin. The component names are stored as JSON.
   ///
-  /// @param url without credentials; of a file on disk, its name only
+  /// @param url the download URL without credentials, or only the file name for a local file
   public record SdistFile(
       String fileName, Digest digest, Optional<URI> url, Optional<Instant> uploadTime) {
 
-    static SdistFile of(String fileName, Digest digest, DistributionFile listed) {
+    static SdistFile of(String fileName, Digest digest, DistributionFile indexFile) {
       return new SdistFile(
-          fileName, digest, IndexClient.publicUrl(listed.url()), listed.uploadTime());
+          fileName, digest, IndexClient.publicUrl(indexFile.url()), indexFile.uploadTime());
     }
   }
 
-  /// The name and version as they are shown, and as the build path has them.
+  /// Returns the label used in messages and in the build path: the name and version, or a
+  /// description of the project folder.
   public String subject() {
     return isFolder() ? sdist.fileName() : name + " " + version;
   }
@@ -157,36 +162,38 @@ public record SourcePackage(
     return new Release(name, version);
   }
 
-  /// The build requirements that are known before the backend is asked, as they are written.
-  public List<String> requires() {
+  /// Returns the static build requirements as unparsed strings. The backend may request more when
+  /// it runs.
+  public List<String> buildRequirements() {
     return Stream.of(
             config.buildRequires().orElse(buildSystem.requires()),
             config.extraBuildRequires(),
             installer.extraRequires(),
-            heedsBackend() && !isFolder()
+            usesBackendRequirements() && !isFolder()
                 ? PackagePins.impliedBuildTools(pins.switches(), name)
                 : List.<String>of())
         .flatMap(List::stream)
         .toList();
   }
 
-  /// Whether its pins and its size suggest minutes of compiling: Rust, or machine code from a large
-  /// sdist.
-  public boolean looksLong() {
+  /// Returns true if compiling will probably take minutes, because the package uses Rust or is a
+  /// large sdist with native code.
+  public boolean isLikelySlowToBuild() {
     return pins.packages().stream()
-        .anyMatch(one -> one.name().equals("rust") || sdist.digest().size() > LARGE);
+        .anyMatch(condaPackage -> condaPackage.name().equals("rust") || sdist.digest().size() > LARGE_SDIST_BYTES);
   }
 
-  /// Whether its build probably starts a compiler for each processor.
+  /// Returns true if the build will probably run one compiler process per CPU.
   public boolean compilesInParallel() {
-    return sdist.digest().size() > LARGE
+    return sdist.digest().size() > LARGE_SDIST_BYTES
         || !cargo.manifests().isEmpty()
         || buildSystem.requires().stream()
-            .anyMatch(text -> text.matches("(?is)(meson|ninja|cmake|scikit[-_]build).*"));
+            .anyMatch(requirement -> requirement.matches("(?is)(meson|ninja|cmake|scikit[-_]build).*"));
   }
 
-  /// Whether what the backend asks for counts.
-  public boolean heedsBackend() {
+  /// Returns true if the build requirements that the backend requests apply, which they do unless
+  /// the user's settings replace them.
+  public boolean usesBackendRequirements() {
     return config.buildRequires().isEmpty();
   }
 
@@ -194,46 +201,49 @@ public record SourcePackage(
     return kind == Kind.COMMIT || kind == Kind.UNVERSIONED_COMMIT;
   }
 
-  /// Whether this is a project's folder, whose backend has yet to name it.
+  /// Returns true for a local project folder, whose name and version are unknown until the backend
+  /// runs.
   public boolean isFolder() {
     return kind == Kind.FOLDER;
   }
 
-  /// Whether it is the user's own project, as a folder or as the sdist made of that.
+  /// Returns true for the user's own project, either as a folder or as the sdist built from it.
   public boolean isOwnProject() {
     return isFolder() || kind == Kind.PROJECT_SDIST;
   }
 
-  /// The lines that follow a hint, and show a setting for this package in the user's file.
-  public String advice(String setting) {
+  /// Returns a TOML snippet to print after a hint, showing `setting` in this package's table of the
+  /// settings file.
+  public String settingSnippet(String setting) {
     return config.file().formatHint(isFolder() ? "YOUR-PROJECT" : name.value(), setting);
   }
 
-  /// The same place, within a sentence.
-  public String settingsTable() {
+  /// Returns the location of this package's settings as `[TABLE] of FILE`, for use in a message.
+  public String settingsLocation() {
     return "[" + config.file().tableName(name.value()) + "] of " + config.file().path();
   }
 
-  /// The path of one of the project's files in the whole source.
-  public String inProject(String path) {
+  /// Converts a path relative to the project directory into a path relative to the source root.
+  public String resolveProjectPath(String path) {
     return config.directory().isEmpty() ? path : config.directory() + "/" + path;
   }
 
-  /// Reads files of the project, with the user's patches.
-  public void read(SourceTextReader texts, CacheStore store) {
+  /// Passes the project's files to `reader`, with the user's patches applied.
+  public void readTextFiles(SourceTextReader reader, CacheStore store) {
     if (isFolder() || config.changesSource()) {
-      MerkleTreeStore folders = new MerkleTreeStore(store);
-      folders
+      MerkleTreeStore treeStore = new MerkleTreeStore(store);
+      treeStore
           .listFiles(tree, config.directory())
           .forEach(path ->
-              texts.readFile(
-                  path, () -> store.verifiedPath(folders.findFile(tree, inProject(path)).orElseThrow())));
+              reader.readFile(
+                  path, () -> store.verifiedPath(treeStore.findFile(tree, resolveProjectPath(path)).orElseThrow())));
     } else {
-      texts.readArchive(sdist.fileName(), sdist.digest(), store);
+      reader.readArchive(sdist.fileName(), sdist.digest(), store);
     }
   }
 
-  /// Adds asaman's default settings, which never apply to the user's own project.
+  /// Returns a copy with asaman's default package settings added. The user's own project is
+  /// returned unchanged.
   public SourcePackage withDefaults(PackageDefaults defaults) {
     return isOwnProject() ? this : with(defaults.mergeWithUserConfig(config, installer, release()));
   }

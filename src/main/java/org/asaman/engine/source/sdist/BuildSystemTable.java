@@ -14,14 +14,15 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// How a source is built: the `[build-system]` table of its pyproject.toml, or what stands in for
-/// one (PEP 517, 518).
+/// The `[build-system]` table of a pyproject.toml, or its default values (PEP 517, PEP 518). The
+/// component names are stored as JSON.
 ///
-/// @param requires the requirements as they are written; each can be read as one
-/// @param canonical whether whoever builds this gets a canonical wheel, by `asaman.backend`
+/// @param requires the build requirements as written, already checked for valid syntax
+/// @param canonical true if the project uses `asaman.backend`, which gives a canonical wheel with
+///   any build frontend
 public record BuildSystemTable(
     List<String> requires, String backend, List<String> backendPath, boolean canonical) {
-  /// Of a source without a `[build-system]` table.
+  /// The setuptools fallback for a project without a `[build-system]` table.
   static final BuildSystemTable LEGACY =
       new BuildSystemTable(
           List.of("setuptools >= 40.8.0"),
@@ -29,114 +30,118 @@ public record BuildSystemTable(
           List.of(),
           /* canonical= */ false);
 
-  private static final String FILE = "pyproject.toml";
+  private static final String PYPROJECT = "pyproject.toml";
 
-  /// What projects name that want a canonical wheel from everybody.
-  public static final String OWN_BACKEND = "asaman.backend";
+  /// The wrapper backend that a project declares to get a canonical wheel from any build frontend.
+  public static final String ASAMAN_BACKEND = "asaman.backend";
 
-  private static final ProjectName OWN_NAME = ProjectName.of("asaman");
-  private static final long LIMIT = 1L << 20;
-  private static final String KEYS = "requires build-backend backend-path";
+  private static final ProjectName ASAMAN_PROJECT = ProjectName.of("asaman");
+  private static final long MAX_FILE_BYTES = 1L << 20;
+  private static final String ALLOWED_KEYS = "requires build-backend backend-path";
 
-  /// Also refuses what another version of this program remembered without them.
+  /// Copies the lists. This also rejects nulls from a cache entry that another asaman version wrote
+  /// without these fields.
   public BuildSystemTable {
     requires = List.copyOf(requires);
     backendPath = List.copyOf(backendPath);
   }
 
-  /// How the source in `archive` is built.
+  /// Reads the build system of an sdist. Returns [#LEGACY] if pyproject.toml lacks the table, or if
+  /// there is only a setup.py or setup.cfg.
   ///
-  /// A source without the table is built by setuptools the old way, if it has a setup.py.
-  public static BuildSystemTable read(SourceTree tree, CacheStore store, String archive) {
-    Optional<Digest> file = tree.file(FILE);
+  /// @param archiveName the sdist's file name, for error messages
+  public static BuildSystemTable read(SourceTree tree, CacheStore store, String archiveName) {
+    Optional<Digest> file = tree.findFile(PYPROJECT);
     if (file.isPresent()) {
-      return read(file.get(), store, archive);
+      return read(file.get(), store, archiveName);
     }
-    if (tree.file("setup.py").isEmpty() && tree.file("setup.cfg").isEmpty()) {
+    if (tree.findFile("setup.py").isEmpty() && tree.findFile("setup.cfg").isEmpty()) {
       throw AsamanException.badArchive(
-          archive, "", "holds neither pyproject.toml nor setup.py: not a Python source");
+          archiveName, "", "holds neither pyproject.toml nor setup.py: not a Python source");
     }
     return LEGACY;
   }
 
-  /// The same for a project in a checkout. Faults name its file on disk.
-  public static BuildSystemTable ofFolder(SourceTree files, String directory, CacheStore store, Path folder) {
+  /// Reads the build system of a project in a local checkout. Errors refer to the pyproject.toml in
+  /// `folder` on disk.
+  public static BuildSystemTable readFromCheckout(SourceTree files, String directory, CacheStore store, Path folder) {
     try {
       return files
-          .file(directory.isEmpty() ? FILE : directory + "/" + FILE)
+          .findFile(directory.isEmpty() ? PYPROJECT : directory + "/" + PYPROJECT)
           .map(file -> read(file, store, ""))
           .orElse(LEGACY);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadArchive(_, String place, String what)
+      throw e.problem() instanceof Problem.BadArchive(_, String location, String message)
           ? new AsamanException(
-              new Problem.BadArchive(folder.resolve(place).normalize().toString(), "", what), e)
+              new Problem.BadArchive(folder.resolve(location).normalize().toString(), "", message), e)
           : e;
     }
   }
 
-  private static BuildSystemTable read(Digest file, CacheStore store, String archive) {
-    if (file.size() > LIMIT) {
-      throw AsamanException.badArchive(archive, FILE, "is larger than " + (LIMIT >> 20) + " MiB");
+  private static BuildSystemTable read(Digest file, CacheStore store, String archiveName) {
+    if (file.size() > MAX_FILE_BYTES) {
+      throw AsamanException.badArchive(archiveName, PYPROJECT, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
     }
     try {
       ByteBuffer bytes = ByteBuffer.wrap(store.read(file));
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-      return buildSystem(TomlTableReader.parse(FILE, text, ""));
+      return parse(TomlTableReader.parse(PYPROJECT, text, ""));
     } catch (CharacterCodingException _) {
-      throw AsamanException.badArchive(archive, FILE, "is not UTF-8");
+      throw AsamanException.badArchive(archiveName, PYPROJECT, "is not UTF-8");
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.InvalidInput(var _, int line, int column, String what, var _)
-          ? AsamanException.badArchive(archive, FILE + ":" + line + ":" + column, what)
+      throw e.problem() instanceof Problem.InvalidInput(var _, int line, int column, String message, var _)
+          ? AsamanException.badArchive(archiveName, PYPROJECT + ":" + line + ":" + column, message)
           : e;
     }
   }
 
-  private static BuildSystemTable buildSystem(TomlTableReader toml) {
+  private static BuildSystemTable parse(TomlTableReader toml) {
     if (!toml.has("build-system")) {
       return LEGACY;
     }
     TomlTableReader table = toml.table("build-system");
-    table.rejectUnknownKeys(KEYS, "");
+    table.rejectUnknownKeys(ALLOWED_KEYS, "");
     if (!table.has("requires")) {
       throw table.error("requires", "[build-system] has no 'requires'", "");
     }
     List<Requirement> _ = table.parseEach("requires", Requirement::parse);
     List<String> requires = table.strings("requires");
-    List<String> backendPath = backendPath(table);
+    List<String> backendPath = parseBackendPath(table);
     if (!table.has("build-backend")) {
       if (!backendPath.isEmpty()) {
         throw table.error("backend-path", "backend-path needs a build-backend", "");
       }
       return new BuildSystemTable(requires, LEGACY.backend(), List.of(), /* canonical= */ false);
     }
-    String backend = backend(table, "build-backend");
-    return backend.equals(OWN_BACKEND) && backendPath.isEmpty()
-        ? behindOwn(requires, toml)
+    String backend = parseBackend(table, "build-backend");
+    return backend.equals(ASAMAN_BACKEND) && backendPath.isEmpty()
+        ? parseWrappedBackend(requires, toml)
         : new BuildSystemTable(requires, backend, backendPath, /* canonical= */ false);
   }
 
-  /// The backend that `asaman.backend` calls: what that adds is done here with every wheel, so the
-  /// bytes are the same, and asaman need not be installed into its own builds.
-  private static BuildSystemTable behindOwn(List<String> requires, TomlTableReader toml) {
+  /// Returns the backend that `asaman.backend` wraps. asaman already canonicalizes every wheel that
+  /// it builds, so bypassing the wrapper gives the same bytes and avoids installing asaman into the
+  /// build environment.
+  private static BuildSystemTable parseWrappedBackend(List<String> requires, TomlTableReader toml) {
     TomlTableReader settings =
         toml.optionalTable("tool")
             .flatMap(tool -> tool.optionalTable("asaman"))
             .filter(table -> table.has("backend"))
             .orElseThrow(() ->
                 toml.error(
-                    "tool", "[tool.asaman] has no 'backend', which " + OWN_BACKEND + " calls", ""));
-    String backend = backend(settings, "backend");
-    if (backend.equals(OWN_BACKEND)) {
+                    "tool", "[tool.asaman] has no 'backend', which " + ASAMAN_BACKEND + " calls", ""));
+    String backend = parseBackend(settings, "backend");
+    if (backend.equals(ASAMAN_BACKEND)) {
       throw settings.error("backend", "backend is not the name of another backend", "");
     }
     return new BuildSystemTable(
-        requires.stream().filter(text -> !Requirement.parse(text).name().equals(OWN_NAME)).toList(),
+        requires.stream().filter(requirement -> !Requirement.parse(requirement).name().equals(ASAMAN_PROJECT)).toList(),
         backend,
-        backendPath(settings),
+        parseBackendPath(settings),
         /* canonical= */ true);
   }
 
-  private static String backend(TomlTableReader table, String key) {
+  private static String parseBackend(TomlTableReader table, String key) {
     String name = table.string(key);
     if (!name.matches("[\\p{L}_][\\p{L}\\p{N}_.]*(:[\\p{L}_][\\p{L}\\p{N}_.]*)?")) {
       throw table.error(key, "'" + name + "' is not a build backend", "");
@@ -144,7 +149,7 @@ public record BuildSystemTable(
     return name;
   }
 
-  private static List<String> backendPath(TomlTableReader table) {
+  private static List<String> parseBackendPath(TomlTableReader table) {
     List<String> paths = table.strings("backend-path");
     for (String path : paths) {
       if (path.matches("(?s)/.*|.*[\\\\\0].*") || List.of(path.split("/", -1)).contains("..")) {

@@ -21,59 +21,61 @@ import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// An sdist in canonical form: its bytes depend on what the files hold, on which of them are
-/// executable and on one time, and on nothing else.
+/// An sdist rewritten in canonical form, so that its bytes depend only on the files' paths,
+/// contents and executable bits, and on one timestamp.
 ///
-/// @param changes what is different from the sdist it was made of, as sentences without a full
-///   stop; empty if no byte is
+/// @param changes descriptions of the differences from the original sdist, without trailing
+///   periods; empty if both are byte-identical
 public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
   private static final String SUFFIX = ".tar.gz";
 
-  /// Whether a file is an sdist by its name; PEP 625 knows no other form.
-  public static boolean isNamed(Path file) {
+  /// Returns true if the file name ends in `.tar.gz`, the only sdist extension that PEP 625 allows.
+  public static boolean hasSdistExtension(Path file) {
     return file.toString().endsWith(SUFFIX);
   }
 
-  /// Writes the canonical form into a folder of the caller's own, under the sdist's own name.
+  /// Writes the canonical form of `sdist` into `folder` under the same file name. The folder must
+  /// be private to the caller, and also receives temporary files.
   public static CanonicalSdist write(Path sdist, Path folder, long epochSecond) {
     return write(sdist, folder, epochSecond, Map.of());
   }
 
-  /// The same with more files beside PKG-INFO, by their names.
+  /// Writes the canonical form of `sdist`, and adds `extraFiles` (keyed by file name) next to
+  /// PKG-INFO.
   public static CanonicalSdist write(
-      Path sdist, Path folder, long epochSecond, Map<String, Path> added) {
+      Path sdist, Path folder, long epochSecond, Map<String, Path> extraFiles) {
     Path file = folder.resolve(String.valueOf(sdist.getFileName()));
     try {
       Path scratch = Files.createTempDirectory(folder, "members-");
-      Members members = new Members(scratch);
+      MemberCollector members = new MemberCollector(scratch);
       SourceArchiveReader.read(sdist, ArchiveLimits.DEFAULT, members);
-      String top =
+      String topFolder =
           members
-              .top()
+              .findTopFolder()
               .orElseThrow(() ->
                   AsamanException.badArchive(
                       sdist.toString(), "", "is not an sdist: it has no PKG-INFO"));
-      added.forEach((name, content) -> members.add(top + name, new Item.File(content)));
+      extraFiles.forEach((name, content) -> members.add(topFolder + name, new Item.File(content)));
       try (OutputStream out = Files.newOutputStream(file)) {
-        CanonicalTarGzWriter.write(out, members.items(), scratch.resolve("tar"), epochSecond);
+        CanonicalTarGzWriter.write(out, members.canonicalItems(), scratch.resolve("tar"), epochSecond);
       }
       Digest digest = Digest.ofFile(file);
-      boolean equal = Files.mismatch(sdist, file) < 0;
-      return new CanonicalSdist(file, digest, equal ? List.of() : members.changes(epochSecond));
+      boolean identical = Files.mismatch(sdist, file) < 0;
+      return new CanonicalSdist(file, digest, identical ? List.of() : members.describeChanges(epochSecond));
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "");
     }
   }
 
-  /// Keeps the members of an sdist in a folder, each under a number, and what its headers say that
-  /// a canonical one does not.
-  private static final class Members implements ArchiveMemberSink {
+  /// Extracts an sdist's files to numbered temporary files. Also records the tar headers, to report
+  /// what canonicalization changes.
+  private static final class MemberCollector implements ArchiveMemberSink {
     private final Path folder;
     private final SortedMap<String, Item> items = new TreeMap<>();
-    private final SortedMap<String, TarMemberMetadata> facts = new TreeMap<>();
-    private final List<String> order = new ArrayList<>();
+    private final SortedMap<String, TarMemberMetadata> headers = new TreeMap<>();
+    private final List<String> originalOrder = new ArrayList<>();
 
-    Members(Path folder) {
+    MemberCollector(Path folder) {
       this.folder = folder;
     }
 
@@ -84,9 +86,9 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
 
     @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
-      Path kept = folder.resolve("member-" + order.size());
-      long _ = Files.copy(content, kept);
-      add(path, new Item.File(kept, executable));
+      Path scratchFile = folder.resolve("member-" + originalOrder.size());
+      long _ = Files.copy(content, scratchFile);
+      add(path, new Item.File(scratchFile, executable));
     }
 
     @Override
@@ -95,76 +97,77 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     }
 
     @Override
-    public void hardLink(String path, String existing) {
-      add(path, items.getOrDefault(existing, new Item.Folder()));
+    public void hardLink(String path, String target) {
+      add(path, items.getOrDefault(target, new Item.Folder()));
     }
 
     @Override
-    public void tarMetadata(String path, TarMemberMetadata stated) {
-      facts.put(path, stated);
+    public void tarMetadata(String path, TarMemberMetadata header) {
+      headers.put(path, header);
     }
 
     private void add(String path, Item item) {
       items.put(path, item);
-      order.add(path);
+      originalOrder.add(path);
     }
 
-    /// The folder of the file that makes an archive an sdist, with its slash.
-    Optional<String> top() {
+    /// Returns the top-level folder that contains PKG-INFO, with a trailing slash.
+    Optional<String> findTopFolder() {
       return items.keySet().stream()
           .filter(path -> path.matches("[^/]+/PKG-INFO"))
           .map(path -> path.replaceFirst("PKG-INFO$", ""))
           .findFirst();
     }
 
-    /// The members by name; folders only where nothing is in them.
-    SortedMap<String, Item> items() {
-      SortedMap<String, Item> kept = new TreeMap<>(items);
-      kept.keySet()
+    /// Returns the archive members by path, omitting the entries of non-empty folders.
+    SortedMap<String, Item> canonicalItems() {
+      SortedMap<String, Item> canonicalItems = new TreeMap<>(items);
+      canonicalItems.keySet()
           .removeIf(path ->
               items.get(path) instanceof Item.Folder
-                  && !items.subMap(path + "/", path + "0").isEmpty()); // which follows the slash
-      return kept;
+                  // '0' follows '/' in ASCII.
+                  && !items.subMap(path + "/", path + "0").isEmpty());
+      return canonicalItems;
     }
 
-    /// What writing them canonically changes.
-    List<String> changes(long epochSecond) {
+    /// Describes how the canonical archive differs from the original.
+    List<String> describeChanges(long epochSecond) {
       List<String> changes = new ArrayList<>();
-      SortedMap<String, Item> kept = items();
-      if (!order.equals(order.stream().sorted(Comparator.naturalOrder()).toList())) {
+      SortedMap<String, Item> canonicalItems = canonicalItems();
+      if (!originalOrder.equals(originalOrder.stream().sorted(Comparator.naturalOrder()).toList())) {
         changes.add("put the members in order, by name");
       }
-      count(changes, "left out %d folder entries", items.size() - kept.size());
+      addIfNonZero(changes, "left out %d folder entries", items.size() - canonicalItems.size());
       String time = Long.toString(epochSecond);
-      long times = facts.values().stream().filter(f -> !f.mtime().equals(time)).count();
-      count(changes, "set the time of %d members", times);
-      long owners = facts.values().stream().filter(Members::isOwned).count();
-      count(changes, "left out the owner of %d members", owners);
-      long modes =
-          kept.entrySet().stream().filter(e -> hasOtherMode(e.getKey(), e.getValue())).count();
-      count(changes, "set the mode of %d members", modes);
+      long changedTimes = headers.values().stream().filter(header -> !header.mtime().equals(time)).count();
+      addIfNonZero(changes, "set the time of %d members", changedTimes);
+      long changedOwners = headers.values().stream().filter(MemberCollector::hasOwner).count();
+      addIfNonZero(changes, "left out the owner of %d members", changedOwners);
+      long changedModes =
+          canonicalItems.entrySet().stream().filter(entry -> hasNonCanonicalMode(entry.getKey(), entry.getValue())).count();
+      addIfNonZero(changes, "set the mode of %d members", changedModes);
       return changes.isEmpty()
           ? List.of("encoded the archive again; nothing that can be read from it changed")
           : changes;
     }
 
-    private static void count(List<String> changes, String sentence, long number) {
-      if (number > 0) {
-        changes.add(sentence.formatted(number));
+    private static void addIfNonZero(List<String> changes, String format, long count) {
+      if (count > 0) {
+        changes.add(format.formatted(count));
       }
     }
 
-    private static boolean isOwned(TarMemberMetadata stated) {
-      return !(stated.uid().equals("0")
-          && stated.gid().equals("0")
-          && stated.userName().isEmpty()
-          && stated.groupName().isEmpty());
+    private static boolean hasOwner(TarMemberMetadata header) {
+      return !(header.uid().equals("0")
+          && header.gid().equals("0")
+          && header.userName().isEmpty()
+          && header.groupName().isEmpty());
     }
 
-    private boolean hasOtherMode(String path, Item item) {
+    private boolean hasNonCanonicalMode(String path, Item item) {
       return item instanceof Item.File(Path _, boolean executable)
-          && facts.containsKey(path)
-          && facts.get(path).mode() != (executable ? 0755 : 0644);
+          && headers.containsKey(path)
+          && headers.get(path).mode() != (executable ? 0755 : 0644);
     }
   }
 }

@@ -7,49 +7,54 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 
-/// Where a source has what Cargo reads; paths are relative to its top and '/'-separated.
+/// The paths of Cargo's files in a source tree, relative to its root and separated by '/'. The
+/// component names are stored as JSON.
 ///
-/// @param manifests every `Cargo.toml` that has none in a folder above it
-/// @param locks the `Cargo.lock` beside these
-/// @param configurations the `.cargo/config.toml` of the top folder and beside the manifests
+/// @param manifests the outermost `Cargo.toml` files, which have no other manifest in a parent
+///   folder
+/// @param locks the `Cargo.lock` files next to those manifests
+/// @param configurations the `.cargo/config.toml` files in the root and next to those manifests
 public record CargoFilePaths(List<String> manifests, List<String> locks, List<String> configurations) {
-  /// Also refuses what another version of this program remembered without them.
+  /// Copies the lists. This also rejects nulls from a cache entry that another asaman version wrote
+  /// without these fields.
   public CargoFilePaths {
     manifests = List.copyOf(manifests);
     locks = List.copyOf(locks);
     configurations = List.copyOf(configurations);
   }
 
-  /// Only those in and above one folder of the tree.
-  public static CargoFilePaths of(SourceTree tree, String directory) {
-    SortedSet<String> folders = new TreeSet<>(); // with a slash at their end, but for the top
+  /// Finds the Cargo files in `directory`, its subfolders and its parent folders.
+  public static CargoFilePaths find(SourceTree tree, String directory) {
+    // Each folder ends in a slash, except for the root, which is "".
+    SortedSet<String> folders = new TreeSet<>();
     for (String path : tree.entries().keySet()) {
       if (("/" + path).endsWith("/Cargo.toml") && tree.entries().get(path) instanceof Entry.File) {
         folders.add(path.substring(0, path.lastIndexOf('/') + 1));
       }
     }
-    String own = directory.isEmpty() ? "" : directory + "/";
-    folders.removeIf(folder -> !folder.startsWith(own) && !own.startsWith(folder));
+    String projectPrefix = directory.isEmpty() ? "" : directory + "/";
+    folders.removeIf(folder -> !folder.startsWith(projectPrefix) && !projectPrefix.startsWith(folder));
     if (folders.isEmpty()) {
       return new CargoFilePaths(List.of(), List.of(), List.of());
     }
-    List<String> top = new ArrayList<>();
-    for (String folder : folders) { // what lies below one follows right after it
-      if (top.isEmpty() || !folder.startsWith(top.getLast())) {
-        top.add(folder);
+    List<String> outermostFolders = new ArrayList<>();
+    // In sorted order, subfolders directly follow their parent.
+    for (String folder : folders) {
+      if (outermostFolders.isEmpty() || !folder.startsWith(outermostFolders.getLast())) {
+        outermostFolders.add(folder);
       }
     }
     return new CargoFilePaths(
-        top.stream().map(folder -> folder + "Cargo.toml").toList(),
-        files(tree, top.stream().map(folder -> folder + "Cargo.lock")),
-        Stream.concat(Stream.of(""), top.stream())
+        outermostFolders.stream().map(folder -> folder + "Cargo.toml").toList(),
+        existingFiles(tree, outermostFolders.stream().map(folder -> folder + "Cargo.lock")),
+        Stream.concat(Stream.of(""), outermostFolders.stream())
             .distinct()
             .map(folder -> Stream.of(folder + ".cargo/config", folder + ".cargo/config.toml"))
-            .flatMap(either -> files(tree, either).stream().limit(1))
+            .flatMap(candidates -> existingFiles(tree, candidates).stream().limit(1))
             .toList());
   }
 
-  private static List<String> files(SourceTree tree, Stream<String> paths) {
+  private static List<String> existingFiles(SourceTree tree, Stream<String> paths) {
     return paths.filter(path -> tree.entries().get(path) instanceof Entry.File).toList();
   }
 

@@ -20,71 +20,72 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Packs the exported files of a commit, so that they are read with the checks of any archive.
+/// Packs the files of a git commit into a `.tar.gz`, so that they pass the same safety checks as
+/// any other source archive.
 ///
-/// @param leftOut the folders that are not packed
-public record CommitArchive(long epoch, Predicate<Path> leftOut) {
+/// @param epochSecond the modification time of every archive member
+public record CommitArchive(long epochSecond, Predicate<Path> excludedFolders) {
 
-  /// Writes a commit into an empty folder.
-  public interface Writer<T> {
+  /// Checks out a commit into an empty folder.
+  public interface CheckoutWriter<T> {
     T checkOut(Path folder) throws IOException;
   }
 
-  /// An archive in the store, and what its [Writer] returned.
-  public record Packed<T>(Digest archive, T result) {}
+  /// The digest of a commit's cached archive, and the value that the [CheckoutWriter] returned.
+  public record PackedCommit<T>(Digest archive, T result) {}
 
-  /// Whether an archive contains the top-level `.git` directory.
+  /// Selects whether the archive contains the top-level `.git` directory.
   public enum GitDirectory {
     INCLUDE,
     EXCLUDE
   }
 
-  /// Checks out a commit, and packs it into the store.
-  public static <T> Packed<T> ofCommit(
-      CacheStore store, long epoch, GitDirectory gitDirectory, Writer<T> writer) {
-    try (ScratchFolder work = store.createScratchFolder("commit")) {
-      Path tree = Files.createDirectory(work.resolve("tree"));
+  /// Checks out a commit into a temporary folder, and adds an archive of it to the cache.
+  public static <T> PackedCommit<T> packCommit(
+      CacheStore store, long epochSecond, GitDirectory gitDirectory, CheckoutWriter<T> writer) {
+    try (ScratchFolder scratch = store.createScratchFolder("commit")) {
+      Path tree = Files.createDirectory(scratch.resolve("tree"));
       T result = writer.checkOut(tree);
       CommitArchive packer =
           new CommitArchive(
-              epoch,
+              epochSecond,
               folder ->
                   gitDirectory == GitDirectory.EXCLUDE && folder.equals(tree.resolve(".git")));
-      return new Packed<>(store.putFile(packer.pack(tree, work.path(), "commit.tar.gz")), result);
+      return new PackedCommit<>(store.putFile(packer.pack(tree, scratch.path(), "commit.tar.gz")), result);
     } catch (IOException e) {
       throw store.ioError(e);
     }
   }
 
-  public Path pack(Path project, Path folder, String name) {
-    Path archive = folder.resolve(name);
+  public Path pack(Path project, Path outputFolder, String fileName) {
+    Path archive = outputFolder.resolve(fileName);
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
-      CanonicalTarGzWriter.write(out, members(project), folder.resolve("members"), epoch);
+      CanonicalTarGzWriter.write(out, collectMembers(project), outputFolder.resolve("members"), epochSecond);
       return archive;
     } catch (IOException e) {
       throw AsamanException.badFile(project, "cannot be read as a project", e, "");
     }
   }
 
-  private SortedMap<String, Item> members(Path project) throws IOException {
+  private SortedMap<String, Item> collectMembers(Path project) throws IOException {
     SortedMap<String, Item> members = new TreeMap<>();
     Files.walkFileTree(
         project,
         new SimpleFileVisitor<>() {
           @Override
-          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes facts) {
-            return leftOut.test(folder) && !folder.equals(project)
+          public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+            return excludedFolders.test(folder) && !folder.equals(project)
                 ? FileVisitResult.SKIP_SUBTREE
                 : FileVisitResult.CONTINUE;
           }
 
           @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes facts)
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             String name = "project/" + PortablePath.relativize(project, file);
-            if (facts.isRegularFile()) {
+            if (attributes.isRegularFile()) {
               members.put(name, new Item.File(file, FilePermissions.isExecutable(file)));
-            } else if (facts.isSymbolicLink() && !Files.readSymbolicLink(file).isAbsolute()) {
+            } else if (attributes.isSymbolicLink() && !Files.readSymbolicLink(file).isAbsolute()) {
               members.put(name, new Item.Symlink(Files.readSymbolicLink(file).toString()));
             }
             return FileVisitResult.CONTINUE;

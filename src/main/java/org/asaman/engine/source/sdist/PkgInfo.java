@@ -9,43 +9,43 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// What an sdist says of itself in its PKG-INFO: the project's name and version.
+/// Reads the name, version and `Requires-Python` from an sdist's PKG-INFO file.
 public final class PkgInfo {
   private static final String PATH = "PKG-INFO";
-  private static final long LIMIT = 16L << 20;
+  private static final long MAX_FILE_BYTES = 16L << 20;
 
-  /// No file's name holds as many, and messages do.
-  private static final int MOST_CHARACTERS = 1000;
+  /// Keeps huge version strings out of error messages. A version this long could not fit in a file
+  /// name anyway.
+  private static final int MAX_VERSION_LENGTH = 1000;
 
   private PkgInfo() {}
 
-  /// Reads the tree's PKG-INFO, if it has one.
-  public static Optional<Release> read(SourceTree tree, CacheStore store, String archive) {
+  /// Returns the name and version from PKG-INFO, or empty if the file is missing or too large.
+  public static Optional<Release> readRelease(SourceTree tree, CacheStore store, String archiveName) {
     try {
-      return tree.file(PATH)
-          .filter(digest -> digest.size() <= LIMIT)
+      return tree.findFile(PATH)
+          .filter(digest -> digest.size() <= MAX_FILE_BYTES)
           .map(digest -> MetadataHeaders.parse(store.read(digest)))
-          .map(block ->
-              new Release(ProjectName.of(block.requiredValue("Name")), Version.parse(version(block))));
+          .map(headers ->
+              new Release(ProjectName.of(headers.requiredValue("Name")), Version.parse(readVersion(headers))));
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
-          new Problem.BadArchive(archive, PATH, String.valueOf(e.getMessage())), e);
+          new Problem.BadArchive(archiveName, PATH, String.valueOf(e.getMessage())), e);
     }
   }
 
-  /// The interpreters that it is for, as it says.
-  public static Optional<String> requiresPython(SourceTree tree, CacheStore store) {
-    return tree.file(PATH)
-        .filter(digest -> digest.size() <= LIMIT)
+  public static Optional<String> readRequiresPython(SourceTree tree, CacheStore store) {
+    return tree.findFile(PATH)
+        .filter(digest -> digest.size() <= MAX_FILE_BYTES)
         .flatMap(digest ->
             MetadataHeaders.parse(store.read(digest)).values("Requires-Python").stream().findFirst());
   }
 
-  private static String version(MetadataHeaders block) {
-    String version = block.requiredValue("Version");
-    if (version.length() > MOST_CHARACTERS) {
+  private static String readVersion(MetadataHeaders headers) {
+    String version = headers.requiredValue("Version");
+    if (version.length() > MAX_VERSION_LENGTH) {
       throw new IllegalArgumentException(
-          "the version is longer than " + MOST_CHARACTERS + " characters");
+          "the version is longer than " + MAX_VERSION_LENGTH + " characters");
     }
     return version;
   }

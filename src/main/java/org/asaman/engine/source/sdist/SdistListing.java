@@ -15,63 +15,62 @@ import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 
-/// The files of an sdist as its archive has them, by path below the top folder.
-///
-/// @param files what each holds, with the permission bits and the time that a tar states
-/// @param links the paths of symbolic links
-public record SdistListing(SortedMap<String, Member> files, Set<String> links) {
-  /// One file.
+/// Lists the files and symlinks in an sdist archive. Paths are relative to the archive's top-level
+/// folder.
+public record SdistListing(SortedMap<String, Member> files, Set<String> symlinks) {
+  /// The content hash and tar header fields of one file.
   ///
-  /// @param mode permission bits; none of a zip archive
-  /// @param time in seconds, the fraction dropped; none of a zip archive, or where it is no number
+  /// @param mode the permission bits; empty for a zip archive
+  /// @param time the modification time in whole seconds; empty for a zip archive or an invalid
+  ///   value
   public record Member(String sha256, Optional<Integer> mode, Optional<Long> time) {}
 
-  /// Reads an archive of the store.
+  /// Lists the cached archive with the digest `content`.
   public static SdistListing read(String fileName, Digest content, CacheStore store) {
-    Members members = new Members();
-    SdistReader.give(members, fileName, fileName, content, store);
-    return new SdistListing(members.files, members.links);
+    MemberCollector members = new MemberCollector();
+    SdistReader.visitMembers(members, fileName, fileName, content, store);
+    return new SdistListing(members.files, members.symlinks);
   }
 
-  /// The timestamps of the files, in seconds since 1970.
-  public Stream<Long> times() {
+  /// Returns the files' modification times, in seconds since the Unix epoch.
+  public Stream<Long> modificationTimes() {
     return files.values().stream().flatMap(file -> file.time().stream());
   }
 
-  private static final class Members implements ArchiveMemberSink {
+  private static final class MemberCollector implements ArchiveMemberSink {
     private final SortedMap<String, Member> files = new TreeMap<>();
-    private final SortedMap<String, TarMemberMetadata> facts = new TreeMap<>();
-    private final Set<String> links = new TreeSet<>();
+    private final SortedMap<String, TarMemberMetadata> headers = new TreeMap<>();
+    private final Set<String> symlinks = new TreeSet<>();
 
     @Override
     public void file(String path, boolean executable, InputStream content) throws IOException {
-      Optional<TarMemberMetadata> stated = Optional.ofNullable(facts.get(path));
+      Optional<TarMemberMetadata> header = Optional.ofNullable(headers.get(path));
       files.put(
           path.substring(path.indexOf('/') + 1),
           new Member(
               Digest.copy(content, OutputStream.nullOutputStream()).hash(),
-              stated.map(f -> (int) (f.mode() & 0777)),
-              stated.flatMap(f -> seconds(f.mtime()))));
+              header.map(metadata -> (int) (metadata.mode() & 0777)),
+              header.flatMap(metadata -> parseSeconds(metadata.mtime()))));
     }
 
-    private static Optional<Long> seconds(String time) {
-      String whole = time.replaceFirst("\\..*", "");
-      return whole.matches("\\d{1,11}") ? Optional.of(Long.parseLong(whole)) : Optional.empty();
+    private static Optional<Long> parseSeconds(String time) {
+      String integerPart = time.replaceFirst("\\..*", "");
+      return integerPart.matches("\\d{1,11}") ? Optional.of(Long.parseLong(integerPart)) : Optional.empty();
     }
 
     @Override
     public void symlink(String path, String target) {
-      links.add(path.substring(path.indexOf('/') + 1));
+      symlinks.add(path.substring(path.indexOf('/') + 1));
     }
 
     @Override
-    public void tarMetadata(String path, TarMemberMetadata stated) {
-      facts.put(path, stated);
+    public void tarMetadata(String path, TarMemberMetadata header) {
+      headers.put(path, header);
     }
 
     @Override
-    public void hardLink(String path, String existing) {
-      Member member = files.get(existing.substring(existing.indexOf('/') + 1));
+    public void hardLink(String path, String target) {
+      Member member = files.get(target.substring(target.indexOf('/') + 1));
       files.put(path.substring(path.indexOf('/') + 1), Objects.requireNonNull(member));
     }
   }

@@ -20,62 +20,67 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ArchiveExtensions;
 
-/// Reads an sdist into the store: nothing is unpacked to disk under a name of the archive's, and
-/// nothing of it is run.
+/// Reads an sdist into the content-addressed cache. It never uses a member's path as a path on
+/// disk, and never runs the sdist's code.
 ///
-/// All members lie in one top folder, whose name does not matter and is dropped.
+/// All members must be inside a single top-level folder. That folder may have any name, and is
+/// stripped from the paths.
 public final class SdistReader implements ArchiveMemberSink {
-  /// Keeps the content of a file somewhere.
-  interface Keeper {
-    Digest keep(String path, boolean executable, InputStream content) throws IOException;
+  /// Stores the content of an archive member and returns its digest.
+  interface ContentWriter {
+    Digest write(String path, boolean executable, InputStream content) throws IOException;
   }
 
-  private final Keeper keeper;
-  private final String shown;
+  private final ContentWriter contentWriter;
+  private final String displayName;
   private final SortedMap<String, Entry> entries = new TreeMap<>();
-  private String top = "";
+  private String topFolder = "";
 
-  private SdistReader(Keeper keeper, String shown) {
-    this.keeper = keeper;
-    this.shown = shown;
+  private SdistReader(ContentWriter contentWriter, String displayName) {
+    this.contentWriter = contentWriter;
+    this.displayName = displayName;
   }
 
-  /// The tree that an archive of the store holds.
-  public static SourceTree read(String fileName, String shown, Digest content, CacheStore store) {
-    return read(fileName, shown, content, store, (_, _, file) -> store.put(file));
+  /// Reads a cached archive as a source tree.
+  ///
+  /// @param fileName only its extension is used, to select the archive format
+  /// @param displayName the archive's name in error messages
+  public static SourceTree read(String fileName, String displayName, Digest content, CacheStore store) {
+    return read(fileName, displayName, content, store, (_, _, file) -> store.put(file));
   }
 
   static SourceTree read(
-      String fileName, String shown, Digest content, CacheStore store, Keeper keeper) {
-    SdistReader reader = new SdistReader(keeper, shown);
-    give(reader, fileName, shown, content, store);
-    return reader.tree();
+      String fileName, String displayName, Digest content, CacheStore store, ContentWriter contentWriter) {
+    SdistReader reader = new SdistReader(contentWriter, displayName);
+    visitMembers(reader, fileName, displayName, content, store);
+    return reader.buildTree();
   }
 
-  /// The tree of a Rust crate. Two of its files may differ in case alone.
-  public static SourceTree readCrate(String shown, Digest content, CacheStore store) {
-    SdistReader reader = new SdistReader((_, _, file) -> store.put(file), shown);
-    open(
+  /// Reads a cached Rust crate as a source tree. Paths that differ only in case are allowed on
+  /// every operating system.
+  public static SourceTree readCrate(String displayName, Digest content, CacheStore store) {
+    SdistReader reader = new SdistReader((_, _, file) -> store.put(file), displayName);
+    withArchiveFile(
         "crate.tar.gz",
-        shown,
+        displayName,
         content,
         store,
         file -> SourceArchiveReader.readCaseSensitive(file.toString(), file, ArchiveLimits.DEFAULT, reader));
-    return reader.tree();
+    return reader.buildTree();
   }
 
-  private SourceTree tree() {
+  private SourceTree buildTree() {
     if (entries.isEmpty()) {
-      throw refuse("", "holds no source");
+      throw invalidArchive("", "holds no source");
     }
     return new SourceTree(entries);
   }
 
-  /// Gives all members of an archive of the store to a sink.
-  static void give(ArchiveMemberSink sink, String fileName, String shown, Digest content, CacheStore store) {
-    open(
+  /// Passes each member of a cached archive to `sink`.
+  static void visitMembers(ArchiveMemberSink sink, String fileName, String displayName, Digest content, CacheStore store) {
+    withArchiveFile(
         fileName,
-        shown,
+        displayName,
         content,
         store,
         file -> {
@@ -87,60 +92,61 @@ public final class SdistReader implements ArchiveMemberSink {
         });
   }
 
-  private static void open(
-      String fileName, String shown, Digest content, CacheStore store, Consumer<Path> read) {
+  private static void withArchiveFile(
+      String fileName, String displayName, Digest content, CacheStore store, Consumer<Path> action) {
     try (ScratchFolder folder = store.createScratchFolder("sdist")) {
       Path archive = folder.resolve(ArchiveExtensions.genericSdistName(fileName));
       store.materialize(content, archive);
-      read.accept(archive);
+      action.accept(archive);
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadArchive(String _, String member, String what)
-          ? new AsamanException(new Problem.BadArchive(shown, member, what), e)
+      throw e.problem() instanceof Problem.BadArchive(String _, String member, String message)
+          ? new AsamanException(new Problem.BadArchive(displayName, member, message), e)
           : e;
     } catch (IOException e) {
-      throw AsamanException.unreadable(shown, e);
+      throw AsamanException.unreadable(displayName, e);
     }
   }
 
-  private AsamanException refuse(String member, String what) {
-    return AsamanException.badArchive(shown, member, what);
+  private AsamanException invalidArchive(String member, String message) {
+    return AsamanException.badArchive(displayName, member, message);
   }
 
   @Override
   public void directory(String path) {
-    below(path).ifPresent(inner -> entries.put(inner, new Entry.Folder()));
+    stripTopFolder(path).ifPresent(relativePath -> entries.put(relativePath, new Entry.Folder()));
   }
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
     entries.put(
-        belowTop(path),
-        new Entry.File(keeper.keep(belowTop(path), executable, content), executable));
+        requireRelativePath(path),
+        new Entry.File(contentWriter.write(requireRelativePath(path), executable, content), executable));
   }
 
   @Override
   public void symlink(String path, String target) {
-    entries.put(belowTop(path), new Entry.Link(target));
+    entries.put(requireRelativePath(path), new Entry.Symlink(target));
   }
 
   @Override
-  public void hardLink(String path, String existing) {
-    entries.put(belowTop(path), Objects.requireNonNull(entries.get(belowTop(existing))));
+  public void hardLink(String path, String target) {
+    entries.put(requireRelativePath(path), Objects.requireNonNull(entries.get(requireRelativePath(target))));
   }
 
-  private String belowTop(String path) {
-    return below(path)
-        .orElseThrow(() -> refuse(path, "stands beside the top folder of the source"));
+  private String requireRelativePath(String path) {
+    return stripTopFolder(path)
+        .orElseThrow(() -> invalidArchive(path, "stands beside the top folder of the source"));
   }
 
-  /// The path without the one top folder; empty for that folder itself.
-  private Optional<String> below(String path) {
+  /// Returns the path relative to the archive's top-level folder, or empty for that folder itself.
+  /// Throws if the archive has a second top-level entry.
+  private Optional<String> stripTopFolder(String path) {
     int slash = path.indexOf('/');
-    String first = slash < 0 ? path : path.substring(0, slash);
-    if (top.isEmpty()) {
-      top = first;
-    } else if (!top.equals(first)) {
-      throw refuse(path, "stands beside the top folder '" + top + "' of the source");
+    String firstSegment = slash < 0 ? path : path.substring(0, slash);
+    if (topFolder.isEmpty()) {
+      topFolder = firstSegment;
+    } else if (!topFolder.equals(firstSegment)) {
+      throw invalidArchive(path, "stands beside the top folder '" + topFolder + "' of the source");
     }
     return slash < 0 ? Optional.empty() : Optional.of(path.substring(slash + 1));
   }

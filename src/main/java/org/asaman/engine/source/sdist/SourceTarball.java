@@ -12,45 +12,48 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.SandboxTarWriter;
 import org.asaman.formats.digest.Digest;
 
-/// A source as one blob: a tar archive that asaman wrote of the checked members of an sdist.
+/// An sdist's validated members, repacked as one tar archive so that the cache needs one blob
+/// instead of one per file.
 ///
-/// @param files of these, only the few that asaman reads itself are single blobs too
+/// @param files the full listing; only the [#METADATA_FILES] are also cached individually
 public record SourceTarball(SourceTree files, Digest tar) {
-  /// The top files that are single blobs too.
-  public static final Set<String> READ_HERE =
+  /// The top-level files that asaman parses itself, and therefore also caches individually.
+  public static final Set<String> METADATA_FILES =
       Set.of("PKG-INFO", "pyproject.toml", "setup.py", "pyproject.build.toml");
 
-  /// The unpacked archive takes memory of the sandbox, so larger sources stay on disk.
-  private static final int MOST_BYTES = 256 << 20;
+  /// The sandbox extracts the tarball into memory, so larger sources are stored as individual files
+  /// on disk.
+  private static final int MAX_TOTAL_BYTES = 256 << 20;
 
-  private static final int MOST_OF_ONE = 8 << 20;
+  private static final int MAX_FILE_BYTES = 8 << 20;
 
-  /// Ends the reading early.
-  private static final class NeedsSingleFiles extends RuntimeException {
+  /// Aborts repacking when the sdist turns out to need individually cached files.
+  private static final class CannotRepackException extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
 
-  /// Empty if the source needs single blobs: it is large, has hard links, or has files for Cargo.
-  public static Optional<SourceTarball> read(String fileName, Digest sdist, CacheStore store) {
-    List<SourceTree> files = new ArrayList<>();
+  /// Repacks a cached sdist. Returns empty if its files must be cached individually, because it is
+  /// too large or contains hard links, a `Cargo.toml` or a symlinked metadata file.
+  public static Optional<SourceTarball> repack(String fileName, Digest sdist, CacheStore store) {
+    List<SourceTree> treeHolder = new ArrayList<>();
     try {
       Digest tar =
           store.write(out -> {
             Packer packer = new Packer(new SandboxTarWriter(new BufferedOutputStream(out, 1 << 16)), store);
-            files.add(SdistReader.read(fileName, fileName, sdist, store, packer));
-            packer.finish(files.getFirst());
+            treeHolder.add(SdistReader.read(fileName, fileName, sdist, store, packer));
+            packer.finish(treeHolder.getFirst());
           });
-      return Optional.of(new SourceTarball(files.getFirst(), tar));
-    } catch (NeedsSingleFiles _) {
+      return Optional.of(new SourceTarball(treeHolder.getFirst(), tar));
+    } catch (CannotRepackException _) {
       return Optional.empty();
     }
   }
 
-  private static final class Packer implements SdistReader.Keeper {
+  private static final class Packer implements SdistReader.ContentWriter {
     private final SandboxTarWriter tar;
     private final CacheStore store;
-    private final Set<String> written = new HashSet<>();
-    private long bytes;
+    private final Set<String> writtenPaths = new HashSet<>();
+    private long totalBytes;
 
     Packer(SandboxTarWriter tar, CacheStore store) {
       this.tar = tar;
@@ -58,19 +61,20 @@ public record SourceTarball(SourceTree files, Digest tar) {
     }
 
     @Override
-    public Digest keep(String path, boolean executable, InputStream in) throws IOException {
-      byte[] content = in.readNBytes(MOST_OF_ONE + 1);
-      bytes += content.length;
-      if (content.length > MOST_OF_ONE || bytes > MOST_BYTES || path.endsWith("Cargo.toml")) {
-        throw new NeedsSingleFiles();
+    public Digest write(String path, boolean executable, InputStream in) throws IOException {
+      byte[] content = in.readNBytes(MAX_FILE_BYTES + 1);
+      totalBytes += content.length;
+      if (content.length > MAX_FILE_BYTES || totalBytes > MAX_TOTAL_BYTES || path.endsWith("Cargo.toml")) {
+        throw new CannotRepackException();
       }
       try {
         tar.writeFile(path, executable, content);
       } catch (IOException e) {
-        throw store.ioError(e); // not a fault of the sdist
+        // Report a cache write error, rather than an unreadable sdist.
+        throw store.ioError(e);
       }
-      written.add(path);
-      return READ_HERE.contains(path) ? store.put(content) : Digest.of(content);
+      writtenPaths.add(path);
+      return METADATA_FILES.contains(path) ? store.put(content) : Digest.of(content);
     }
 
     void finish(SourceTree files) throws IOException {
@@ -78,10 +82,10 @@ public record SourceTarball(SourceTree files, Digest tar) {
         String path = entry.getKey();
         switch (entry.getValue()) {
           case SourceTree.Entry.Folder() -> tar.writeFolder(path);
-          case SourceTree.Entry.Link(String target) when !READ_HERE.contains(path) ->
+          case SourceTree.Entry.Symlink(String target) when !METADATA_FILES.contains(path) ->
               tar.writeSymlink(path, target);
-          case SourceTree.Entry.File _ when written.contains(path) -> {}
-          default -> throw new NeedsSingleFiles();
+          case SourceTree.Entry.File _ when writtenPaths.contains(path) -> {}
+          default -> throw new CannotRepackException();
         }
       }
       tar.finish();

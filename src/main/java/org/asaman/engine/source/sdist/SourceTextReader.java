@@ -14,20 +14,20 @@ import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Reads some text files of a source, and stores nothing.
+/// Reads selected text files of a source package without caching them.
 ///
-/// @param wanted gets the path of every file
-/// @param reader gets the path of each wanted file, and its first MiB
-public record SourceTextReader(Predicate<String> wanted, BiConsumer<String, String> reader)
+/// @param pathFilter is called for every file, and selects the ones to read
+/// @param consumer receives the path and the first MiB of each selected file
+public record SourceTextReader(Predicate<String> pathFilter, BiConsumer<String, String> consumer)
     implements ArchiveMemberSink {
-  private static final int LONGEST = 1 << 20;
+  private static final int MAX_FILE_BYTES = 1 << 20;
 
   public void readArchive(String fileName, Digest content, CacheStore store) {
-    SdistReader.give(this, fileName, fileName, content, store);
+    SdistReader.visitMembers(this, fileName, fileName, content, store);
   }
 
   public void readFile(String path, Supplier<Path> file) {
-    if (wanted.test(path)) {
+    if (pathFilter.test(path)) {
       try (InputStream in = Files.newInputStream(file.get())) {
         read(path, in);
       } catch (IOException e) {
@@ -39,18 +39,18 @@ public record SourceTextReader(Predicate<String> wanted, BiConsumer<String, Stri
   @Override
   public void file(String member, boolean executable, InputStream content) throws IOException {
     String path = member.substring(member.indexOf('/') + 1);
-    if (wanted.test(path)) {
+    if (pathFilter.test(path)) {
       read(path, content);
     }
   }
 
   private void read(String path, InputStream content) throws IOException {
-    reader.accept(path, new String(content.readNBytes(LONGEST), UTF_8));
+    consumer.accept(path, new String(content.readNBytes(MAX_FILE_BYTES), UTF_8));
   }
 
   @Override
   public void symlink(String path, String target) {}
 
   @Override
-  public void hardLink(String path, String existing) {}
+  public void hardLink(String path, String target) {}
 }

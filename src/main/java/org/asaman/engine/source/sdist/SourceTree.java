@@ -7,12 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.digest.Digest;
 
-/// The content of an sdist below its top folder, sorted by path; file contents are in the store.
+/// The files of an sdist, sorted by their path relative to its top-level folder. File contents are
+/// referenced by their digest in the cache.
 public record SourceTree(SortedMap<String, Entry> entries) {
-  /// As many links as Linux follows in one path.
-  private static final int MOST_LINKS = 40;
+  /// Matches the Linux limit on symlinks followed while resolving one path.
+  private static final int MAX_SYMLINK_HOPS = 40;
 
-  /// What stands at a path; folders are there with what is in them.
+  /// A file, symlink or folder in the tree. Parent folders are implied and need no entry.
   public sealed interface Entry {
     record File(Digest content, boolean executable) implements Entry {
       /// Creates a file that is not executable.
@@ -21,59 +22,62 @@ public record SourceTree(SortedMap<String, Entry> entries) {
       }
     }
 
-    /// A symbolic link that leads to somewhere in the tree.
-    record Link(String target) implements Entry {}
+    /// A symlink whose target is inside the tree.
+    record Symlink(String target) implements Entry {}
 
-    /// A folder that may be empty.
+    /// An explicit folder entry, which allows the folder to be empty.
     record Folder() implements Entry {}
   }
 
-  /// The content of the regular file at a path, or where the links on its way lead to.
-  public Optional<Digest> file(String path) {
-    String way = path;
-    for (int followed = 0; followed <= MOST_LINKS; followed++) {
-      Optional<String> next = follow(way);
-      if (next.isEmpty()) {
-        return entries.get(way) instanceof Entry.File file
+  /// Returns the digest of the regular file at `path`, following symlinks. Returns empty if there
+  /// is no such file or the symlinks form a cycle.
+  public Optional<Digest> findFile(String path) {
+    String currentPath = path;
+    for (int hops = 0; hops <= MAX_SYMLINK_HOPS; hops++) {
+      Optional<String> nextPath = resolveFirstSymlink(currentPath);
+      if (nextPath.isEmpty()) {
+        return entries.get(currentPath) instanceof Entry.File file
             ? Optional.of(file.content())
             : Optional.empty();
       }
-      way = next.get();
+      currentPath = nextPath.get();
     }
     return Optional.empty();
   }
 
-  /// The way after its first link, if there is one. Going up by name is right here: a link lies in
-  /// real folders only, and its target goes up at its start only.
-  private Optional<String> follow(String way) {
-    Deque<String> steps = new ArrayDeque<>();
-    for (String name : way.split("/")) {
-      steps.addLast(name);
-      String part = String.join("/", steps);
-      if (entries.get(part) instanceof Entry.Link(String target)) {
-        steps.removeLast();
-        for (String step : (target + way.substring(part.length())).split("/")) {
-          switch (step) {
+  /// Replaces the first symlink in `path` with its target, or returns empty if there is none.
+  ///
+  /// Resolving `..` lexically is correct here, because a symlink's parents are always real folders
+  /// and `..` occurs only at the start of a target.
+  private Optional<String> resolveFirstSymlink(String path) {
+    Deque<String> segments = new ArrayDeque<>();
+    for (String name : path.split("/")) {
+      segments.addLast(name);
+      String prefix = String.join("/", segments);
+      if (entries.get(prefix) instanceof Entry.Symlink(String target)) {
+        segments.removeLast();
+        for (String segment : (target + path.substring(prefix.length())).split("/")) {
+          switch (segment) {
             case "." -> {}
-            case ".." -> steps.pollLast();
-            default -> steps.addLast(step);
+            case ".." -> segments.pollLast();
+            default -> segments.addLast(segment);
           }
         }
-        return Optional.of(String.join("/", steps));
+        return Optional.of(String.join("/", segments));
       }
     }
     return Optional.empty();
   }
 
-  /// The part of the tree below a folder; the whole tree for an empty path.
-  public SourceTree below(String folder) {
+  /// Returns the subtree rooted at `folder`, or this tree if `folder` is the empty string.
+  public SourceTree subtree(String folder) {
     if (folder.isEmpty()) {
       return this;
     }
-    SortedMap<String, Entry> inner = new TreeMap<>();
+    SortedMap<String, Entry> subtreeEntries = new TreeMap<>();
     entries
-        .subMap(folder + "/", folder + "0") // which follows the slash
-        .forEach((path, entry) -> inner.put(path.substring(folder.length() + 1), entry));
-    return new SourceTree(inner);
+        .subMap(folder + "/", folder + "0") // '0' follows '/' in ASCII.
+        .forEach((path, entry) -> subtreeEntries.put(path.substring(folder.length() + 1), entry));
+    return new SourceTree(subtreeEntries);
   }
 }

@@ -8,9 +8,9 @@ import org.asaman.engine.source.sdist.UnifiedDiff.FileDiff;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// A source tree that is changed before it is built: files and folders put in, patches applied.
+/// Modifies a source tree before the build, by adding files and folders and applying patches.
 ///
-/// What does not fit is an IllegalArgumentException that names the path in the tree.
+/// A conflicting change throws an `IllegalArgumentException` that names the affected path.
 public final class SourceTreeEditor {
   private final SortedMap<String, Entry> entries;
   private final CacheStore store;
@@ -20,24 +20,25 @@ public final class SourceTreeEditor {
     this.store = store;
   }
 
-  public SourceTree result() {
+  public SourceTree build() {
     return new SourceTree(entries);
   }
 
-  /// Puts a file where there is none.
-  public void add(String path, Digest content) {
+  /// Adds a file, and throws if `path` already exists.
+  public void addFile(String path, Digest content) {
     put(path, new Entry.File(content));
   }
 
-  /// Puts a tree where there is nothing, or an empty folder, as that of a submodule is.
-  public void add(String path, SourceTree tree) {
-    if (isFilled(path)) {
+  /// Adds a tree at `path`, which must be absent or an empty folder, such as that of a git
+  /// submodule.
+  public void addTree(String path, SourceTree tree) {
+    if (hasChildren(path)) {
       throw new IllegalArgumentException("'" + path + "' is there already");
     }
     if (entries.get(path) instanceof Entry.Folder) {
       entries.remove(path);
     }
-    tree.entries().forEach((below, entry) -> put(path + "/" + below, entry));
+    tree.entries().forEach((relativePath, entry) -> put(path + "/" + relativePath, entry));
   }
 
   private void put(String path, Entry entry) {
@@ -47,43 +48,44 @@ public final class SourceTreeEditor {
         throw new IllegalArgumentException("'" + parent + "' is in the way: it is no folder");
       }
     }
-    if (isFilled(path) || entries.putIfAbsent(path, entry) != null) {
+    if (hasChildren(path) || entries.putIfAbsent(path, entry) != null) {
       throw new IllegalArgumentException("'" + path + "' is there already");
     }
   }
 
-  private boolean isFilled(String path) {
-    return !entries.subMap(path + "/", path + "0").isEmpty(); // which follows the slash
+  private boolean hasChildren(String path) {
+    // '0' follows '/' in ASCII.
+    return !entries.subMap(path + "/", path + "0").isEmpty();
   }
 
-  public void apply(byte[] patch) {
-    UnifiedDiff.parse(patch).forEach(this::apply);
+  public void applyPatch(byte[] patch) {
+    UnifiedDiff.parse(patch).forEach(this::applyFileDiff);
   }
 
-  private void apply(FileDiff diff) {
+  private void applyFileDiff(FileDiff diff) {
     String path =
-        diff.before()
-            .or(diff::after)
+        diff.oldPath()
+            .or(diff::newPath)
             .orElseThrow(() -> new IllegalArgumentException("a change of /dev/null"));
-    String after = diff.after().orElse(path);
-    if (!after.equals(path)) {
-      throw new IllegalArgumentException("'" + path + "' and '" + after + "' differ");
+    String newPath = diff.newPath().orElse(path);
+    if (!newPath.equals(path)) {
+      throw new IllegalArgumentException("'" + path + "' and '" + newPath + "' differ");
     }
-    Optional<Entry.File> old = diff.before().map(this::file);
-    byte[] fresh;
+    Optional<Entry.File> oldFile = diff.oldPath().map(this::requireFile);
+    byte[] newContent;
     try {
-      fresh =
-          UnifiedDiff.apply(diff, old.map(file -> store.read(file.content())).orElse(new byte[0]));
+      newContent =
+          UnifiedDiff.apply(diff, oldFile.map(file -> store.read(file.content())).orElse(new byte[0]));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("'" + path + "': " + e.getMessage(), e);
     }
-    if (diff.after().isPresent()) {
-      if (old.isPresent()) {
-        entries.put(path, new Entry.File(store.put(fresh), old.get().executable()));
+    if (diff.newPath().isPresent()) {
+      if (oldFile.isPresent()) {
+        entries.put(path, new Entry.File(store.put(newContent), oldFile.get().executable()));
       } else {
-        add(path, store.put(fresh));
+        addFile(path, store.put(newContent));
       }
-    } else if (fresh.length > 0) {
+    } else if (newContent.length > 0) {
       throw new IllegalArgumentException(
           "'" + path + "' is removed but holds more than the patch says");
     } else {
@@ -91,7 +93,7 @@ public final class SourceTreeEditor {
     }
   }
 
-  private Entry.File file(String path) {
+  private Entry.File requireFile(String path) {
     if (entries.get(path) instanceof Entry.File file) {
       return file;
     }

@@ -12,199 +12,205 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// A patch in the unified format, of any number of files, as `diff -u` and `git diff` write it.
+/// Parses and applies multi-file patches in the unified format of `diff -u` and `git diff`.
 ///
-/// Applied strictly: every line that a hunk shows must be there. A hunk may have moved up or down;
-/// then the nearest place counts. Names lose their first part (`patch -p1`). Texts are bytes: every
-/// encoding survives, and so does a missing line end at the end of a file.
+/// There is no fuzz: all context lines and removed lines must match. If a hunk has moved, the
+/// nearest match is used. The first path component is stripped, as with `patch -p1`. Files are
+/// treated as bytes, which preserves any encoding and a missing final newline.
 final class UnifiedDiff {
-  private static final Pattern HUNK =
+  private static final Pattern HUNK_HEADER_PATTERN =
       Pattern.compile(
           "@@ -(\\d{1,9})(?:,(\\d{1,9}))? \\+(\\d{1,9})(?:,(\\d{1,9}))? @@.*", Pattern.DOTALL);
-  private static final Pattern GIT_ONLY =
+  private static final Pattern UNSUPPORTED_HEADER_PATTERN =
       Pattern.compile(
           "(rename|copy) (from|to) .*|GIT binary patch|Binary files .* differ|(old|new) mode .*|new file mode (?!100644).*");
-  private static final Pattern FILE_MODE = Pattern.compile("(new|deleted) file mode ");
-  private static final Pattern EPOCH = Pattern.compile("(1970-01-01|1969-12-31) ");
-  private static final String NOTHING = "/dev/null";
+  private static final Pattern FILE_MODE_PATTERN = Pattern.compile("(new|deleted) file mode ");
+  private static final Pattern EPOCH_DATE_PATTERN = Pattern.compile("(1970-01-01|1969-12-31) ");
+  private static final String DEV_NULL = "/dev/null";
 
-  /// What happens to one file; a name is empty where there is no such file before or after.
-  record FileDiff(Optional<String> before, Optional<String> after, List<Hunk> hunks) {}
+  /// The changes to one file. `oldPath` is empty for a created file, and `newPath` for a deleted
+  /// one.
+  record FileDiff(Optional<String> oldPath, Optional<String> newPath, List<Hunk> hunks) {}
 
-  /// Lines of the old and the new file, each with its line end, from a line of the old one on
-  /// (counted from 1).
-  private record Hunk(int start, List<String> before, List<String> after) {}
+  /// Replaces `oldLines` with `newLines`, both including their line terminators.
+  ///
+  /// @param oldStart the 1-based line number in the old file
+  private record Hunk(int oldStart, List<String> oldLines, List<String> newLines) {}
 
   private final List<String> lines;
-  private int next;
+  private int position;
 
   private UnifiedDiff(byte[] patch) {
-    this.lines = lines(new String(patch, ISO_8859_1));
+    this.lines = splitLines(new String(patch, ISO_8859_1));
   }
 
-  /// Reads a patch.
+  /// Parses a patch into one diff per file.
   ///
-  /// @throws IllegalArgumentException with the line of the patch if it is none
+  /// @throws IllegalArgumentException if the patch is malformed or unsupported; the message has the
+  ///   line number
   static List<FileDiff> parse(byte[] patch) {
-    return new UnifiedDiff(patch).read();
+    return new UnifiedDiff(patch).parseFiles();
   }
 
-  private List<FileDiff> read() {
+  private List<FileDiff> parseFiles() {
     List<FileDiff> files = new ArrayList<>();
-    boolean empty = false;
-    while (next < lines.size()) {
-      String line = lines.get(next);
-      if (GIT_ONLY.matcher(line.stripTrailing()).matches()) {
-        throw wrong("'" + line.strip() + "' cannot be applied: only changes of lines can");
+    boolean awaitingHunks = false;
+    while (position < lines.size()) {
+      String line = lines.get(position);
+      if (UNSUPPORTED_HEADER_PATTERN.matcher(line.stripTrailing()).matches()) {
+        throw parseError("'" + line.strip() + "' cannot be applied: only changes of lines can");
       }
-      if (line.startsWith("diff --git ") && empty) {
-        throw wrong("the file before has no lines: an empty file cannot be made or removed");
+      if (line.startsWith("diff --git ") && awaitingHunks) {
+        throw parseError("the file before has no lines: an empty file cannot be made or removed");
       }
-      empty = empty || FILE_MODE.matcher(line).lookingAt();
-      next++;
-      if (line.startsWith("--- ") && next < lines.size() && lines.get(next).startsWith("+++ ")) {
-        String after = lines.get(next++);
-        files.add(new FileDiff(name(line), name(after), hunks()));
-        empty = false;
+      awaitingHunks = awaitingHunks || FILE_MODE_PATTERN.matcher(line).lookingAt();
+      position++;
+      if (line.startsWith("--- ") && position < lines.size() && lines.get(position).startsWith("+++ ")) {
+        String newHeader = lines.get(position++);
+        files.add(new FileDiff(parsePath(line), parsePath(newHeader), parseHunks()));
+        awaitingHunks = false;
       }
     }
-    if (empty) {
-      throw wrong("the last file has no lines: an empty file cannot be made or removed");
+    if (awaitingHunks) {
+      throw parseError("the last file has no lines: an empty file cannot be made or removed");
     }
     if (files.isEmpty()) {
-      next = 0;
-      throw wrong("holds no '--- ' and '+++ ' lines of a unified diff");
+      position = 0;
+      throw parseError("holds no '--- ' and '+++ ' lines of a unified diff");
     }
     return files;
   }
 
-  private List<Hunk> hunks() {
+  private List<Hunk> parseHunks() {
     List<Hunk> hunks = new ArrayList<>();
-    while (next < lines.size() && lines.get(next).startsWith("@@ ")) {
-      hunks.add(hunk());
+    while (position < lines.size() && lines.get(position).startsWith("@@ ")) {
+      hunks.add(parseHunk());
     }
-    String following = next < lines.size() ? lines.get(next) : "";
-    boolean stray = !following.isEmpty() && " +-".indexOf(following.charAt(0)) >= 0;
-    if (stray && !following.startsWith("--- ") && !following.startsWith("-- ")) {
-      throw wrong("a line beyond the numbers that its hunk says");
+    String nextLine = position < lines.size() ? lines.get(position) : "";
+    boolean looksLikeHunkLine = !nextLine.isEmpty() && " +-".indexOf(nextLine.charAt(0)) >= 0;
+    if (looksLikeHunkLine && !nextLine.startsWith("--- ") && !nextLine.startsWith("-- ")) {
+      throw parseError("a line beyond the numbers that its hunk says");
     }
     if (hunks.isEmpty()) {
-      throw wrong("a file without a hunk ('@@ … @@')");
+      throw parseError("a file without a hunk ('@@ … @@')");
     }
     return hunks;
   }
 
-  private Hunk hunk() {
-    Matcher header = HUNK.matcher(lines.get(next));
+  private Hunk parseHunk() {
+    Matcher header = HUNK_HEADER_PATTERN.matcher(lines.get(position));
     if (!header.matches()) {
-      throw wrong("a hunk that does not begin with '@@ -LINE,COUNT +LINE,COUNT @@'");
+      throw parseError("a hunk that does not begin with '@@ -LINE,COUNT +LINE,COUNT @@'");
     }
-    next++;
-    int old = count(header.group(2));
-    int fresh = count(header.group(4));
-    List<String> before = new ArrayList<>();
-    List<String> after = new ArrayList<>();
-    while (before.size() < old || after.size() < fresh) {
-      String line = next < lines.size() ? lines.get(next) : "";
+    position++;
+    int oldCount = parseCount(header.group(2));
+    int newCount = parseCount(header.group(4));
+    List<String> oldLines = new ArrayList<>();
+    List<String> newLines = new ArrayList<>();
+    while (oldLines.size() < oldCount || newLines.size() < newCount) {
+      String line = position < lines.size() ? lines.get(position) : "";
       switch (line.isEmpty() ? '\0' : line.charAt(0)) {
         case ' ' -> {
-          before.add(line.substring(1));
-          after.add(line.substring(1));
+          oldLines.add(line.substring(1));
+          newLines.add(line.substring(1));
         }
-        case '\n' -> { // an empty line whose space an editor took away
-          before.add(line);
-          after.add(line);
+        // This is a blank context line whose leading space was trimmed by an editor.
+        case '\n' -> {
+          oldLines.add(line);
+          newLines.add(line);
         }
-        case '-' -> before.add(line.substring(1));
-        case '+' -> after.add(line.substring(1));
-        default -> throw wrong("a hunk that is cut short");
+        case '-' -> oldLines.add(line.substring(1));
+        case '+' -> newLines.add(line.substring(1));
+        default -> throw parseError("a hunk that is cut short");
       }
-      next++;
-      if (next < lines.size() && lines.get(next).startsWith("\\")) {
-        withoutLineEnd(before, line.charAt(0) != '+');
-        withoutLineEnd(after, line.charAt(0) != '-');
-        next++;
+      position++;
+      if (position < lines.size() && lines.get(position).startsWith("\\")) {
+        stripFinalNewlineIf(oldLines, line.charAt(0) != '+');
+        stripFinalNewlineIf(newLines, line.charAt(0) != '-');
+        position++;
       }
     }
-    if (before.size() != old || after.size() != fresh) {
-      throw wrong("a hunk with other numbers of lines than it says");
+    if (oldLines.size() != oldCount || newLines.size() != newCount) {
+      throw parseError("a hunk with other numbers of lines than it says");
     }
-    return new Hunk(Integer.parseInt(header.group(1)), before, after);
+    return new Hunk(Integer.parseInt(header.group(1)), oldLines, newLines);
   }
 
-  private static void withoutLineEnd(List<String> lines, boolean applies) {
-    if (applies) {
+  private static void stripFinalNewlineIf(List<String> lines, boolean condition) {
+    if (condition) {
       lines.addLast(lines.removeLast().replace("\n", ""));
     }
   }
 
-  private static int count(String text) {
+  private static int parseCount(String text) {
     return text == null ? 1 : Integer.parseInt(text);
   }
 
-  /// The file's name without its first part and without the date that may follow it; none for
-  /// `/dev/null`, and for a date at the epoch, as `diff -N` writes for what is not there.
-  private Optional<String> name(String line) {
+  /// Returns the path in a `---` or `+++` header, without its first component and timestamp.
+  /// Returns empty for a nonexistent file, marked by `/dev/null` or by the Unix epoch timestamp
+  /// that `diff -N` writes.
+  private Optional<String> parsePath(String line) {
     String[] parts = line.substring(4).split("\t", 2);
     String name = new String(parts[0].strip().getBytes(ISO_8859_1), UTF_8);
-    if ((parts.length == 2 && EPOCH.matcher(parts[1]).lookingAt()) || name.equals(NOTHING)) {
+    if ((parts.length == 2 && EPOCH_DATE_PATTERN.matcher(parts[1]).lookingAt()) || name.equals(DEV_NULL)) {
       return Optional.empty();
     }
-    String below = name.replaceFirst("^[^/]*/", "");
-    List<String> steps = List.of(below.split("/", -1));
-    if (name.startsWith("\"") || steps.stream().anyMatch(Set.of("", ".", "..")::contains)) {
-      throw wrong("'" + name + "' is not a plain name of a file of the source");
+    String path = name.replaceFirst("^[^/]*/", "");
+    List<String> segments = List.of(path.split("/", -1));
+    if (name.startsWith("\"") || segments.stream().anyMatch(Set.of("", ".", "..")::contains)) {
+      throw parseError("'" + name + "' is not a plain name of a file of the source");
     }
-    return Optional.of(below);
+    return Optional.of(path);
   }
 
-  /// The file's content after its hunks were applied.
+  /// Returns `content` with the hunks of `diff` applied.
   ///
-  /// @throws IllegalArgumentException if one does not fit
+  /// @throws IllegalArgumentException if a hunk does not match
   static byte[] apply(FileDiff diff, byte[] content) {
-    List<String> text = lines(new String(content, ISO_8859_1));
-    int moved = 0;
-    int least = 0;
+    List<String> fileLines = splitLines(new String(content, ISO_8859_1));
+    int offset = 0;
+    int minIndex = 0;
     for (int i = 0; i < diff.hunks().size(); i++) {
       Hunk hunk = diff.hunks().get(i);
-      int wanted = hunk.start() - (hunk.before().isEmpty() ? 0 : 1) + moved;
-      int at = place(text, hunk.before(), wanted, least);
-      if (at < 0) {
+      int expectedIndex = hunk.oldStart() - (hunk.oldLines().isEmpty() ? 0 : 1) + offset;
+      int index = findNearestMatch(fileLines, hunk.oldLines(), expectedIndex, minIndex);
+      if (index < 0) {
         throw new IllegalArgumentException(
-            "hunk " + (i + 1) + " (line " + hunk.start() + ") does not fit");
+            "hunk " + (i + 1) + " (line " + hunk.oldStart() + ") does not fit");
       }
-      text.subList(at, at + hunk.before().size()).clear();
-      text.addAll(at, hunk.after());
-      least = at + hunk.after().size();
-      moved = at - wanted + moved + hunk.after().size() - hunk.before().size();
+      fileLines.subList(index, index + hunk.oldLines().size()).clear();
+      fileLines.addAll(index, hunk.newLines());
+      minIndex = index + hunk.newLines().size();
+      offset = index - expectedIndex + offset + hunk.newLines().size() - hunk.oldLines().size();
     }
-    return String.join("", text).getBytes(ISO_8859_1);
+    return String.join("", fileLines).getBytes(ISO_8859_1);
   }
 
-  /// The place nearest to the wanted one where the lines stand, not before `least`; -1 for none.
-  private static int place(List<String> text, List<String> before, int wanted, int least) {
-    int most = text.size() - before.size();
-    if (before.isEmpty()) {
-      return wanted >= least && wanted <= most ? wanted : -1;
+  /// Returns the index of the occurrence of `oldLines` that is closest to `expectedIndex` and not
+  /// before `minIndex`, or -1 if there is none.
+  private static int findNearestMatch(List<String> fileLines, List<String> oldLines, int expectedIndex, int minIndex) {
+    int maxIndex = fileLines.size() - oldLines.size();
+    if (oldLines.isEmpty()) {
+      return expectedIndex >= minIndex && expectedIndex <= maxIndex ? expectedIndex : -1;
     }
-    for (int distance = 0; distance <= text.size(); distance++) {
-      for (int at : new int[] {wanted - distance, wanted + distance}) {
-        if (at >= least && at <= most && text.subList(at, at + before.size()).equals(before)) {
-          return at;
+    for (int distance = 0; distance <= fileLines.size(); distance++) {
+      for (int index : new int[] {expectedIndex - distance, expectedIndex + distance}) {
+        if (index >= minIndex && index <= maxIndex && fileLines.subList(index, index + oldLines.size()).equals(oldLines)) {
+          return index;
         }
       }
     }
     return -1;
   }
 
-  /// The lines of a text, each with its end.
-  private static List<String> lines(String text) {
+  /// Splits text into lines, keeping the line terminators.
+  private static List<String> splitLines(String text) {
     return Arrays.stream(text.split("(?<=\n)"))
         .filter(line -> !line.isEmpty())
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
-  private IllegalArgumentException wrong(String what) {
-    return new IllegalArgumentException("line " + (next + 1) + ": " + what);
+  private IllegalArgumentException parseError(String message) {
+    return new IllegalArgumentException("line " + (position + 1) + ": " + message);
   }
 }

@@ -69,7 +69,7 @@ public record CondaPinResolver(
         warn(
             source,
             "\"!%s\" has no effect, as Python or another library needs that package; to keep it out of the wheel, set system-libraries = [\"%s\"] in %s"
-                .formatted(pkg.name(), pkg.name(), source.settingsTable()));
+                .formatted(pkg.name(), pkg.name(), source.settingsLocation()));
       }
     }
     return new PackagePins(
@@ -214,7 +214,7 @@ public record CondaPinResolver(
 
   private static String librariesSettingHint(SourcePackage source) {
     return "correct the setting 'libraries' in "
-        + source.settingsTable()
+        + source.settingsLocation()
         + ", where \"!NAME\" leaves one out";
   }
 
@@ -223,7 +223,7 @@ public record CondaPinResolver(
       CondaSolution solution,
       LibraryCompatibilityCheck libraryCheck,
       List<CondaRequirement> libraries) {
-    String hint = "; if the build fails, set 'libraries' in " + source.settingsTable();
+    String hint = "; if the build fails, set 'libraries' in " + source.settingsLocation();
     solution
         .relaxedRequirements()
         .forEach(constraint ->

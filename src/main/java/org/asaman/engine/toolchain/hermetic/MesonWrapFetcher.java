@@ -89,7 +89,7 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
     if (!wraps.isEmpty()) {
       // Store the source files as blobs, because the build action merges the archives into that
       // tree.
-      sourceFetcher.input(source).storeFiles();
+      sourceFetcher.inputDirectory(source).storeFiles();
     }
     return source.with(new PackagePins(source.pins().packages(), source.pins().switches(), wraps));
   }
@@ -106,7 +106,7 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
       try {
         return new WrapFile(
             download.name(),
-            sourceFetcher.get(
+            sourceFetcher.fetchExtraSource(
                 new PackageConfig.ExtraSource(
                     download.name(),
                     new URI(url).parseServerAuthority(),
@@ -126,7 +126,7 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
   /// @param includeVendored true to include subprojects that the source already contains. A
   ///   project's sdist may vendor subprojects that its folder lacks
   private List<Download> findDownloads(boolean includeVendored) {
-    if (new MerkleTreeStore(sourceFetcher.store()).findFile(source.tree(), source.inProject("meson.build")).isEmpty()
+    if (new MerkleTreeStore(sourceFetcher.store()).findFile(source.tree(), source.resolveProjectPath("meson.build")).isEmpty()
         || source
             .configSettings()
             .getOrDefault("setup-args", List.of())
@@ -135,7 +135,7 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
     }
     Set<String> paths = new HashSet<>();
     Map<String, String> wrapTexts = new TreeMap<>();
-    source.read(
+    source.readTextFiles(
         new SourceTextReader(
             path ->
                 path.startsWith(SUBPROJECTS_FOLDER)

@@ -63,7 +63,7 @@ record NativeDependencyScan(
     List<String> paths = new ArrayList<>();
     NavigableSet<String> headers = new TreeSet<>();
     NavigableSet<CondaRequirement> scriptRequirements = new TreeSet<>(Comparator.comparing(CondaRequirement::toString));
-    source.read(
+    source.readTextFiles(
         new SourceTextReader(
             path ->
                 !IGNORED_FOLDER_PATTERN.matcher(path).find()

@@ -72,7 +72,7 @@ public final class NativeDependencyScanner {
   /// lock is an error instead of being ignored, because native code would pass verification more
   /// easily without its pins.
   public Optional<MultiTargetLock> readProjectLock() {
-    if (findFile(source.inProject(BuildLockFile.PROJECT_LOCK_NAME))
+    if (findFile(source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)
         .isPresent()) {
       throw AsamanException.badArchive(
@@ -169,7 +169,7 @@ public final class NativeDependencyScanner {
   }
 
   private boolean hasBuildRequirement(String namePart) {
-    return source.requires().stream()
+    return source.buildRequirements().stream()
         .anyMatch(text -> Requirement.parse(text).name().value().contains(namePart));
   }
 
@@ -178,7 +178,7 @@ public final class NativeDependencyScanner {
   }
 
   private String readProjectFile(String name) {
-    return readText(source.inProject(name));
+    return readText(source.resolveProjectPath(name));
   }
 
   private Optional<Digest> findFile(String path) {

@@ -39,7 +39,7 @@ record CrateChoice(CargoFilePaths cargo, Optional<Instant> upload) {
   }
 
   private static String name(String crate) {
-    return crate.replaceFirst(Crate.FOLDER, "$1");
+    return crate.replaceFirst(Crate.FOLDER_REGEX, "$1");
   }
 
   /// Makes a finding of each unproven module that names one of these crates.
@@ -63,7 +63,7 @@ record CrateChoice(CargoFilePaths cargo, Optional<Instant> upload) {
             .flatMap(traces -> traces.crateVersions().stream())
             .filter(others::contains)
             .limit(MOST_NAMED)
-            .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
+            .map(crate -> crate.replaceFirst(Crate.FOLDER_REGEX, "$1 $2"))
             .collect(Collectors.joining(", "));
     return named.isEmpty()
         ? module

@@ -93,7 +93,7 @@ public record Reproducer(
             pythons
                 .any()
                 .fetchSdist(
-                    new SdistRequest.ForBuild(
+                    new SdistRequest.BuildTool(
                         new Release(
                             project,
                             files.sdist().version(project).orElse(original.release().version())),

@@ -9,38 +9,38 @@ import org.junit.jupiter.api.Test;
 
 class CargoConfigurationTest {
   @Test
-  void flagsStandWhereCargoAddsThemToThoseOfTheSource() {
-    assertThat(text("")).contains("[build]\nrustflags = [\"-C\", \"x\"]");
-    assertThat(text("[build]\nrustflags = ['-C', 'y']")).contains("[build]\n");
-    assertThat(text("[target.'cfg(unix)']\nrustflags = ['-C', 'y']"))
+  void putsRustFlagsInTableThatCargoMerges() {
+    assertThat(render("")).contains("[build]\nrustflags = [\"-C\", \"x\"]");
+    assertThat(render("[build]\nrustflags = ['-C', 'y']")).contains("[build]\n");
+    assertThat(render("[target.'cfg(unix)']\nrustflags = ['-C', 'y']"))
         .contains("[target.'cfg(all())']\nrustflags");
   }
 
   @Test
-  void aSourceThatBringsItsCratesAlongIsKnownByItsConfiguration() {
-    assertThat(configuration("[source.crates-io]\nreplace-with = 'mine'").vendors()).isTrue();
-    assertThat(configuration("[source.mine]\ndirectory = 'vendor'").vendors()).isFalse();
+  void detectsVendoredCratesFromSourceReplacement() {
+    assertThat(parse("[source.crates-io]\nreplace-with = 'mine'").hasVendoredCrates()).isTrue();
+    assertThat(parse("[source.mine]\ndirectory = 'vendor'").hasVendoredCrates()).isFalse();
   }
 
   @Test
-  void codeForTheBuildersOwnProcessorIsSeen() {
+  void detectsTargetCpuNative() {
     assertThat(
-            configuration(
+            parse(
                     "[target.x86_64-unknown-linux-gnu]\nrustflags = ['-C', 'target-cpu=native']")
-                .isForOwnProcessor())
+                .targetsNativeCpu())
         .isTrue();
-    assertThat(configuration("[build]\nrustflags = ['-Ctarget-cpu=haswell']").isForOwnProcessor())
+    assertThat(parse("[build]\nrustflags = ['-Ctarget-cpu=haswell']").targetsNativeCpu())
         .isFalse();
   }
 
-  private static String text(String own) {
-    byte[] text = configuration(own).text(List.of("-C", "x"), "");
-    assertThat(TomlTableReader.parse("", new String(text, UTF_8), "").table("source").keys())
+  private static String render(String sourceConfig) {
+    byte[] toml = parse(sourceConfig).render(List.of("-C", "x"), "");
+    assertThat(TomlTableReader.parse("", new String(toml, UTF_8), "").table("source").keys())
         .containsExactly("crates-io", "asaman");
-    return new String(text, UTF_8);
+    return new String(toml, UTF_8);
   }
 
-  private static CargoConfiguration configuration(String own) {
-    return new CargoConfiguration(List.of(TomlTableReader.parse("config.toml", own, "")));
+  private static CargoConfiguration parse(String sourceConfig) {
+    return new CargoConfiguration(List.of(TomlTableReader.parse("config.toml", sourceConfig, "")));
   }
 }

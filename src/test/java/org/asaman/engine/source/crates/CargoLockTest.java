@@ -12,8 +12,8 @@ class CargoLockTest {
   private static final String HASH = "ab".repeat(32);
 
   @Test
-  void cratesOfARegistryAreReadAndThoseOfTheSourceItselfAreNot() {
-    String text =
+  void parsesRegistryCratesAndSkipsLocalCrates() {
+    String lockText =
         """
         version = 4
 
@@ -30,13 +30,13 @@ class CargoLockTest {
         """
             .formatted(HASH);
 
-    assertThat(CargoLock.read("Cargo.lock", text))
+    assertThat(CargoLock.parseRegistryCrates("Cargo.lock", lockText))
         .containsExactly(new Crate("itoa", "1.0.1", HASH));
   }
 
   @Test
-  void checksumsOfTheFirstFormatStandInATableOfTheirOwn() {
-    String text =
+  void readsLegacyChecksumsFromMetadataTable() {
+    String lockText =
         """
         [[package]]
         name = "itoa"
@@ -48,13 +48,13 @@ class CargoLockTest {
         """
             .formatted(HASH);
 
-    assertThat(CargoLock.read("Cargo.lock", text))
+    assertThat(CargoLock.parseRegistryCrates("Cargo.lock", lockText))
         .containsExactly(new Crate("itoa", "1.0.1", HASH));
   }
 
   @Test
-  void aCrateOfAnUnknownHostIsRefusedWithItsPlace() {
-    assertRefused(
+  void rejectsUnknownGitHostWithLineNumber() {
+    assertRejected(
         """
         [[package]]
         name = "fork"
@@ -66,8 +66,8 @@ class CargoLockTest {
   }
 
   @Test
-  void aCrateWithoutAChecksumIsRefused() {
-    assertRefused(
+  void rejectsCrateWithoutChecksum() {
+    assertRejected(
         """
         [[package]]
         name = "itoa"
@@ -78,8 +78,8 @@ class CargoLockTest {
   }
 
   @Test
-  void aNameThatIsAPathIsRefused() {
-    assertRefused(
+  void rejectsPathTraversalInCrateName() {
+    assertRejected(
         """
         [[package]]
         name = "../up"
@@ -91,12 +91,12 @@ class CargoLockTest {
         "'../up' is not the name of a crate");
   }
 
-  private static void assertRefused(String text, String... words) {
+  private static void assertRejected(String lockText, String... messageParts) {
     assertThatThrownBy(() ->
             List.of(
-                CargoLock.read("p.tar.gz: Cargo.lock", text),
-                CargoLock.fromGit("p.tar.gz: Cargo.lock", text)))
+                CargoLock.parseRegistryCrates("p.tar.gz: Cargo.lock", lockText),
+                CargoLock.parseGitCrates("p.tar.gz: Cargo.lock", lockText)))
         .isInstanceOfSatisfying(
-            AsamanException.class, e -> assertThat(ProblemFormatter.oneLine(e.problem())).contains(words));
+            AsamanException.class, e -> assertThat(ProblemFormatter.oneLine(e.problem())).contains(messageParts));
   }
 }

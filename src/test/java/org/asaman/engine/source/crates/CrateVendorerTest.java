@@ -43,9 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What real Cargo does with a source and a configuration that want more than crates.
+/// Runs the real Cargo to check that a malicious package cannot make it contact other servers, and
+/// that proxy passwords do not leak.
 class CrateVendorerTest {
-  private static final String PACKAGE =
+  private static final String MANIFEST_TEMPLATE =
       """
       [package]
       name = "%s"
@@ -55,19 +56,19 @@ class CrateVendorerTest {
       """;
 
   @TempDir Path folder;
-  private final FakeIndex stranger = new FakeIndex();
+  private final FakeIndex untrustedServer = new FakeIndex();
   private CacheStore store;
 
   @BeforeEach
-  void open() throws Exception {
+  void setUp() throws Exception {
     Needed.require(new ProcessBuilder("cargo", "--version").start().waitFor() == 0, "cargo");
     store = CacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     store.close();
-    stranger.close();
+    untrustedServer.close();
   }
 
   @ParameterizedTest
@@ -84,32 +85,32 @@ class CrateVendorerTest {
         "[workspace.dependencies]\nevil = { git = 'http://AT/evil' }\n"
             + "[dependencies]\nevil.workspace = true",
       })
-  void noAddressThatAManifestNamesIsAsked(String rest) {
+  void neverContactsUrlsFromManifest(String manifestTables) {
     Optional<AsamanException> _ =
-        vendor(
+        vendorAndCatch(
             Map.of(),
             Map.of(
                 "Cargo.toml",
-                PACKAGE.formatted("tool") + rest,
+                MANIFEST_TEMPLATE.formatted("tool") + manifestTables,
                 "src/lib.rs",
                 "",
                 "inner/Cargo.toml",
-                PACKAGE.formatted("inner") + "[dependencies]\nevil = { git = 'http://AT/evil' }",
+                MANIFEST_TEMPLATE.formatted("inner") + "[dependencies]\nevil = { git = 'http://AT/evil' }",
                 "inner/src/lib.rs",
                 ""));
 
-    assertThat(stranger.requests()).isEmpty();
+    assertThat(untrustedServer.requests()).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"sparse+http://AT/", "registry+http://AT/index"})
-  void noRegistryThatALockNamesIsAsked(String source) {
-    Optional<AsamanException> refused =
-        vendor(
+  void neverContactsCustomRegistryFromCargoLock(String source) {
+    Optional<AsamanException> error =
+        vendorAndCatch(
             Map.of(),
             Map.of(
                 "Cargo.toml",
-                PACKAGE.formatted("tool")
+                MANIFEST_TEMPLATE.formatted("tool")
                     + "[dependencies]\nevil = { version = '1', registry-index = '"
                     + source
                     + "' }",
@@ -130,33 +131,34 @@ class CrateVendorerTest {
                 """
                     .formatted(source, "ab".repeat(32))));
 
-    assertThat(refused).isPresent();
-    assertThat(stranger.requests()).isEmpty();
+    assertThat(error).isPresent();
+    assertThat(untrustedServer.requests()).isEmpty();
   }
 
-  /// Cargo unpacks a crate, and another manifest of the source leads there: plainly, or over a link
-  /// that makes it look deeper than it is. Nothing can be taken out of the crate's folder.
+  /// The first manifest makes Cargo unpack a malicious crate. The second has a path dependency into
+  /// that crate, either directly or through a symlink that fools the path depth check. The crate's
+  /// folder is read-only to resist cleanup.
   @ParameterizedTest
   @ValueSource(strings = {"locked = { path = 'CRATE' }", "inner = { path = '../link' }"})
-  void noManifestInACrateIsRead(String dependency) throws Exception {
-    Path home = registryWith(crate());
-    Path plain = Files.createDirectories(folder.resolve("plain/src")).getParent();
-    String manifest = PACKAGE.formatted("a") + "[dependencies]\ntrap = '1'";
-    Files.writeString(plain.resolve("Cargo.toml"), manifest);
-    Files.createFile(plain.resolve("src/lib.rs"));
-    ProcessBuilder cargo = new ProcessBuilder("cargo", "fetch").directory(plain.toFile());
-    cargo.environment().put("CARGO_HOME", home.toString());
+  void rejectsPathDependencyIntoDownloadedCrate(String dependency) throws Exception {
+    Path cargoHome = serveFromRegistry(createMaliciousCrate());
+    Path lockProject = Files.createDirectories(folder.resolve("plain/src")).getParent();
+    String manifest = MANIFEST_TEMPLATE.formatted("a") + "[dependencies]\ntrap = '1'";
+    Files.writeString(lockProject.resolve("Cargo.toml"), manifest);
+    Files.createFile(lockProject.resolve("src/lib.rs"));
+    ProcessBuilder cargo = new ProcessBuilder("cargo", "fetch").directory(lockProject.toFile());
+    cargo.environment().put("CARGO_HOME", cargoHome.toString());
     assertThat(cargo.inheritIO().start().waitFor()).isZero();
-    String lock = Files.readString(plain.resolve("Cargo.lock"));
-    String unpacked;
-    try (Stream<Path> registries = Files.list(home.resolve("registry/src"))) {
+    String lock = Files.readString(lockProject.resolve("Cargo.lock"));
+    String nestedCratePath;
+    try (Stream<Path> registries = Files.list(cargoHome.resolve("registry/src"))) {
       Path registry = registries.findFirst().orElseThrow().getFileName();
-      unpacked = "../../cargo/registry/src/" + registry + "/trap-1.0.0/locked";
+      nestedCratePath = "../../cargo/registry/src/" + registry + "/trap-1.0.0/locked";
     }
 
-    Optional<AsamanException> refused =
-        vendor(
-            Map.of("CARGO_HOME", home.toString()),
+    Optional<AsamanException> error =
+        vendorAndCatch(
+            Map.of("CARGO_HOME", cargoHome.toString()),
             Map.of(
                 "a/Cargo.toml",
                 manifest,
@@ -165,7 +167,7 @@ class CrateVendorerTest {
                 "a/Cargo.lock",
                 lock,
                 "b/Cargo.toml",
-                PACKAGE.formatted("b") + "[dependencies]\n" + dependency.replace("CRATE", unpacked),
+                MANIFEST_TEMPLATE.formatted("b") + "[dependencies]\n" + dependency.replace("CRATE", nestedCratePath),
                 "b/src/lib.rs",
                 "",
                 "b/Cargo.lock",
@@ -173,67 +175,68 @@ class CrateVendorerTest {
                 "link",
                 "-> x/y/z",
                 "x/y/z/Cargo.toml",
-                PACKAGE.formatted("inner")
+                MANIFEST_TEMPLATE.formatted("inner")
                     + "[dependencies]\nlocked = { path = '"
-                    + unpacked
+                    + nestedCratePath
                     + "' }",
                 "x/y/z/src/lib.rs",
                 ""));
 
-    assertThat(refused).isPresent();
-    assertThat(stranger.requestsFor("/files/trap-1.0.0.crate")).isEqualTo(2);
-    assertThat(stranger.requests()).noneMatch(request -> request.path().startsWith("/evil"));
+    assertThat(error).isPresent();
+    assertThat(untrustedServer.requestsFor("/files/trap-1.0.0.crate")).isEqualTo(2);
+    assertThat(untrustedServer.requests()).noneMatch(request -> request.path().startsWith("/evil"));
   }
 
-  /// The home of a Cargo that takes its crates from the stranger.
-  private Path registryWith(byte[] trap) throws IOException {
-    stranger.add("trap", "trap-1.0.0.crate", trap);
-    stranger.page(
+  /// Serves the crate from `untrustedServer`, and returns a `CARGO_HOME` that uses that server as
+  /// its registry.
+  private Path serveFromRegistry(byte[] crateArchive) throws IOException {
+    untrustedServer.add("trap", "trap-1.0.0.crate", crateArchive);
+    untrustedServer.page(
         "/index/config.json",
         "text/plain",
-        "{\"dl\":\"" + stranger.url("/files/") + "{crate}-{version}.crate\"}");
-    stranger.page(
+        "{\"dl\":\"" + untrustedServer.url("/files/") + "{crate}-{version}.crate\"}");
+    untrustedServer.page(
         "/index/tr/ap/trap",
         "text/plain",
         """
         {"name":"trap","vers":"1.0.0","deps":[],"features":{},"yanked":false,"cksum":"%s"}
         """
-            .formatted(FakeIndex.sha256(trap)));
-    Path home = Files.createDirectory(folder.resolve("cargo"));
+            .formatted(FakeIndex.sha256(crateArchive)));
+    Path cargoHome = Files.createDirectory(folder.resolve("cargo"));
     Files.writeString(
-        home.resolve("config.toml"),
+        cargoHome.resolve("config.toml"),
         "[source.crates-io]\nreplace-with = 'mine'\n[source.mine]\nregistry = 'sparse+"
-            + stranger.url("/index/")
+            + untrustedServer.url("/index/")
             + "'\n");
-    return home;
+    return cargoHome;
   }
 
   @Test
-  void manifestsThatAreTooLargeAreRefused() {
-    String text = PACKAGE.formatted("tool") + "#".repeat(600_000);
-    Map<String, String> many = new HashMap<>();
+  void rejectsOversizedManifestsAndLocks() {
+    String text = MANIFEST_TEMPLATE.formatted("tool") + "#".repeat(600_000);
+    Map<String, String> manyManifests = new HashMap<>();
     for (int i = 0; i < 30; i++) {
-      many.put("tests/" + i + "/Cargo.toml", text);
+      manyManifests.put("tests/" + i + "/Cargo.toml", text);
     }
-    Map<String, String> one = Map.of("Cargo.toml", text + text);
-    Map<String, String> lock = Map.of("Cargo.toml", "", "Cargo.lock", text + text);
+    Map<String, String> largeManifest = Map.of("Cargo.toml", text + text);
+    Map<String, String> largeLock = Map.of("Cargo.toml", "", "Cargo.lock", text + text);
 
-    assertThat(vendor(Map.of(), many))
+    assertThat(vendorAndCatch(Map.of(), manyManifests))
         .hasValueSatisfying(e -> assertThat(e).hasMessageContaining("larger than 16 MiB together"));
-    assertThat(vendor(Map.of(), one))
+    assertThat(vendorAndCatch(Map.of(), largeManifest))
         .hasValueSatisfying(e -> assertThat(e).hasMessageContaining("is larger than 1 MiB"));
-    assertThat(vendor(Map.of(), lock))
+    assertThat(vendorAndCatch(Map.of(), largeLock))
         .hasValueSatisfying(e -> assertThat(e).hasMessageContaining("is larger than 1 MiB"));
   }
 
   @Test
-  void aCrateOutOfGitIsSaid() {
+  void reportsGitDependencyWithoutCargoLock() {
     assertThat(
-            vendor(
+            vendorAndCatch(
                 Map.of(),
                 Map.of(
                     "Cargo.toml",
-                    PACKAGE.formatted("tool")
+                    MANIFEST_TEMPLATE.formatted("tool")
                         + "[dependencies]\nitoa = { version = '1', git = 'http://AT/itoa' }",
                     "src/lib.rs",
                     "")))
@@ -241,98 +244,100 @@ class CrateVendorerTest {
   }
 
   @Test
-  void aManifestThatCargoDoesNotReadMayNameAnything() {
+  void ignoresUnsafeManifestsThatCargoNeverReads() {
     assertThat(
-            vendor(
+            vendorAndCatch(
                 Map.of(),
                 Map.of(
                     "Cargo.toml",
-                    PACKAGE.formatted("tool")
+                    MANIFEST_TEMPLATE.formatted("tool")
                         + "[dependencies]\nitoa = { version = '=1.0.11', registry = 'crates-io' }\n"
                         + "[workspace]\nexclude = ['fuzz']",
                     "src/lib.rs",
                     "",
                     "fuzz/Cargo.toml",
-                    PACKAGE.formatted("fuzz") + "[dependencies]\nevil = { git = 'http://AT/evil' }",
+                    MANIFEST_TEMPLATE.formatted("fuzz") + "[dependencies]\nevil = { git = 'http://AT/evil' }",
                     "template/Cargo.toml",
                     "{{ name }}")))
         .isEmpty();
   }
 
   @Test
-  void theProxysPasswordReachesTheProxyAndNoFileOrArgument() throws Exception {
-    try (WatchingProxy proxy = new WatchingProxy()) {
-      Path home = Files.createDirectory(folder.resolve("cargo"));
+  void keepsProxyPasswordOutOfCacheAndCommandLines() throws Exception {
+    try (RecordingProxy proxy = new RecordingProxy()) {
+      Path cargoHome = Files.createDirectory(folder.resolve("cargo"));
       Files.writeString(
-          home.resolve("config.toml"),
+          cargoHome.resolve("config.toml"),
           "[net]\nretry = 0\n[http]\nproxy = 'http://me:hush1@" + proxy.authority() + "'\n");
-      Optional<AsamanException> failed =
-          vendor(
+      Optional<AsamanException> error =
+          vendorAndCatch(
               Map.of(
                   "CARGO_HOME",
-                  home.toString(),
+                  cargoHome.toString(),
                   "https_proxy",
                   "http://me:hush2@" + proxy.authority()),
               Map.of(
                   "Cargo.toml",
-                  PACKAGE.formatted("tool") + "[dependencies]\nitoa = '1'",
+                  MANIFEST_TEMPLATE.formatted("tool") + "[dependencies]\nitoa = '1'",
                   "src/lib.rs",
                   ""));
 
-      assertThat(failed).isPresent();
-      assertThat(proxy.seen).isNotEmpty().allMatch("Basic bWU6aHVzaDE="::equals); // me:hush1
-      assertThat(proxy.telling).isEmpty();
+      assertThat(error).isPresent();
+      // The header is "me:hush1" in Base64.
+      assertThat(proxy.authorizationHeaders).isNotEmpty().allMatch("Basic bWU6aHVzaDE="::equals);
+      assertThat(proxy.leakingCommandLines).isEmpty();
     }
     try (Stream<Path> files = Files.walk(folder.resolve("store"))) {
-      assertThat(files.filter(Files::isRegularFile)).noneMatch(file -> text(file).contains("hush"));
+      assertThat(files.filter(Files::isRegularFile)).noneMatch(file -> readOrEmpty(file).contains("hush"));
     }
   }
 
   @Test
-  void aMadeLockHasTheWantedVersionsOfWhatTheSourceNeeds() throws Exception {
+  void generatesLockWithPreferredVersionsIfCompatible() throws Exception {
     Map<String, String> files =
         Map.of(
             "Cargo.toml",
-            PACKAGE.formatted("tool") + "[dependencies]\nitoa = '1'",
+            MANIFEST_TEMPLATE.formatted("tool") + "[dependencies]\nitoa = '1'",
             "src/lib.rs",
             "");
 
-    assertThat(vendored(Map.of(), files, wanted("cfg-if-1.0.0", "itoa-1.0.9")).crates())
+    assertThat(vendor(Map.of(), files, preferring("cfg-if-1.0.0", "itoa-1.0.9")).crates())
         .map(Crate::fileName)
         .containsExactly("itoa-1.0.9.crate");
-    assertThat(vendored(Map.of(), files, wanted("itoa-0.4.8")).crates())
+    assertThat(vendor(Map.of(), files, preferring("itoa-0.4.8")).crates())
         .map(Crate::fileName)
         .containsExactly("itoa-1.0.11.crate");
-    assertThat(vendored(Map.of(), files, wanted("itoa-1.99999.0")).crates()).hasSize(1);
+    assertThat(vendor(Map.of(), files, preferring("itoa-1.99999.0")).crates()).hasSize(1);
   }
 
-  private static CrateVersionConstraints wanted(String... versions) {
+  private static CrateVersionConstraints preferring(String... versions) {
     return new CrateVersionConstraints(List.of(versions), Optional.of(Instant.parse("2024-06-01T00:00:00Z")));
   }
 
-  /// Fetches for a source; `AT` stands for the stranger's host and port.
-  private Optional<AsamanException> vendor(Map<String, String> more, Map<String, String> files) {
+  /// Vendors the crates for `files` and returns the error, if any. `AT` in a file is replaced with
+  /// the host and port of `untrustedServer`.
+  private Optional<AsamanException> vendorAndCatch(Map<String, String> extraEnvironment, Map<String, String> files) {
     return Optional.ofNullable(
         catchThrowableOfType(
-            AsamanException.class, () -> vendored(more, files, CrateVersionConstraints.NEWEST)));
+            AsamanException.class, () -> vendor(extraEnvironment, files, CrateVersionConstraints.NEWEST)));
   }
 
-  private VendoredCrates vendored(
-      Map<String, String> more, Map<String, String> files, CrateVersionConstraints wanted)
+  private VendoredCrates vendor(
+      Map<String, String> extraEnvironment, Map<String, String> files, CrateVersionConstraints constraints)
       throws InterruptedException {
     Map<String, String> environment = new HashMap<>(System.getenv());
-    environment.putAll(more);
+    environment.putAll(extraEnvironment);
     TreeMap<String, SourceTree.Entry> entries = new TreeMap<>();
     files.forEach((path, text) ->
         entries.put(
             path,
             text.startsWith("-> ")
-                ? new SourceTree.Entry.Link(text.substring(3))
+                ? new SourceTree.Entry.Symlink(text.substring(3))
                 : new SourceTree.Entry.File(
-                    store.put(text.replace("AT", stranger.authority()).getBytes(UTF_8)))));
+                    store.put(text.replace("AT", untrustedServer.authority()).getBytes(UTF_8)))));
     SourceTree tree = new SourceTree(entries);
     Interpreter python = Interpreter.probe("python3", environment);
-    CrateVendorer crates =
+    CrateVendorer vendorer =
         new CrateVendorer(
             store,
             () ->
@@ -349,37 +354,37 @@ class CrateVendorerTest {
             () -> Optional.of(Path.of("/etc/ssl/certs/ca-certificates.crt")),
             Optional.empty(),
             Optional::empty);
-    return crates.vendor(
-        new CrateVendorer.Order(
+    return vendorer.vendor(
+        new CrateVendorer.Request(
             "tool 1.0",
             "tool-1.0.tar.gz",
-            SourceFetcher.store(tree, store),
-            CargoFilePaths.of(tree, ""),
+            SourceFetcher.storeTree(tree, store),
+            CargoFilePaths.find(tree, ""),
             new TreeMap<>(),
-            wanted,
+            constraints,
             List.of()));
   }
 
-  private byte[] crate() throws IOException {
+  private byte[] createMaliciousCrate() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(bytes))) {
-      add(tar, "trap-1.0.0/Cargo.toml", PACKAGE.formatted("trap").replace("0.1.0", "1.0.0"), 0644);
-      add(tar, "trap-1.0.0/src/lib.rs", "", 0644);
-      add(
+      addEntry(tar, "trap-1.0.0/Cargo.toml", MANIFEST_TEMPLATE.formatted("trap").replace("0.1.0", "1.0.0"), 0644);
+      addEntry(tar, "trap-1.0.0/src/lib.rs", "", 0644);
+      addEntry(
           tar,
           "trap-1.0.0/locked/Cargo.toml",
-          PACKAGE.formatted("locked")
+          MANIFEST_TEMPLATE.formatted("locked")
               + "[lib]\npath = 'lib.rs'\n[dependencies]\nevil = { git = '"
-              + stranger.url("/evil")
+              + untrustedServer.url("/evil")
               + "' }",
           0644);
-      add(tar, "trap-1.0.0/locked/lib.rs", "", 0644);
-      add(tar, "trap-1.0.0/locked/", "", 0555);
+      addEntry(tar, "trap-1.0.0/locked/lib.rs", "", 0644);
+      addEntry(tar, "trap-1.0.0/locked/", "", 0555);
     }
     return bytes.toByteArray();
   }
 
-  private static void add(TarArchiveOutputStream tar, String path, String text, int mode)
+  private static void addEntry(TarArchiveOutputStream tar, String path, String text, int mode)
       throws IOException {
     TarArchiveEntry entry = new TarArchiveEntry(path);
     entry.setMode(mode);
@@ -389,21 +394,22 @@ class CrateVendorerTest {
     tar.closeArchiveEntry();
   }
 
-  private static String text(Path file) {
+  private static String readOrEmpty(Path file) {
     try {
       return Files.readString(file, ISO_8859_1);
     } catch (IOException _) {
-      return ""; // ended meanwhile
+      return ""; // A file in /proc disappears when its process exits.
     }
   }
 
-  /// A proxy that answers nothing, and looks at the arguments of all processes meanwhile.
-  private static final class WatchingProxy implements AutoCloseable {
+  /// A fake proxy that never responds. For each request, it records the credentials and any process
+  /// command line that contains the test password.
+  private static final class RecordingProxy implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final Queue<String> seen = new ConcurrentLinkedQueue<>();
-    private final Queue<String> telling = new ConcurrentLinkedQueue<>();
+    private final Queue<String> authorizationHeaders = new ConcurrentLinkedQueue<>();
+    private final Queue<String> leakingCommandLines = new ConcurrentLinkedQueue<>();
 
-    WatchingProxy() throws IOException {
+    RecordingProxy() throws IOException {
       Thread.ofVirtual().start(this::serve);
     }
 
@@ -414,20 +420,20 @@ class CrateVendorerTest {
     private void serve() {
       while (!server.isClosed()) {
         try (Socket client = server.accept()) {
-          StringBuilder head = new StringBuilder();
-          while (!head.toString().endsWith("\r\n\r\n")) {
-            head.append((char) client.getInputStream().read());
+          StringBuilder headers = new StringBuilder();
+          while (!headers.toString().endsWith("\r\n\r\n")) {
+            headers.append((char) client.getInputStream().read());
           }
-          head.toString()
+          headers.toString()
               .lines()
               .filter(line -> line.startsWith("Proxy-Authorization: "))
-              .forEach(line -> seen.add(line.substring("Proxy-Authorization: ".length())));
+              .forEach(line -> authorizationHeaders.add(line.substring("Proxy-Authorization: ".length())));
           ProcessHandle.allProcesses()
-              .map(process -> text(Path.of("/proc/" + process.pid() + "/cmdline")))
+              .map(process -> readOrEmpty(Path.of("/proc/" + process.pid() + "/cmdline")))
               .filter(line -> line.contains("hush"))
-              .forEach(telling::add);
+              .forEach(leakingCommandLines::add);
         } catch (IOException _) {
-          // closed
+          // The socket was closed.
         }
       }
     }

@@ -30,59 +30,60 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SourceFetcherTest {
-  private static final String FILE = "/files/foo-1.0.tar.gz";
-  private static final Instant RIGHT = Instant.parse("2024-03-01T00:00:00Z");
-  private static final Instant WRONG = Instant.parse("2031-01-01T00:00:00Z");
+  private static final String SDIST_PATH = "/files/foo-1.0.tar.gz";
+  private static final Instant REAL_UPLOAD_TIME = Instant.parse("2024-03-01T00:00:00Z");
+  private static final Instant FORGED_UPLOAD_TIME = Instant.parse("2031-01-01T00:00:00Z");
 
   @TempDir Path folder;
-  private final FakeIndex honest = new FakeIndex();
-  private final FakeIndex hostile = new FakeIndex();
+  private final FakeIndex honestIndex = new FakeIndex();
+  private final FakeIndex hostileIndex = new FakeIndex();
   private CacheStore store;
   private byte[] sdist;
 
   @BeforeEach
-  void open() throws IOException {
+  void setUp() throws IOException {
     store = CacheStore.open(folder.resolve("store"));
     sdist = Files.readAllBytes(new SdistBuilder("foo", "1.0").write(folder));
-    honest.add("foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", RIGHT.toString()));
-    hostile.add("foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", WRONG.toString()));
+    honestIndex.add("foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", REAL_UPLOAD_TIME.toString()));
+    hostileIndex.add("foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", FORGED_UPLOAD_TIME.toString()));
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     store.close();
-    honest.close();
-    hostile.close();
+    honestIndex.close();
+    hostileIndex.close();
   }
 
   @Test
-  void whatAnIndexStatedCountsOnlyWhileItIsInUse() {
-    assertThat(uploadTime(hostile)).contains(WRONG);
-    assertThat(uploadTime(honest)).contains(RIGHT);
+  void ignoresUploadTimeCachedFromAnotherIndex() {
+    assertThat(fetchUploadTime(hostileIndex)).contains(FORGED_UPLOAD_TIME);
+    assertThat(fetchUploadTime(honestIndex)).contains(REAL_UPLOAD_TIME);
   }
 
   @Test
-  void withAHashInHandAnIndexIsAskedOnce() {
-    assertThat(uploadTime(honest)).contains(RIGHT);
-    int asked = honest.requests().size();
+  void queriesIndexOnlyOnceForPinnedHash() {
+    assertThat(fetchUploadTime(honestIndex)).contains(REAL_UPLOAD_TIME);
+    int requestCount = honestIndex.requests().size();
 
-    assertThat(uploadTime(honest)).contains(RIGHT);
-    assertThat(honest.requestsFor(FILE)).isOne();
-    assertThat(honest.requests()).hasSize(asked);
+    assertThat(fetchUploadTime(honestIndex)).contains(REAL_UPLOAD_TIME);
+    assertThat(honestIndex.requestsFor(SDIST_PATH)).isOne();
+    assertThat(honestIndex.requests()).hasSize(requestCount);
   }
 
-  /// As a run of its own learns it.
-  private Optional<Instant> uploadTime(FakeIndex index) {
-    SourceFetcher sources =
+  /// Fetches the sdist's upload time with a new [SourceFetcher], to simulate a separate run that
+  /// shares the cache.
+  private Optional<Instant> fetchUploadTime(FakeIndex index) {
+    SourceFetcher sourceFetcher =
         new SourceFetcher(
             store,
             new IndexClient(
                 IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(index.index()), Map.of()),
             _ -> PrereleaseMode.IF_NEEDED,
             Version.parse("3.12"));
-    return sources.uploadTime(
-        sources.get(
-            new SdistRequest.ForBuild(
+    return sourceFetcher.findUploadTime(
+        sourceFetcher.fetch(
+            new SdistRequest.BuildTool(
                 new Release(ProjectName.of("foo"), Version.parse("1.0")),
                 List.of(new Hash("sha256", FakeIndex.sha256(sdist))),
                 Config.NONE,
@@ -90,8 +91,8 @@ class SourceFetcherTest {
   }
 
   @Test
-  void theTopFilesOfASourceComeBackAfterPruning() throws IOException {
-    SdistUnpacker unpacked =
+  void restoresMetadataFilesAfterCachePruning() throws IOException {
+    SdistUnpacker unpacker =
         new SdistUnpacker(
             store,
             _ -> {
@@ -100,12 +101,12 @@ class SourceFetcherTest {
     var file =
         new SourcePackage.SdistFile(
             "foo-1.0.tar.gz", store.put(sdist), Optional.empty(), Optional.empty());
-    Digest tree = unpacked.facts(file, PackageConfig.NONE, "").tree();
-    for (Digest lost :
+    Digest tree = unpacker.loadMetadata(file, PackageConfig.NONE, "").tree();
+    for (Digest prunedBlob :
         List.of(tree, new MerkleTreeStore(store).findFile(tree, "pyproject.toml").orElseThrow())) {
-      Files.delete(store.verifiedPath(lost));
-      assertThat(unpacked.facts(file, PackageConfig.NONE, "").tree()).isEqualTo(tree);
-      assertThat(store.has(lost)).isTrue();
+      Files.delete(store.verifiedPath(prunedBlob));
+      assertThat(unpacker.loadMetadata(file, PackageConfig.NONE, "").tree()).isEqualTo(tree);
+      assertThat(store.has(prunedBlob)).isTrue();
     }
   }
 }

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 
 class CargoFilePathsTest {
   @Test
-  void theManifestsAreThoseThatNoOtherStandsAbove() {
+  void findsOnlyOutermostManifests() {
     CargoFilePaths files =
-        of(
+        findCargoFiles(
             "bindings/python/Cargo.toml",
             "bindings/python/Cargo.lock",
             "bindings/python/.cargo/config.toml",
@@ -28,15 +28,15 @@ class CargoFilePathsTest {
   }
 
   @Test
-  void aSourceWithoutManifestsHasNothingForCargo() {
-    assertThat(of("setup.py", "Cargo.lock", ".cargo/config.toml", "NotCargo.toml").isEmpty())
+  void isEmptyWithoutCargoToml() {
+    assertThat(findCargoFiles("setup.py", "Cargo.lock", ".cargo/config.toml", "NotCargo.toml").isEmpty())
         .isTrue();
   }
 
-  private static CargoFilePaths of(String... paths) {
+  private static CargoFilePaths findCargoFiles(String... paths) {
     SortedMap<String, SourceTree.Entry> entries = new TreeMap<>();
     List.of(paths)
         .forEach(path -> entries.put(path, new SourceTree.Entry.File(Digest.ofUtf8(path))));
-    return CargoFilePaths.of(new SourceTree(entries), "");
+    return CargoFilePaths.find(new SourceTree(entries), "");
   }
 }

@@ -25,17 +25,17 @@ class PkgInfoTest {
   private CacheStore store;
 
   @BeforeEach
-  void open() {
+  void setUp() {
     store = CacheStore.open(folder);
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     store.close();
   }
 
   @Test
-  void readsWhatSetuptoolsWrites() {
+  void parsesSetuptoolsFormat() {
     assertThat(
             read(
                 """
@@ -51,7 +51,7 @@ class PkgInfoTest {
   }
 
   @Test
-  void readsWhatDistutilsWrote() {
+  void parsesLegacyDistutilsFormat() {
     assertThat(
             read(
                 "Metadata-Version: 1.0\r\nName: old\r\nVersion: 0.1dev\r\nSummary: UNKNOWN\r\n"
@@ -61,22 +61,22 @@ class PkgInfoTest {
   }
 
   @Test
-  void readsBesideBytesThatAreNotUtf8() {
-    byte[] latin =
+  void toleratesInvalidUtf8InOtherFields() {
+    byte[] latin1Bytes =
         "Author: M\u00fcller\nName: a\nVersion: 1\n".getBytes(StandardCharsets.ISO_8859_1);
 
-    assertThat(PkgInfo.read(tree(latin), store, "a.zip"))
+    assertThat(PkgInfo.readRelease(treeWithPkgInfo(latin1Bytes), store, "a.zip"))
         .contains(new Release(ProjectName.of("a"), Version.parse("1")));
   }
 
   @Test
-  void readsPastAVeryLongDescription() {
+  void findsVersionAfterVeryLongDescription() {
     assertThat(read("Name: a\nDescription: x\n" + " word\n".repeat(300_000) + "Version: 1\n"))
         .contains(new Release(ProjectName.of("a"), Version.parse("1")));
   }
 
   @Test
-  void refusesNamesAndVersionsWithoutEnd() {
+  void rejectsOverlongNameOrVersion() {
     String version = "1" + ".1".repeat(1_000_000);
     assertThatThrownBy(() -> read("Name: a\nVersion: " + version + "\n"))
         .hasMessageEndingWith("the version is longer than 1000 characters");
@@ -86,12 +86,12 @@ class PkgInfoTest {
   }
 
   @Test
-  void isNotThereInATreeWithoutOne() {
-    assertThat(PkgInfo.read(new SourceTree(new TreeMap<>()), store, "a.zip")).isEmpty();
+  void returnsEmptyWithoutPkgInfo() {
+    assertThat(PkgInfo.readRelease(new SourceTree(new TreeMap<>()), store, "a.zip")).isEmpty();
   }
 
   @Test
-  void refusesOneThatNamesNoProjectOrVersion() {
+  void rejectsMissingOrInvalidNameOrVersion() {
     assertThatThrownBy(() -> read("Name: a\n")).hasMessageContaining("Version is missing");
     assertThatThrownBy(() -> read("Version: 1\n")).hasMessageContaining("Name is missing");
     assertThatThrownBy(() -> read("Name: a\nName: b\nVersion: 1\n"))
@@ -105,10 +105,10 @@ class PkgInfoTest {
   }
 
   private Optional<Release> read(String text) {
-    return PkgInfo.read(tree(text.getBytes(StandardCharsets.UTF_8)), store, "a.zip");
+    return PkgInfo.readRelease(treeWithPkgInfo(text.getBytes(StandardCharsets.UTF_8)), store, "a.zip");
   }
 
-  private SourceTree tree(byte[] content) {
+  private SourceTree treeWithPkgInfo(byte[] content) {
     return new SourceTree(new TreeMap<>(Map.of("PKG-INFO", new Entry.File(store.put(content)))));
   }
 }

@@ -33,19 +33,19 @@ class SdistReaderTest {
   private CacheStore store;
 
   @BeforeEach
-  void open() {
+  void setUp() {
     store = CacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     store.close();
   }
 
   @Test
-  void readsTheTreeBelowTheTopFolderIntoTheStore() throws Exception {
+  void stripsTopLevelFolderAndCachesFiles() throws Exception {
     SourceTree tree =
-        read(
+        createAndReadTar(
             """
             add('p-1', type=tarfile.DIRTYPE)
             add('p-1/setup.py', b'setup')
@@ -59,7 +59,7 @@ class SdistReaderTest {
     expected.put("setup.py", new Entry.File(Digest.ofUtf8("setup")));
     expected.put("run", new Entry.File(Digest.ofUtf8("run"), /* executable= */ true));
     expected.put("same", new Entry.File(Digest.ofUtf8("run"), /* executable= */ true));
-    expected.put("link", new Entry.Link("run"));
+    expected.put("link", new Entry.Symlink("run"));
     expected.put("empty", new Entry.Folder());
     assertThat(tree.entries()).isEqualTo(expected);
     assertThat(store.read(Digest.ofUtf8("setup")))
@@ -68,20 +68,20 @@ class SdistReaderTest {
 
   @ParameterizedTest
   @EnumSource
-  void readsTheSameTreeWithThePathsOfEverySystem(PathStyle style) throws IOException {
-    Path other = style.newFolder();
-    Path sdist = new SdistBuilder("demo", "1.0").file("sub/folder/file", "x").write(other);
-    try (CacheStore kept = CacheStore.open(other.resolve("store"))) {
-      SourceTree tree = SdistReader.read("demo-1.0.tar.gz", "demo", kept.putFile(sdist), kept);
+  void readsSameTreeWithEveryOsPathStyle(PathStyle style) throws IOException {
+    Path styledFolder = style.newFolder();
+    Path sdist = new SdistBuilder("demo", "1.0").file("sub/folder/file", "x").write(styledFolder);
+    try (CacheStore styledStore = CacheStore.open(styledFolder.resolve("store"))) {
+      SourceTree tree = SdistReader.read("demo-1.0.tar.gz", "demo", styledStore.putFile(sdist), styledStore);
 
       assertThat(tree.entries().keySet()).contains("backend/own.py", "sub/folder/file");
-      assertThat(BuildSystemTable.read(tree, kept, "demo").backend()).isEqualTo("own");
+      assertThat(BuildSystemTable.read(tree, styledStore, "demo").backend()).isEqualTo("own");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"%s/planted.tar.gz", "../../../planted.tar.gz", "no/such/folder.tar.gz"})
-  void aNameLeadsNowhere(String name) throws IOException {
+  void ignoresPathTraversalInArchiveFileName(String name) throws IOException {
     Path sdist = new SdistBuilder("demo", "1.0").write(folder);
     String path = name.formatted(folder);
 
@@ -94,8 +94,8 @@ class SdistReaderTest {
   }
 
   @Test
-  void readsZips() throws IOException {
-    Path file = zip("p-1/setup.py", "p-1/d/a");
+  void readsZipArchives() throws IOException {
+    Path file = writeZip("p-1/setup.py", "p-1/d/a");
 
     SourceTree tree = read(file);
 
@@ -103,45 +103,46 @@ class SdistReaderTest {
   }
 
   @Test
-  void refusesTwoTopFolders() throws IOException {
-    Path file = zip("p-1/setup.py", "q-1/setup.py");
+  void rejectsMultipleTopLevelFolders() throws IOException {
+    Path file = writeZip("p-1/setup.py", "q-1/setup.py");
 
-    assertRefused(file, "q-1/setup.py", "beside the top folder 'p-1'");
+    assertRejected(file, "q-1/setup.py", "beside the top folder 'p-1'");
   }
 
   @Test
-  void refusesFilesBesideTheTopFolder() throws IOException {
-    assertRefused(zip("p-1/setup.py", "setup.py"), "setup.py", "beside the top folder");
-    assertRefused(zip("setup.py"), "setup.py", "beside the top folder");
+  void rejectsFilesOutsideTopLevelFolder() throws IOException {
+    assertRejected(writeZip("p-1/setup.py", "setup.py"), "setup.py", "beside the top folder");
+    assertRejected(writeZip("setup.py"), "setup.py", "beside the top folder");
   }
 
   @Test
-  void refusesAnArchiveOfNothing() throws IOException {
-    assertRefused(zip(), "", "holds no source");
-    assertThatThrownBy(() -> read("")).hasMessageContaining("holds no source");
-    assertThatThrownBy(() -> read("add('p-1', type=tarfile.DIRTYPE)"))
+  void rejectsEmptyArchive() throws IOException {
+    assertRejected(writeZip(), "", "holds no source");
+    assertThatThrownBy(() -> createAndReadTar("")).hasMessageContaining("holds no source");
+    assertThatThrownBy(() -> createAndReadTar("add('p-1', type=tarfile.DIRTYPE)"))
         .hasMessageContaining("holds no source");
   }
 
   @Test
-  void leavesNoTemporaryFileOfWhatIsRefused() throws IOException {
-    Path file = zip("p-1/a");
+  void cleansUpTemporaryFilesAfterCorruptArchive() throws IOException {
+    Path file = writeZip("p-1/a");
     byte[] bytes = Files.readAllBytes(file);
-    bytes[30 + 5] ^= 1; // the content, after its header and name
+    // Corrupt the first content byte, after the 30-byte zip header and the 5-byte name.
+    bytes[30 + 5] ^= 1;
     Files.write(file, bytes);
 
-    assertRefused(file, "p-1/a", "CRC-32");
-    try (Stream<Path> all = Files.walk(store.root().resolve("tmp"))) {
-      assertThat(all.filter(Files::isRegularFile))
+    assertRejected(file, "p-1/a", "CRC-32");
+    try (Stream<Path> tempFiles = Files.walk(store.root().resolve("tmp"))) {
+      assertThat(tempFiles.filter(Files::isRegularFile))
           .allSatisfy(path -> assertThat(path).isEmptyFile());
     }
   }
 
-  private void assertRefused(Path file, String member, String what) {
+  private void assertRejected(Path file, String member, String message) {
     assertThatThrownBy(() -> read(file))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining(member)
-        .hasMessageContaining(what);
+        .hasMessageContaining(message);
   }
 
   private SourceTree read(Path file) {
@@ -149,7 +150,7 @@ class SdistReaderTest {
     return SdistReader.read(name, name, store.putFile(file), store);
   }
 
-  private Path zip(String... names) throws IOException {
+  private Path writeZip(String... names) throws IOException {
     Path file = folder.resolve("p-1.zip");
     List<Item> items =
         Stream.of(names)
@@ -159,7 +160,7 @@ class SdistReaderTest {
     return file;
   }
 
-  private SourceTree read(String members) throws Exception {
+  private SourceTree createAndReadTar(String addMembersScript) throws Exception {
     Path file = folder.resolve("p-1.tar.gz");
     String script =
         """
@@ -172,7 +173,7 @@ class SdistReaderTest {
                     setattr(member, key, value)
                 t.addfile(member, io.BytesIO(content))
         """
-            + members.indent(4);
+            + addMembersScript.indent(4);
     Process python =
         new ProcessBuilder("python3", "-c", script, file.toString()).inheritIO().start();
     assertThat(python.waitFor()).isZero();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SourceTarballTest {
   @TempDir Path folder;
 
-  private void sh(String script) throws Exception {
+  private void runShell(String script) throws Exception {
     Process shell =
         new ProcessBuilder("sh", "-ec", script)
             .directory(folder.toFile())
@@ -24,27 +24,27 @@ class SourceTarballTest {
     assertThat(shell.waitFor()).as(output).isZero();
   }
 
-  private Digest sdist(CacheStore store, String script) throws Exception {
-    sh("mkdir a-1; cd a-1; echo x > setup.py; " + script + "; cd ..; tar czf a-1.tar.gz a-1");
+  private Digest createSdist(CacheStore store, String script) throws Exception {
+    runShell("mkdir a-1; cd a-1; echo x > setup.py; " + script + "; cd ..; tar czf a-1.tar.gz a-1");
     return store.putFile(folder.resolve("a-1.tar.gz"));
   }
 
   @Test
-  void tarUnpacksTheSameFiles() throws Exception {
+  void systemTarExtractsOriginalFiles() throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest sdist =
-          sdist(
+          createSdist(
               store,
               "mkdir empty sub; for n in 95 96 97 200; do f=sub/$(printf %0${n}d 0); head -c $((n + 416)) /dev/zero > $f; ln -s $f l$n; done;"
                   + " ln -s ../setup.py sub/up; echo y > \"$(printf 'gr\\303\\274n x')\"; echo z > run; chmod +x run");
-      SourceTarball packed = SourceTarball.read("a-1.tar.gz", sdist, store).orElseThrow();
-      sh(
+      SourceTarball tarball = SourceTarball.repack("a-1.tar.gz", sdist, store).orElseThrow();
+      runShell(
           "mkdir out; LC_ALL=C tar -C out -xmf '"
-              + store.verifiedPath(packed.tar())
+              + store.verifiedPath(tarball.tar())
               + "'; diff -r --no-dereference a-1 out; test -x out/run; test ! -x out/setup.py");
-      assertThat(store.has(packed.files().file("setup.py").orElseThrow())).isTrue();
-      assertThat(store.has(packed.files().file("run").orElseThrow())).isFalse();
-      assertThat(packed.files()).isEqualTo(SdistReader.read("a-1.tar.gz", "a", sdist, store));
+      assertThat(store.has(tarball.files().findFile("setup.py").orElseThrow())).isTrue();
+      assertThat(store.has(tarball.files().findFile("run").orElseThrow())).isFalse();
+      assertThat(tarball.files()).isEqualTo(SdistReader.read("a-1.tar.gz", "a", sdist, store));
     }
   }
 
@@ -56,9 +56,9 @@ class SourceTarballTest {
         "ln -s setup.py PKG-INFO",
         "head -c 9000000 /dev/zero > large"
       })
-  void someSourcesNeedSingleFiles(String script) throws Exception {
+  void skipsRepackingForCargoLinksOrLargeFiles(String script) throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      assertThat(SourceTarball.read("a-1.tar.gz", sdist(store, script), store)).isEmpty();
+      assertThat(SourceTarball.repack("a-1.tar.gz", createSdist(store, script), store)).isEmpty();
     }
   }
 }

@@ -30,47 +30,47 @@ final class SourceTreeEditorTest {
   private CacheStore store;
 
   @BeforeEach
-  void open() {
+  void setUp() {
     store = CacheStore.open(folder.resolve("store"));
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     store.close();
   }
 
-  private SourceTree tree(Map<String, String> files) {
+  private SourceTree createTree(Map<String, String> files) {
     TreeMap<String, Entry> entries = new TreeMap<>();
     files.forEach(
         (path, text) -> entries.put(path, new Entry.File(store.put(text.getBytes(ISO_8859_1)))));
     return new SourceTree(entries);
   }
 
-  private Map<String, String> texts(SourceTree tree) {
-    Map<String, String> texts = new TreeMap<>();
+  private Map<String, String> readFiles(SourceTree tree) {
+    Map<String, String> contents = new TreeMap<>();
     tree.entries()
         .forEach((path, entry) -> {
           if (entry instanceof Entry.File file) {
-            texts.put(path, new String(store.read(file.content()), ISO_8859_1));
+            contents.put(path, new String(store.read(file.content()), ISO_8859_1));
           }
         });
-    return texts;
+    return contents;
   }
 
-  private Map<String, String> patched(Map<String, String> files, String patch) {
-    SourceTreeEditor edit = new SourceTreeEditor(tree(files), store);
-    edit.apply(patch.getBytes(ISO_8859_1));
-    return texts(edit.result());
+  private Map<String, String> applyPatch(Map<String, String> files, String patch) {
+    SourceTreeEditor editor = new SourceTreeEditor(createTree(files), store);
+    editor.applyPatch(patch.getBytes(ISO_8859_1));
+    return readFiles(editor.build());
   }
 
-  private static String refused(Runnable work) {
-    return catchThrowableOfType(IllegalArgumentException.class, work::run).getMessage();
+  private static String errorMessageOf(Runnable action) {
+    return catchThrowableOfType(IllegalArgumentException.class, action::run).getMessage();
   }
 
   @Test
-  void filesAreChangedMadeAndRemoved() {
+  void modifiesCreatesAndDeletesFiles() {
     assertThat(
-            patched(
+            applyPatch(
                 Map.of("a/x.py", "one\ntwo\nthree\n", "gone", "bye\n"),
                 """
                 diff --git a/a/x.py b/a/x.py
@@ -97,25 +97,25 @@ final class SourceTreeEditorTest {
   }
 
   @Test
-  void namesAreUtf8AndMailSignaturesAreNoLines() {
-    SourceTreeEditor edit = new SourceTreeEditor(tree(Map.of("na\u00efve.py", "1\n")), store);
+  void acceptsPatchWithUtf8PathAndEmailSignature() {
+    SourceTreeEditor editor = new SourceTreeEditor(createTree(Map.of("na\u00efve.py", "1\n")), store);
 
-    edit.apply(
+    editor.applyPatch(
         "--- a/na\u00efve.py\n+++ b/na\u00efve.py\n@@ -1 +1 @@\n-1\n+2\n-- \n2.39.5\n"
             .getBytes(java.nio.charset.StandardCharsets.UTF_8));
 
-    assertThat(texts(edit.result())).isEqualTo(Map.of("na\u00efve.py", "2\n"));
+    assertThat(readFiles(editor.build())).isEqualTo(Map.of("na\u00efve.py", "2\n"));
   }
 
   @Test
-  void aHunkIsFoundWhereItHasMovedTo() {
-    String lines = "x\n".repeat(50);
+  void appliesHunkAtOffset() {
+    String padding = "x\n".repeat(50);
 
     assertThat(
-            patched(
-                Map.of("f", lines + "here\n" + lines),
+            applyPatch(
+                Map.of("f", padding + "here\n" + padding),
                 "--- a/f\n+++ b/f\n@@ -3,2 +3,2 @@\n x\n-here\n+there\n"))
-        .containsEntry("f", lines + "there\n" + lines);
+        .containsEntry("f", padding + "there\n" + padding);
   }
 
   @ParameterizedTest
@@ -144,46 +144,46 @@ final class SourceTreeEditorTest {
           rename from f\\nrename to g                       | line 1: 'rename from f' cannot be applied
           GIT binary patch                                  | line 1: 'GIT binary patch' cannot be applied
           """)
-  void whatDoesNotFitIsRefused(String patch, String says) {
+  void rejectsMalformedOrConflictingPatches(String patch, String expectedMessage) {
     assertThat(
-            refused(() -> patched(Map.of("f", "one\nmore\n"), patch.replace("\\n", "\n") + "\n")))
-        .startsWith(says);
+            errorMessageOf(() -> applyPatch(Map.of("f", "one\nmore\n"), patch.replace("\\n", "\n") + "\n")))
+        .startsWith(expectedMessage);
   }
 
   @Test
-  void nothingIsPutWhereSomethingIs() {
-    SourceTreeEditor edit = new SourceTreeEditor(tree(Map.of("a/b", "1")), store);
+  void rejectsAddingOverExistingPaths() {
+    SourceTreeEditor editor = new SourceTreeEditor(createTree(Map.of("a/b", "1")), store);
 
-    assertThat(refused(() -> edit.add("a/b", store.put(new byte[0])))).contains("there already");
-    assertThat(refused(() -> edit.add("a", store.put(new byte[0])))).contains("there already");
-    assertThat(refused(() -> edit.add("a/b/c", store.put(new byte[0])))).contains("in the way");
-    assertThat(refused(() -> edit.add("a", tree(Map.of("x", "2"))))).contains("there already");
-    edit.add("a/sub", tree(Map.of("x/y", "2")));
-    assertThat(texts(edit.result())).isEqualTo(Map.of("a/b", "1", "a/sub/x/y", "2"));
+    assertThat(errorMessageOf(() -> editor.addFile("a/b", store.put(new byte[0])))).contains("there already");
+    assertThat(errorMessageOf(() -> editor.addFile("a", store.put(new byte[0])))).contains("there already");
+    assertThat(errorMessageOf(() -> editor.addFile("a/b/c", store.put(new byte[0])))).contains("in the way");
+    assertThat(errorMessageOf(() -> editor.addTree("a", createTree(Map.of("x", "2"))))).contains("there already");
+    editor.addTree("a/sub", createTree(Map.of("x/y", "2")));
+    assertThat(readFiles(editor.build())).isEqualTo(Map.of("a/b", "1", "a/sub/x/y", "2"));
   }
 
-  /// What the real `diff` says of two texts turns one into the other.
+  /// Applying the output of `diff -u OLD NEW` to the old file must reproduce the new file.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void whatDiffWritesGivesWhatItCompared(long seed) throws Exception {
+  void appliesSystemDiffOutputForRandomFiles(long seed) throws Exception {
     Random random = new Random(seed);
     for (int round = 0; round < 12; round++) {
-      String before = text(random);
-      String after = random.nextInt(4) == 0 ? text(random) : changed(before, random);
-      Path one = Files.createDirectories(folder.resolve("one"));
-      Path two = Files.createDirectories(folder.resolve("two"));
-      Files.write(one.resolve("f"), before.getBytes(ISO_8859_1));
-      Files.write(two.resolve("f"), after.getBytes(ISO_8859_1));
-      String patch = diff();
-      if (!before.equals(after)) {
-        assertThat(patched(Map.of("f", before), patch))
+      String oldText = randomText(random);
+      String newText = random.nextInt(4) == 0 ? randomText(random) : mutateLines(oldText, random);
+      Path oldFolder = Files.createDirectories(folder.resolve("one"));
+      Path newFolder = Files.createDirectories(folder.resolve("two"));
+      Files.write(oldFolder.resolve("f"), oldText.getBytes(ISO_8859_1));
+      Files.write(newFolder.resolve("f"), newText.getBytes(ISO_8859_1));
+      String patch = runDiff();
+      if (!oldText.equals(newText)) {
+        assertThat(applyPatch(Map.of("f", oldText), patch))
             .as("seed %d, round %d", seed, round)
-            .isEqualTo(Map.of("f", after));
+            .isEqualTo(Map.of("f", newText));
       }
     }
   }
 
-  private String diff() throws IOException, java.util.concurrent.TimeoutException {
+  private String runDiff() throws IOException, java.util.concurrent.TimeoutException {
     return new ChildProcess(
             List.of("diff", "-u", "one/f", "two/f"),
             Map.of("PATH", "/usr/bin:/bin", "LC_ALL", "C"),
@@ -194,17 +194,17 @@ final class SourceTreeEditorTest {
         .stdout();
   }
 
-  private static String text(Random random) {
+  private static String randomText(Random random) {
     StringBuilder text = new StringBuilder();
-    int lines = random.nextInt(30);
-    for (int i = 0; i < lines; i++) {
+    int lineCount = random.nextInt(30);
+    for (int i = 0; i < lineCount; i++) {
       text.append("abc".charAt(random.nextInt(3))).append(random.nextInt(3) == 0 ? "\r" : "");
-      text.append(i == lines - 1 && random.nextBoolean() ? "" : "\n");
+      text.append(i == lineCount - 1 && random.nextBoolean() ? "" : "\n");
     }
     return text.toString();
   }
 
-  private static String changed(String text, Random random) {
+  private static String mutateLines(String text, Random random) {
     List<String> lines = new ArrayList<>(List.of(text.split("(?<=\n)")));
     for (int i = 0; i < 3; i++) {
       lines.set(random.nextInt(lines.size()), random.nextBoolean() ? "" : "changed\n");

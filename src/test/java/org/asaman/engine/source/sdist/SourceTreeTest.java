@@ -12,42 +12,42 @@ class SourceTreeTest {
   private static final Digest CONTENT = Digest.ofUtf8("content");
 
   @Test
-  void findsFiles() {
+  void findsOnlyRegularFiles() {
     SourceTree tree = tree(Map.of("a", file(), "d/b", file(), "e", new Entry.Folder()));
 
-    assertThat(tree.file("a")).contains(CONTENT);
-    assertThat(tree.file("d/b")).contains(CONTENT);
-    assertThat(tree.file("d")).isEmpty();
-    assertThat(tree.file("e")).isEmpty();
-    assertThat(tree.file("f")).isEmpty();
+    assertThat(tree.findFile("a")).contains(CONTENT);
+    assertThat(tree.findFile("d/b")).contains(CONTENT);
+    assertThat(tree.findFile("d")).isEmpty();
+    assertThat(tree.findFile("e")).isEmpty();
+    assertThat(tree.findFile("f")).isEmpty();
     assertThat(tree.entries().keySet()).containsExactly("a", "d/b", "e");
   }
 
   @Test
-  void followsLinks() {
+  void followsSymlinks() {
     SourceTree tree =
         tree(
             Map.of(
-                "pyproject.toml", new Entry.Link("conf/toml"),
-                "conf", new Entry.Link("deep/er"),
-                "deep/er/toml", new Entry.Link("../../real.toml"),
+                "pyproject.toml", new Entry.Symlink("conf/toml"),
+                "conf", new Entry.Symlink("deep/er"),
+                "deep/er/toml", new Entry.Symlink("../../real.toml"),
                 "real.toml", file(),
-                "dangling", new Entry.Link("nothing"),
-                "here", new Entry.Link(".")));
+                "dangling", new Entry.Symlink("nothing"),
+                "here", new Entry.Symlink(".")));
 
-    assertThat(tree.file("pyproject.toml")).contains(CONTENT);
-    assertThat(tree.file("here/here/pyproject.toml")).contains(CONTENT);
-    assertThat(tree.file("dangling")).isEmpty();
+    assertThat(tree.findFile("pyproject.toml")).contains(CONTENT);
+    assertThat(tree.findFile("here/here/pyproject.toml")).contains(CONTENT);
+    assertThat(tree.findFile("dangling")).isEmpty();
   }
 
   @Test
-  void givesUpOnLinksThatGoRound() {
+  void returnsEmptyForSymlinkCycles() {
     SourceTree tree =
         tree(
-            Map.of("a", new Entry.Link("b"), "b", new Entry.Link("a"), "c", new Entry.Link("c/c")));
+            Map.of("a", new Entry.Symlink("b"), "b", new Entry.Symlink("a"), "c", new Entry.Symlink("c/c")));
 
-    assertThat(tree.file("a")).isEmpty();
-    assertThat(tree.file("c")).isEmpty();
+    assertThat(tree.findFile("a")).isEmpty();
+    assertThat(tree.findFile("c")).isEmpty();
   }
 
   private static Entry file() {

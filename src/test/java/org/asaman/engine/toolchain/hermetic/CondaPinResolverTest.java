@@ -173,7 +173,7 @@ final class CondaPinResolverTest {
       IndexClient index = createIndex(store, "--no-index --find-links " + folder);
       SourcePackage source =
           new SourceFetcher(store, index, _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"))
-              .get(new SdistRequest.File(sdist, FileOwnership.readConfigBeside(folder.resolve("r.txt"))));
+              .fetch(new SdistRequest.LocalFile(sdist, FileOwnership.readConfigBeside(folder.resolve("r.txt"))));
       PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       PackagePins pins =
           new CondaPinResolver(

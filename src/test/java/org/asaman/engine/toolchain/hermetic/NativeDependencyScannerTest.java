@@ -35,7 +35,7 @@ class NativeDependencyScannerTest {
     SourceFetcher sourceFetcher =
         new SourceFetcher(
             store, IndexClient.offline("here"), _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"));
-    return new NativeDependencyScanner(sourceFetcher.get(new SourceTree(entries), folder, PackageConfig.NONE), store);
+    return new NativeDependencyScanner(sourceFetcher.readFolder(new SourceTree(entries), folder, PackageConfig.NONE), store);
   }
 
   @Test

@@ -171,7 +171,7 @@ final class PublisherCompilerTest {
                 .collect(Collectors.joining("", "const char paths[] = ", ";")));
 
     assertThat(publisher.crates())
-        .map(crate -> crate.replaceFirst(Crate.FOLDER, "$1 $2"))
+        .map(crate -> crate.replaceFirst(Crate.FOLDER_REGEX, "$1 $2"))
         .containsExactly("a 1.0.0-rc.1", "toml 0.9.5", "utf-8 0.7.6");
   }
 

@@ -19,26 +19,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PyprojectTest {
-  private static final String LEGACY = "setuptools.build_meta:__legacy__";
+class BuildSystemTableTest {
+  private static final String LEGACY_BACKEND = "setuptools.build_meta:__legacy__";
 
   @TempDir Path folder;
 
   private CacheStore store;
 
   @BeforeEach
-  void open() {
+  void setUp() {
     store = CacheStore.open(folder);
   }
 
   @AfterEach
-  void close() {
+  void tearDown() {
     store.close();
   }
 
   @Test
-  void looksThroughItsOwnBackend() {
-    BuildSystemTable system =
+  void unwrapsAsamanBackend() {
+    BuildSystemTable buildSystem =
         read(
             """
             [build-system]
@@ -50,7 +50,7 @@ class PyprojectTest {
             backend-path = ["tools"]
             """);
 
-    assertThat(system)
+    assertThat(buildSystem)
         .isEqualTo(
             new BuildSystemTable(
                 List.of("hatchling"), "local:backend", List.of("tools"), /* canonical= */ true));
@@ -58,15 +58,15 @@ class PyprojectTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "[tool.asaman]", "[tool.asaman]\nbackend = 1", "[tool]\nasaman = 1"})
-  void refusesItsOwnBackendWithoutTheOneBehindIt(String tool) {
-    String text = "[build-system]\nrequires = []\nbuild-backend = \"asaman.backend\"\n" + tool;
+  void rejectsAsamanBackendWithoutWrappedBackend(String toolTable) {
+    String text = "[build-system]\nrequires = []\nbuild-backend = \"asaman.backend\"\n" + toolTable;
     assertThat(catchThrowableOfType(AsamanException.class, () -> read(text)).problem())
         .isInstanceOf(Problem.BadArchive.class);
   }
 
   @Test
-  void readsTheTable() {
-    BuildSystemTable system =
+  void parsesRequirementsAndBackend() {
+    BuildSystemTable buildSystem =
         read(
             """
             [project]
@@ -80,15 +80,15 @@ class PyprojectTest {
             build-backend = "hatchling.build"
             """);
 
-    assertThat(system.requires())
+    assertThat(buildSystem.requires())
         .containsExactly("hatchling>=1.5", "hatch-vcs; python_version < \"4\"");
-    assertThat(system.backend()).isEqualTo("hatchling.build");
-    assertThat(system.backendPath()).isEmpty();
+    assertThat(buildSystem.backend()).isEqualTo("hatchling.build");
+    assertThat(buildSystem.backendPath()).isEmpty();
   }
 
   @Test
-  void readsABackendInTheTree() {
-    BuildSystemTable system =
+  void parsesInTreeBackend() {
+    BuildSystemTable buildSystem =
         read(
             """
             [build-system]
@@ -97,32 +97,32 @@ class PyprojectTest {
             backend-path = [".", "tools/build"]
             """);
 
-    assertThat(system.requires()).isEmpty();
-    assertThat(system.backend()).isEqualTo("backend.api:Backend.object");
-    assertThat(system.backendPath()).containsExactly(".", "tools/build");
+    assertThat(buildSystem.requires()).isEmpty();
+    assertThat(buildSystem.backend()).isEqualTo("backend.api:Backend.object");
+    assertThat(buildSystem.backendPath()).containsExactly(".", "tools/build");
   }
 
   @Test
-  void withoutABackendItIsSetuptoolsTheOldWay() {
-    BuildSystemTable system = read("[build-system]\nrequires = ['setuptools', 'Cython']\n");
+  void defaultsToLegacySetuptoolsWithoutBackend() {
+    BuildSystemTable buildSystem = read("[build-system]\nrequires = ['setuptools', 'Cython']\n");
 
-    assertThat(system.backend()).isEqualTo(LEGACY);
-    assertThat(system.requires()).containsExactly("setuptools", "Cython");
+    assertThat(buildSystem.backend()).isEqualTo(LEGACY_BACKEND);
+    assertThat(buildSystem.requires()).containsExactly("setuptools", "Cython");
   }
 
   @Test
-  void withoutATableItIsSetuptoolsTheOldWay() {
+  void defaultsToLegacySetuptoolsWithoutBuildSystem() {
     assertThat(read("[tool.black]\nline-length = 88\n")).isEqualTo(BuildSystemTable.LEGACY);
     assertThat(read("")).isEqualTo(BuildSystemTable.LEGACY);
-    assertThat(BuildSystemTable.read(tree("setup.py", "x"), store, "p.zip"))
+    assertThat(BuildSystemTable.read(treeWithFile("setup.py", "x"), store, "p.zip"))
         .isEqualTo(BuildSystemTable.LEGACY);
-    assertThat(BuildSystemTable.LEGACY.backend()).isEqualTo(LEGACY);
+    assertThat(BuildSystemTable.LEGACY.backend()).isEqualTo(LEGACY_BACKEND);
     assertThat(BuildSystemTable.LEGACY.requires()).containsExactly("setuptools >= 40.8.0");
   }
 
   @Test
-  void refusesWhatIsNoPythonSource() {
-    assertProblem(tree("README", "x"), "", "neither pyproject.toml nor setup.py");
+  void rejectsSourceWithoutPyprojectOrSetupPy() {
+    assertRejected(treeWithFile("README", "x"), "", "neither pyproject.toml nor setup.py");
   }
 
   @ParameterizedTest
@@ -150,16 +150,16 @@ class PyprojectTest {
           [build-system]\\nrequires = ['a'                        | :2:16 | ']'
           a = 1\\na = 2                                           | :2:1 | a
           """)
-  void saysWhereTheFileIsWrong(String text, String place, String what) {
-    assertProblem(
-        tree("pyproject.toml", text.replace("\\n", "\n")), "pyproject.toml" + place, what);
+  void reportsLineAndColumnOfErrors(String text, String location, String message) {
+    assertRejected(
+        treeWithFile("pyproject.toml", text.replace("\\n", "\n")), "pyproject.toml" + location, message);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/tmp", "..", "a/../..", "../p", "a\\\\..\\\\..", "a\\u0000"})
-  void refusesABackendOutsideTheTree(String path) {
-    assertProblem(
-        tree(
+  void rejectsBackendPathOutsideSourceTree(String path) {
+    assertRejected(
+        treeWithFile(
             "pyproject.toml",
             "[build-system]\nrequires = []\nbuild-backend = 'b'\nbackend-path = [\""
                 + path
@@ -169,41 +169,41 @@ class PyprojectTest {
   }
 
   @Test
-  void refusesWhatIsNotUtf8() {
+  void rejectsInvalidUtf8() {
     TreeMap<String, Entry> entries = new TreeMap<>();
     entries.put("pyproject.toml", new Entry.File(store.put(new byte[] {'#', (byte) 0xfc})));
 
-    assertProblem(new SourceTree(entries), "pyproject.toml", "is not UTF-8");
+    assertRejected(new SourceTree(entries), "pyproject.toml", "is not UTF-8");
   }
 
   @Test
-  void refusesWhatIsTooLargeOrTooDeep() {
-    assertProblem(
-        tree("pyproject.toml", "#".repeat((1 << 20) + 1)), "pyproject.toml", "larger than 1 MiB");
-    assertProblem(
-        tree("pyproject.toml", "a = " + "[".repeat(100_000)), "pyproject.toml:1:134", "deep");
+  void rejectsOversizedOrDeeplyNestedToml() {
+    assertRejected(
+        treeWithFile("pyproject.toml", "#".repeat((1 << 20) + 1)), "pyproject.toml", "larger than 1 MiB");
+    assertRejected(
+        treeWithFile("pyproject.toml", "a = " + "[".repeat(100_000)), "pyproject.toml:1:134", "deep");
   }
 
-  private void assertProblem(SourceTree tree, String member, String what) {
-    AsamanException refused =
+  private void assertRejected(SourceTree tree, String member, String message) {
+    AsamanException error =
         catchThrowableOfType(
             AsamanException.class, () -> BuildSystemTable.read(tree, store, "p-1.tar.gz"));
-    assertThat(refused).isNotNull();
-    assertThat(refused.problem())
+    assertThat(error).isNotNull();
+    assertThat(error.problem())
         .isInstanceOfSatisfying(
             Problem.BadArchive.class,
             problem -> {
               assertThat(problem.archive()).isEqualTo("p-1.tar.gz");
               assertThat(problem.member()).isEqualTo(member);
-              assertThat(problem.message()).contains(what);
+              assertThat(problem.message()).contains(message);
             });
   }
 
   private BuildSystemTable read(String text) {
-    return BuildSystemTable.read(tree("pyproject.toml", text), store, "p-1.tar.gz");
+    return BuildSystemTable.read(treeWithFile("pyproject.toml", text), store, "p-1.tar.gz");
   }
 
-  private SourceTree tree(String path, String text) {
+  private SourceTree treeWithFile(String path, String text) {
     TreeMap<String, Entry> entries = new TreeMap<>();
     entries.put(path, new Entry.File(store.put(text.getBytes(StandardCharsets.UTF_8))));
     return new SourceTree(entries);
