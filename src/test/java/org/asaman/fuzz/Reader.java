@@ -23,7 +23,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.RequirementsFuzz;
 import org.asaman.formats.toml.TomlTableReader;
-import org.asaman.formats.wheel.RecordFuzz;
+import org.asaman.formats.wheel.RecordFuzzTarget;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.proof.compare.ElfFuzz;
 import org.asaman.proof.machine.MachineFuzz;
@@ -63,13 +63,13 @@ enum Reader {
   METADATA(data -> {
     var _ = MetadataHeaders.parse(data);
   }),
-  RECORD(RecordFuzz::read),
+  RECORD(RecordFuzzTarget::read),
   SETUP_PY(data -> ProjectFuzz.read("setup.py", data)),
   SETUP_CFG(data -> ProjectFuzz.read("setup.cfg", data)),
   MANIFEST(data -> ProjectFuzz.read("MANIFEST.in", data)),
   BUILD_SETTINGS(data -> ProjectFuzz.read("pyproject.toml", data)),
   BUNDLE(data -> {
-    var _ = InTotoStatement.unverified(data);
+    var _ = InTotoStatement.readUnverified(data);
   }),
   ELF(ElfFuzz::read),
   MACHINE_CODE(MachineFuzz::read),

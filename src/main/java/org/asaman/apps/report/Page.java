@@ -51,7 +51,7 @@ public final class Page {
 
   /// As a content security policy names an inline text.
   private static String hash(String text) {
-    byte[] sha256 = Digest.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+    byte[] sha256 = Digest.newSha256().digest(text.getBytes(StandardCharsets.UTF_8));
     return "sha256-" + Base64.getEncoder().encodeToString(sha256);
   }
 }

@@ -26,7 +26,7 @@ public final class FileHasher {
   private final SortedMap<String, MessageDigest> digests = new TreeMap<>();
 
   FileHasher(Collection<String> algorithms) {
-    algorithms.forEach(algorithm -> digests.computeIfAbsent(algorithm, Digest::by));
+    algorithms.forEach(algorithm -> digests.computeIfAbsent(algorithm, Digest::newMessageDigest));
   }
 
   /// Returns a stream that hashes all bytes as it passes them on to `target`.

@@ -51,7 +51,7 @@ final class DuplicateMemberFilter implements ArchiveMemberSink {
   public void hardLink(String path, String target) {}
 
   private static Digest digest(InputStream content) throws IOException {
-    return Digest.copy(content, OutputStream.nullOutputStream());
+    return Digest.copyAndHash(content, OutputStream.nullOutputStream());
   }
 
   private void requireEqual(String path, boolean equal) {

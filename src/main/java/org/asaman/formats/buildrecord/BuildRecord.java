@@ -22,20 +22,22 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What a wheel was built from, as the file `WHEEL.build.json` beside it.
+/// Describes what a wheel was built from. It is stored next to the wheel as `WHEEL.build.json`, and
+/// the component names of all records here are its JSON keys.
 ///
-/// Nothing in it says when, where or by whom: the same build has the same record.
+/// It contains no build time, host name or user, so repeating a build gives the same record.
 ///
-/// @param inputs all that decides the bytes: independent builders of the same wheel have equal ones
-/// @param run what only happened to be so
+/// @param inputs everything that determines the wheel's bytes; equal for independent builds of the
+///   same wheel
+/// @param run incidental details of this particular build
 public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run) {
-  /// What is added to a wheel's file name.
+  /// Appended to a wheel's file name to name its build record.
   public static final String SUFFIX = ".build.json";
 
   private static final String SCHEMA = "asaman/build-record/2";
-  private static final long LIMIT = 16L << 20;
+  private static final long MAX_FILE_BYTES = 16L << 20;
   private static final JsonMapper JSON =
-      json()
+      newMapperBuilder()
           .changeDefaultNullHandling(nulls -> nulls.withContentNulls(Nulls.FAIL))
           .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
           .build();
@@ -44,29 +46,32 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
     this(SCHEMA, wheel, inputs, run);
   }
 
-  /// The record of the same build, after its wheel got another name and content.
-  public BuildRecord withWheel(String fileName, Digest content) {
+  /// Returns a copy of this record for a wheel that was renamed or rewritten after the build.
+  public BuildRecord withWheel(String fileName, Digest wheelDigest) {
     return new BuildRecord(
-        new WheelFile(fileName, content.hash(), content.size(), wheel.pure(), wheel.canonical()),
+        new WheelFile(fileName, wheelDigest.hash(), wheelDigest.size(), wheel.pure(), wheel.canonical()),
         inputs,
         run);
   }
 
-  /// The wheel that was handed out.
+  /// The final wheel that the build delivered.
   ///
-  /// @param canonical whether it was written anew, or has the backend's own bytes
+  /// @param canonical true if the wheel was rewritten in canonical form, and false if it is the
+  ///   backend's unchanged output
   public record WheelFile(
       String filename, String sha256, long size, boolean pure, boolean canonical) {}
 
-  /// All that decides the bytes of a wheel.
+  /// Everything that determines the bytes of a wheel.
   ///
-  /// @param crates those that Cargo got, as `NAME VERSION sha256:HASH`
-  /// @param cargoLocks the text of every `Cargo.lock` that the source lacks, by its path
-  /// @param toolchain compiler, libraries and packages of the system; none where a root has them,
-  ///   and none for a pure wheel
-  /// @param network whether the build could use the network: then nothing proves what it fetched
-  /// @param environment all variables but PATH
-  /// @param wraps the archives that Meson got, as `FILE SIZE sha256:HASH`
+  /// @param crates the crates provided to Cargo, each as `NAME VERSION sha256:HASH`
+  /// @param cargoLocks the text of each `Cargo.lock` that was generated because the source lacks
+  ///   it, by path
+  /// @param toolchain the system's compiler, libraries and packages; empty for a pure wheel, or if
+  ///   a rootfs provides them
+  /// @param network true if the build had network access, in which case its downloads are
+  ///   unverified
+  /// @param environment all environment variables except `PATH`
+  /// @param wraps the wrap archives provided to Meson, each as `FILE SIZE sha256:HASH`
   public record Inputs(
       String name,
       String version,
@@ -84,9 +89,9 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       SortedMap<String, String> environment,
       Optional<Repair> repair,
       Optional<List<String>> wraps) {
-    /// Identifies the inputs that a lock and the options decide, without those of the machine.
-    /// Verified files store it, so it must never change.
-    public String lockedDigest() {
+    /// Returns a short hash of the inputs that the lock and the options determine, excluding
+    /// machine-specific ones. Verified files store this hash, so its computation must never change.
+    public String lockedInputsDigest() {
       List<?> parts =
           List.of(
               sdist.sha256(),
@@ -97,28 +102,28 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
                   .toList(),
               crates,
               pinnedToolchain
-                  .map(pinned -> pinned.spec() + pinned.packages())
+                  .map(compilers -> compilers.spec() + compilers.packages())
                   .orElse(python.version().replaceFirst("\\.[^.]*$", "")),
               sourceDateEpoch,
               environment,
-              repair.map(done -> done.asked().orElse("") + done.strip()).orElse(""),
+              repair.map(repairInputs -> repairInputs.asked().orElse("") + repairInputs.strip()).orElse(""),
               wraps.orElse(List.of()),
               root.map(Root::digest).orElse(""));
       return Digest.ofUtf8(parts.toString()).hash().substring(0, 16);
     }
   }
 
-  /// The toolchain from conda-forge.
+  /// The pinned toolchain from conda-forge.
   ///
-  /// @param packages each as `PLATFORM/FILE SIZE sha256:HASH`
+  /// @param packages the conda packages, each as `PLATFORM/FILE SIZE sha256:HASH`
   public record Compilers(String spec, List<String> packages) {}
 
   public record Sdist(String filename, String sha256, long size) {}
 
-  /// How the source says that it is built, and what your settings change.
+  /// The build system that the source declares, and the user's overrides.
   ///
-  /// @param dynamicRequires what the backend asked for, in its own words
-  /// @param settings what the settings of the project change, a line each
+  /// @param dynamicRequires the additional build requirements that the backend requested, verbatim
+  /// @param settings the overrides from the project's settings, one per line
   public record BuildSystem(
       String buildBackend,
       List<String> backendPath,
@@ -127,36 +132,48 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       SortedMap<String, List<String>> configSettings,
       List<String> settings) {}
 
-  /// A build requirement, as the one file that was installed.
+  /// A build requirement, resolved to the wheel that was installed.
   ///
-  /// @param from whether it was taken as a wheel, and why, or built from source
+  /// @param from the wheel's origin: built from source, or taken prebuilt and for what reason
   public record Requirement(
       String name, String version, String filename, String sha256, String from) {}
 
   public record Python(String implementation, String version) {}
 
-  /// The root file system that it was built in.
+  /// The root file system in which the wheel was built.
   ///
-  /// @param packages those that machine code comes from
+  /// @param system the `PRETTY_NAME` from `/etc/os-release`
+  /// @param packages the installed packages that affect machine code, such as compilers and `-dev`
+  ///   packages
   public record Root(String digest, Optional<String> system, List<String> packages) {}
 
-  /// What was done to the wheel after its build.
+  /// The auditwheel repair that was applied to the wheel after the build.
+  ///
+  /// @param asked the requested platform tag, if any
+  /// @param grafted the libraries that were bundled into the wheel
   public record Repair(
       Optional<String> asked, boolean strip, List<Requirement> tools, List<Graft> grafted) {}
 
-  /// A library of the system that was put into the wheel.
+  /// A system library that was bundled into the wheel.
+  ///
+  /// @param owner the package that provides the library, if known
   public record Graft(
       String file, List<String> sonames, String path, String sha256, Optional<Owner> owner) {}
 
   public record Owner(
       String type, String distribution, String name, String version, Optional<String> license) {}
 
-  /// What another builder of the same wheel may have otherwise.
+  /// Details that may differ between independent builds of the same wheel.
   ///
-  /// @param interpreter the digest of all of the interpreter that may change a wheel
-  /// @param asOf the moment as of which build requirements were resolved
-  /// @param asOfReason why it is that moment
-  /// @param undated the build requirements whose upload time the index does not say
+  /// @param interpreter the hash of all interpreter properties that can affect a wheel
+  /// @param path the build's `PATH` variable
+  /// @param asOf the cutoff date for resolving build requirements
+  /// @param asOfReason why that cutoff date was chosen
+  /// @param undated the build requirements for which the index gives no upload time
+  /// @param rawSha256 the hash of the wheel before canonicalization
+  /// @param remarks warnings about the wheel
+  /// @param built the wheel's file name before the repair, if it was repaired
+  /// @param stripped the files that the repair stripped
   public record Run(
       String program,
       String sandbox,
@@ -175,8 +192,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
       Optional<String> built,
       List<String> stripped) {}
 
-  /// How files about builds are written, recipes too.
-  public static JsonMapper.Builder json() {
+  /// Returns a mapper builder with the JSON conventions that build records and recipes share.
+  public static JsonMapper.Builder newMapperBuilder() {
     return JsonMapper.builder()
         .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
         .changeDefaultPropertyInclusion(
@@ -192,8 +209,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
     return JSON.valueToTree(inputs);
   }
 
-  /// Reads what [#inputsJson] gives.
-  public static Optional<Inputs> inputsOf(JsonNode json) {
+  /// Parses the JSON that [#inputsJson] returns, or returns empty if it is malformed.
+  public static Optional<Inputs> parseInputs(JsonNode json) {
     try {
       return Optional.ofNullable(JSON.treeToValue(json, Inputs.class));
     } catch (JacksonException _) {
@@ -203,27 +220,27 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
 
   public static BuildRecord read(Path file) {
     try {
-      if (!Files.isRegularFile(file) || Files.size(file) > LIMIT) {
-        throw new AsamanException(refused(file, "is not a build record"));
+      if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
+        throw new AsamanException(invalidRecord(file, "is not a build record"));
       }
       JsonNode json = JSON.readTree(Files.readString(file));
-      if (json instanceof ObjectNode old
-          && old.path("schema").asString("").equals(BuildRecordV1Converter.SCHEMA)) {
-        BuildRecordV1Converter.upgrade(old, SCHEMA);
+      if (json instanceof ObjectNode v1Record
+          && v1Record.path("schema").asString("").equals(BuildRecordV1Converter.SCHEMA)) {
+        BuildRecordV1Converter.upgrade(v1Record, SCHEMA);
       }
       if (!json.path("schema").asString("").equals(SCHEMA)) {
-        throw new AsamanException(refused(file, "is not a build record of the form " + SCHEMA));
+        throw new AsamanException(invalidRecord(file, "is not a build record of the form " + SCHEMA));
       }
       return JSON.treeToValue(json, BuildRecord.class);
     } catch (JacksonException e) {
-      throw new AsamanException(refused(file, "is not a build record"), e);
+      throw new AsamanException(invalidRecord(file, "is not a build record"), e);
     } catch (IOException e) {
-      throw new AsamanException(refused(file, "cannot be read (" + ProblemFormatter.describe(e) + ")"), e);
+      throw new AsamanException(invalidRecord(file, "cannot be read (" + ProblemFormatter.describe(e) + ")"), e);
     }
   }
 
-  private static Problem refused(Path file, String what) {
+  private static Problem invalidRecord(Path file, String message) {
     return new Problem.BadFile(
-        file.toString(), what, "asaman writes it beside a wheel: build the wheel again");
+        file.toString(), message, "asaman writes it beside a wheel: build the wheel again");
   }
 }

@@ -4,17 +4,18 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Converts `asaman/build-record/1`, which has the same facts without `inputs` and `run`.
+/// Upgrades an `asaman/build-record/1` record, which has the same data but does not group it into
+/// `inputs` and `run`.
 final class BuildRecordV1Converter {
   static final String SCHEMA = "asaman/build-record/1";
 
   private BuildRecordV1Converter() {}
 
-  /// Rearranges a record in place. Required fields that it lacks stay missing, so that the reader
-  /// refuses it.
-  static void upgrade(ObjectNode record, String schema) {
-    record.put("schema", schema);
-    JsonNode tools = record.path("build-requirements");
+  /// Restructures a record in place. Missing required fields stay missing, so that deserialization
+  /// rejects the record.
+  static void upgrade(ObjectNode record, String newSchema) {
+    record.put("schema", newSchema);
+    JsonNode buildRequirements = record.path("build-requirements");
     JsonNode interpreter = record.path("interpreter");
     JsonNode repair = record.path("repair");
 
@@ -26,23 +27,23 @@ final class BuildRecordV1Converter {
     move(record.path("environment"), "PATH", run, "path");
     move(record.path("sdist"), "url", run, "sdist-url");
     move(record.path("sdist"), "upload-time", run, "sdist-upload-time");
-    moveAll(tools, run, "as-of", "as-of-reason", "undated");
+    moveAll(buildRequirements, run, "as-of", "as-of-reason", "undated");
     moveAll(record.path("wheel"), run, "raw-sha256", "changes", "remarks");
     moveAll(repair, run, "built", "stripped");
 
-    if (record.path("build-system") instanceof ObjectNode system) {
-      system.putIfAbsent("config-settings", system.objectNode());
-      system.putIfAbsent("settings", system.arrayNode());
+    if (record.path("build-system") instanceof ObjectNode buildSystem) {
+      buildSystem.putIfAbsent("config-settings", buildSystem.objectNode());
+      buildSystem.putIfAbsent("settings", buildSystem.arrayNode());
     }
     if (record.path("toolchain") instanceof ArrayNode lines) {
-      // Packages without a version were listed although they were not installed.
+      // Version 1 also lists packages that were not installed. Those have no version.
       lines.removeIf(line -> line.asString("").matches("packages: \\S+ *"));
     }
-    rename(tools.path("packages"), "installed", "filename");
-    rename(repair.path("tools"), "installed", "filename");
-    rename(repair.path("grafted"), "package", "owner");
-    for (JsonNode each : repair.path("tools")) {
-      if (each instanceof ObjectNode tool) {
+    renameFieldInEach(buildRequirements.path("packages"), "installed", "filename");
+    renameFieldInEach(repair.path("tools"), "installed", "filename");
+    renameFieldInEach(repair.path("grafted"), "package", "owner");
+    for (JsonNode element : repair.path("tools")) {
+      if (element instanceof ObjectNode tool) {
         tool.put("from", "index");
       }
     }
@@ -54,28 +55,28 @@ final class BuildRecordV1Converter {
     moveAll(record, inputs, "name", "version", "sdist", "build-system", "root", "toolchain");
     moveAll(record, inputs, "network", "source-date-epoch", "environment", "repair");
     move(record, "interpreter", inputs, "python");
-    move(tools, "packages", inputs, "build-requirements");
+    move(buildRequirements, "packages", inputs, "build-requirements");
     move(record.path("crates"), "locked", inputs, "crates");
     move(record.path("crates"), "made-locks", inputs, "cargo-locks");
   }
 
-  private static void rename(JsonNode list, String name, String newName) {
-    for (JsonNode each : list) {
-      if (each instanceof ObjectNode object) {
+  private static void renameFieldInEach(JsonNode array, String name, String newName) {
+    for (JsonNode element : array) {
+      if (element instanceof ObjectNode object) {
         move(object, name, object, newName);
       }
     }
   }
 
-  private static void moveAll(JsonNode from, ObjectNode to, String... names) {
+  private static void moveAll(JsonNode source, ObjectNode target, String... names) {
     for (String name : names) {
-      move(from, name, to, name);
+      move(source, name, target, name);
     }
   }
 
-  private static void move(JsonNode from, String name, ObjectNode to, String newName) {
-    if (from instanceof ObjectNode object && object.has(name)) {
-      to.set(newName, object.remove(name));
+  private static void move(JsonNode source, String name, ObjectNode target, String newName) {
+    if (source instanceof ObjectNode object && object.has(name)) {
+      target.set(newName, object.remove(name));
     }
   }
 }

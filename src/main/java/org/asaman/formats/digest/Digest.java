@@ -13,13 +13,13 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The SHA-256 (64 lower-case hex characters) and size in bytes of some content: REAPI's `Digest`.
+/// The SHA-256 (64 lower-case hex digits) and size in bytes of some content, like REAPI's `Digest`.
 public record Digest(String hash, long size) {
 
-  private static final Pattern WRITTEN = Pattern.compile("[0-9a-f]{64}/[0-9]{1,18}");
+  private static final Pattern STRING_PATTERN = Pattern.compile("[0-9a-f]{64}/[0-9]{1,18}");
 
-  /// A copy of this is made much faster than the algorithm is looked up.
-  private static final MessageDigest UNUSED = by("sha256");
+  /// Cloning this instance is much faster than looking up the algorithm.
+  private static final MessageDigest SHA256_PROTOTYPE = newMessageDigest("sha256");
 
   public Digest {
     if (hash.length() != 64 || !isLowerHex(hash)) {
@@ -31,12 +31,12 @@ public record Digest(String hash, long size) {
   }
 
   public static Digest of(byte[] content) {
-    MessageDigest sha256 = sha256();
+    MessageDigest sha256 = newSha256();
     sha256.update(content);
     return of(sha256, content.length);
   }
 
-  /// Ends a computation that was given so many bytes.
+  /// Finishes a SHA-256 computation that has consumed `size` bytes.
   public static Digest of(MessageDigest sha256, long size) {
     return new Digest(HexFormat.of().formatHex(sha256.digest()), size);
   }
@@ -45,13 +45,13 @@ public record Digest(String hash, long size) {
     return of(content.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// The digest of these lines, as for a cache key.
+  /// Returns the digest of the lines joined by newlines, for example as a cache key.
   public static Digest ofLines(String... lines) {
     return ofUtf8(String.join("\n", lines));
   }
 
   public static Digest ofFile(Path file) throws IOException {
-    MessageDigest sha256 = sha256();
+    MessageDigest sha256 = newSha256();
     long size = 0;
     byte[] buffer = new byte[Math.clamp(Files.size(file), 1 << 12, 1 << 17)];
     try (InputStream in = Files.newInputStream(file)) {
@@ -63,31 +63,31 @@ public record Digest(String hash, long size) {
     return of(sha256, size);
   }
 
-  /// The digest of all that is read, which is written on as it comes.
-  public static Digest copy(InputStream from, OutputStream to) throws IOException {
-    MessageDigest sha256 = sha256();
-    long size = from.transferTo(new DigestOutputStream(to, sha256));
+  /// Copies `in` to `out`, and returns the digest of the copied bytes.
+  public static Digest copyAndHash(InputStream in, OutputStream out) throws IOException {
+    MessageDigest sha256 = newSha256();
+    long size = in.transferTo(new DigestOutputStream(out, sha256));
     return of(sha256, size);
   }
 
-  /// Reads what [#toString] gives; empty if the text is nothing of the kind.
+  /// Parses the `HASH/SIZE` form that [#toString] returns, or returns empty if the text is
+  /// malformed.
   public static Optional<Digest> tryParse(String text) {
-    return WRITTEN.matcher(text).matches()
+    return STRING_PATTERN.matcher(text).matches()
         ? Optional.of(new Digest(text.substring(0, 64), Long.parseLong(text.substring(65))))
         : Optional.empty();
   }
 
-  /// A new SHA-256 computation.
-  public static MessageDigest sha256() {
+  public static MessageDigest newSha256() {
     try {
-      return (MessageDigest) UNUSED.clone();
+      return (MessageDigest) SHA256_PROTOTYPE.clone();
     } catch (CloneNotSupportedException _) {
-      return by("sha256");
+      return newMessageDigest("sha256");
     }
   }
 
-  /// A new computation of `sha256`, `sha384` or `sha512`, which every Java platform has.
-  public static MessageDigest by(String algorithm) {
+  /// Returns a new [MessageDigest] for `sha256`, `sha384` or `sha512`, which every JDK supports.
+  public static MessageDigest newMessageDigest(String algorithm) {
     try {
       return MessageDigest.getInstance("SHA-" + algorithm.substring("sha".length()));
     } catch (NoSuchAlgorithmException e) {

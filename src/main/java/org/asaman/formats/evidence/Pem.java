@@ -7,23 +7,23 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Blocks between lines such as `-----BEGIN PUBLIC KEY-----`.
+/// Encodes and decodes PEM blocks, which start with a line such as `-----BEGIN PUBLIC KEY-----`.
 final class Pem {
-  private static final Pattern BLOCK =
+  private static final Pattern BLOCK_PATTERN =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s([^-]*)-----END \\1-----");
 
   private Pem() {}
 
-  static String write(String label, byte[] content) {
+  static String encode(String label, byte[] content) {
     String body =
         Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(content);
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
   }
 
-  /// The blocks of a text by their labels.
-  static Map<String, byte[]> read(String text) {
+  /// Returns the decoded content of each PEM block by its label.
+  static Map<String, byte[]> decode(String text) {
     Map<String, byte[]> blocks = new LinkedHashMap<>();
-    Matcher matcher = BLOCK.matcher(text);
+    Matcher matcher = BLOCK_PATTERN.matcher(text);
     while (matcher.find()) {
       blocks.put(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2).strip()));
     }

@@ -6,85 +6,87 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Brings private keys of other programs into the form that Java reads, PKCS #8.
+/// Converts OpenSSL and OpenSSH private keys to PKCS #8, the format that Java reads.
 final class PrivateKeyConverter {
-  /// How an encoded Ed25519 key begins; its seed follows.
-  static final byte[] ED25519 = VerifyingKey.hex("302e020100300506032b657004220420");
+  /// The bytes before the seed in a PKCS #8 Ed25519 key.
+  static final byte[] ED25519_PREFIX = VerifyingKey.parseHex("302e020100300506032b657004220420");
 
-  /// What stands before a P-256 key in its older form (SEC 1).
-  private static final byte[] P256 =
-      VerifyingKey.hex("020100301306072a8648ce3d020106082a8648ce3d030107");
+  /// The PKCS #8 version and algorithm identifier that precede a SEC 1 P-256 key.
+  private static final byte[] P256_PREFIX =
+      VerifyingKey.parseHex("020100301306072a8648ce3d020106082a8648ce3d030107");
 
   private PrivateKeyConverter() {}
 
-  /// What `openssl ecparam -genkey` writes.
-  static byte[] ofSec1(byte[] key) {
-    return tagged(0x30, join(P256, tagged(0x04, key)));
+  /// Converts a SEC 1 key, as written by `openssl ecparam -genkey`.
+  static byte[] fromSec1(byte[] key) {
+    return encodeDer(0x30, concat(P256_PREFIX, encodeDer(0x04, key)));
   }
 
-  /// What `ssh-keygen` writes.
-  static byte[] ofSsh(byte[] encoded) {
+  /// Converts an unencrypted OpenSSH key, as written by `ssh-keygen`.
+  static byte[] fromOpenSsh(byte[] encodedKey) {
     try {
-      ByteBuffer in = ByteBuffer.wrap(encoded);
+      ByteBuffer in = ByteBuffer.wrap(encodedKey);
       in.position("openssh-key-v1\0".length());
-      if (!text(in).equals("none")) {
+      if (!readString(in).equals("none")) {
         throw new IllegalArgumentException(
             "ssh-keygen encrypted it; copy it and remove the passphrase with ssh-keygen -p");
       }
-      skip(in, 2);
+      skipFields(in, 2);
       in.getInt();
-      skip(in, 1);
-      ByteBuffer key = ByteBuffer.wrap(next(in));
-      key.getLong();
-      String kind = text(key);
-      return switch (kind) {
+      skipFields(in, 1);
+      ByteBuffer privateSection = ByteBuffer.wrap(readField(in));
+      privateSection.getLong();
+      String keyType = readString(privateSection);
+      return switch (keyType) {
         case "ssh-ed25519" -> {
-          skip(key, 1);
-          yield join(ED25519, Arrays.copyOf(next(key), 32));
+          skipFields(privateSection, 1);
+          yield concat(ED25519_PREFIX, Arrays.copyOf(readField(privateSection), 32));
         }
         case "ecdsa-sha2-nistp256" -> {
-          skip(key, 1);
-          yield ofPoint(next(key), next(key));
+          skipFields(privateSection, 1);
+          yield fromP256Components(readField(privateSection), readField(privateSection));
         }
-        default -> throw new IllegalArgumentException("it is of the kind " + kind);
+        default -> throw new IllegalArgumentException("it is of the kind " + keyType);
       };
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("it is damaged", e);
     }
   }
 
-  /// @param number the secret one, of any length
-  private static byte[] ofPoint(byte[] point, byte[] number) {
+  /// Encodes a P-256 key pair as PKCS #8.
+  ///
+  /// @param privateValue the big-endian private scalar, which is padded or trimmed to 32 bytes
+  private static byte[] fromP256Components(byte[] publicPoint, byte[] privateValue) {
     byte[] scalar = new byte[32];
-    int length = Math.min(32, number.length);
-    System.arraycopy(number, number.length - length, scalar, 32 - length, length);
-    byte[] open = tagged(0xa1, tagged(0x03, join(new byte[1], point)));
-    return ofSec1(tagged(0x30, join(new byte[] {2, 1, 1}, tagged(0x04, scalar), open)));
+    int length = Math.min(32, privateValue.length);
+    System.arraycopy(privateValue, privateValue.length - length, scalar, 32 - length, length);
+    byte[] publicKeyField = encodeDer(0xa1, encodeDer(0x03, concat(new byte[1], publicPoint)));
+    return fromSec1(encodeDer(0x30, concat(new byte[] {2, 1, 1}, encodeDer(0x04, scalar), publicKeyField)));
   }
 
-  private static byte[] tagged(int tag, byte[] content) {
-    byte[] head =
+  private static byte[] encodeDer(int tag, byte[] content) {
+    byte[] header =
         content.length < 128
             ? new byte[] {(byte) tag, (byte) content.length}
             : new byte[] {(byte) tag, (byte) 0x81, (byte) content.length};
-    return join(head, content);
+    return concat(header, content);
   }
 
-  static byte[] join(byte[]... parts) {
-    ByteArrayOutputStream joined = new ByteArrayOutputStream();
+  static byte[] concat(byte[]... parts) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (byte[] part : parts) {
-      joined.writeBytes(part);
+      out.writeBytes(part);
     }
-    return joined.toByteArray();
+    return out.toByteArray();
   }
 
-  private static void skip(ByteBuffer in, int fields) {
-    for (int i = 0; i < fields; i++) {
-      byte[] _ = next(in);
+  private static void skipFields(ByteBuffer in, int count) {
+    for (int i = 0; i < count; i++) {
+      byte[] _ = readField(in);
     }
   }
 
-  private static byte[] next(ByteBuffer in) {
+  private static byte[] readField(ByteBuffer in) {
     int length = in.getInt();
     if (length < 0 || length > in.remaining()) {
       throw new IllegalArgumentException("it is damaged");
@@ -94,7 +96,7 @@ final class PrivateKeyConverter {
     return bytes;
   }
 
-  private static String text(ByteBuffer in) {
-    return new String(next(in), StandardCharsets.US_ASCII);
+  private static String readString(ByteBuffer in) {
+    return new String(readField(in), StandardCharsets.US_ASCII);
   }
 }

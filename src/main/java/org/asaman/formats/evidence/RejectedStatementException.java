@@ -1,17 +1,17 @@
 package org.asaman.formats.evidence;
 
-/// A signed statement that does not count.
+/// Thrown when a signed statement is invalid, untrusted or does not apply to the wheel.
 public final class RejectedStatementException extends Exception {
   private static final long serialVersionUID = 1;
 
-  private final StatementRejection why;
+  private final StatementRejection reason;
 
-  public RejectedStatementException(StatementRejection why) {
-    super(why.sentence());
-    this.why = why;
+  public RejectedStatementException(StatementRejection reason) {
+    super(reason.message());
+    this.reason = reason;
   }
 
-  public StatementRejection why() {
-    return why;
+  public StatementRejection reason() {
+    return reason;
   }
 }

@@ -26,136 +26,137 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.PBEParameterSpec;
 import org.asaman.formats.problem.AsamanException;
 
-/// A key that signs: ECDSA with P-256, or Ed25519.
-///
-/// @param verifying its public half
-public record SigningKey(PrivateKey secret, VerifyingKey verifying) {
-  private static final String HINT =
+/// An ECDSA P-256 or Ed25519 private key, with its public key.
+public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
+  private static final String SUPPORTED_KEYS_HINT =
       "asaman takes ECDSA P-256 and Ed25519 keys; make one with asaman key new FILE";
 
-  private static final long LIMIT = 1 << 16;
+  private static final long MAX_FILE_BYTES = 1 << 16;
   private static final String CIPHER = "PBEWithHmacSHA256AndAES_256";
-  private static final int ROUNDS = 600_000;
+  private static final int PBKDF2_ITERATIONS = 600_000;
 
   public static SigningKey generate() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       KeyPair pair = generator.generateKeyPair();
-      return new SigningKey(pair.getPrivate(), VerifyingKey.of(pair.getPublic().getEncoded()));
+      return new SigningKey(pair.getPrivate(), VerifyingKey.fromDer(pair.getPublic().getEncoded()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e); // every Java has it
+      throw new IllegalStateException(e); // Every JDK supports P-256.
     }
   }
 
   public byte[] sign(byte[] message) {
     try {
-      Signature signer = Signature.getInstance(verifying.algorithm());
-      signer.initSign(secret);
+      Signature signer = Signature.getInstance(verifyingKey.algorithm());
+      signer.initSign(privateKey);
       signer.update(message);
       return signer.sign();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e); // it has signed before, when it was read
+      // Cannot happen: reading a key already tests that it can sign.
+      throw new IllegalStateException(e);
     }
   }
 
-  /// The file of this key, encrypted unless the passphrase is empty. openssl reads it.
-  public String pem(char[] passphrase) {
+  /// Returns the key pair as PEM that OpenSSL can read. The private key is encrypted unless the
+  /// passphrase is empty.
+  public String toPem(char[] passphrase) {
     if (passphrase.length == 0) {
-      return Pem.write("PRIVATE KEY", secret.getEncoded()) + verifying.pem();
+      return Pem.encode("PRIVATE KEY", privateKey.getEncoded()) + verifyingKey.toPem();
     }
     try {
       byte[] salt = new byte[16];
       new SecureRandom().nextBytes(salt);
       Cipher cipher = Cipher.getInstance(CIPHER);
-      cipher.init(Cipher.ENCRYPT_MODE, key(CIPHER, passphrase), new PBEParameterSpec(salt, ROUNDS));
-      byte[] encrypted = cipher.doFinal(secret.getEncoded());
+      cipher.init(Cipher.ENCRYPT_MODE, createPassphraseKey(CIPHER, passphrase), new PBEParameterSpec(salt, PBKDF2_ITERATIONS));
+      byte[] ciphertext = cipher.doFinal(privateKey.getEncoded());
       AlgorithmParameters parameters = AlgorithmParameters.getInstance("PBES2");
       parameters.init(cipher.getParameters().getEncoded());
-      byte[] encoded = new EncryptedPrivateKeyInfo(parameters, encrypted).getEncoded();
-      return Pem.write("ENCRYPTED PRIVATE KEY", encoded) + verifying.pem();
+      byte[] encodedKey = new EncryptedPrivateKeyInfo(parameters, ciphertext).getEncoded();
+      return Pem.encode("ENCRYPTED PRIVATE KEY", encodedKey) + verifyingKey.toPem();
     } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException(e); // every Java has it
+      throw new IllegalStateException(e); // Every JDK supports this cipher.
     }
   }
 
-  private static SecretKey key(String algorithm, char[] passphrase)
+  private static SecretKey createPassphraseKey(String algorithm, char[] passphrase)
       throws GeneralSecurityException {
     AsamanException.throwUsageIf(
-        !new String(passphrase).matches("[ -~]*"), // Java takes no others
+        !new String(passphrase).matches("[ -~]*"), // Java accepts only printable ASCII.
         "a passphrase has letters that are not ASCII",
         "use a key with another one");
     return SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(passphrase));
   }
 
-  /// Reads a key of asaman, openssl or ssh-keygen.
+  /// Reads a key file written by asaman, OpenSSL or `ssh-keygen`.
   ///
-  /// @param passphrase asked for if the key is encrypted
+  /// @param passphrase called only if the key is encrypted
   public static SigningKey read(Path file, Supplier<char[]> passphrase) {
     try {
-      SigningKey key = read(file, blocks(file), passphrase);
-      byte[] probe = {1};
-      if (!key.verifying.verifies(probe, key.sign(probe))) {
+      SigningKey key = fromPemBlocks(file, readPemBlocks(file), passphrase);
+      byte[] testMessage = {1};
+      if (!key.verifyingKey.verifies(testMessage, key.sign(testMessage))) {
         throw new IllegalArgumentException("its two halves do not belong together");
       }
       return key;
     } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(file, "is not a usable key: " + e.getMessage(), HINT);
+      throw AsamanException.badFile(file, "is not a usable key: " + e.getMessage(), SUPPORTED_KEYS_HINT);
     } catch (GeneralSecurityException | IOException _) {
-      throw AsamanException.badFile(file, "is not a usable key: " + VerifyingKey.OTHER, HINT);
+      throw AsamanException.badFile(file, "is not a usable key: " + VerifyingKey.UNSUPPORTED_KEY_MESSAGE, SUPPORTED_KEYS_HINT);
     }
   }
 
-  /// The public half of a key file, for which no passphrase is needed where it says it.
-  public static VerifyingKey verifying(Path file, Supplier<char[]> passphrase) {
+  /// Reads the public key from a key file. Needs no passphrase if the file has a `PUBLIC KEY`
+  /// block.
+  public static VerifyingKey readVerifyingKey(Path file, Supplier<char[]> passphrase) {
     try {
-      byte[] stated = blocks(file).get("PUBLIC KEY");
-      return stated == null ? read(file, passphrase).verifying : VerifyingKey.of(stated);
+      byte[] publicKeyBlock = readPemBlocks(file).get("PUBLIC KEY");
+      return publicKeyBlock == null ? read(file, passphrase).verifyingKey : VerifyingKey.fromDer(publicKeyBlock);
     } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(file, "is not a usable key: " + e.getMessage(), HINT);
+      throw AsamanException.badFile(file, "is not a usable key: " + e.getMessage(), SUPPORTED_KEYS_HINT);
     }
   }
 
-  private static Map<String, byte[]> blocks(Path file) {
+  private static Map<String, byte[]> readPemBlocks(Path file) {
     try {
       if (Files.notExists(file)) {
         throw AsamanException.badFile(file, "not found", "make a key with asaman key new FILE");
       }
-      if (!Files.isRegularFile(file) || Files.size(file) > LIMIT) {
-        throw AsamanException.badFile(file, "is not a key", HINT);
+      if (!Files.isRegularFile(file) || Files.size(file) > MAX_FILE_BYTES) {
+        throw AsamanException.badFile(file, "is not a key", SUPPORTED_KEYS_HINT);
       }
-      return Pem.read(new String(Files.readAllBytes(file), StandardCharsets.US_ASCII));
+      return Pem.decode(new String(Files.readAllBytes(file), StandardCharsets.US_ASCII));
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
   }
 
-  private static SigningKey read(Path file, Map<String, byte[]> blocks, Supplier<char[]> passphrase)
+  private static SigningKey fromPemBlocks(Path file, Map<String, byte[]> blocks, Supplier<char[]> passphrase)
       throws GeneralSecurityException, IOException {
     for (var block : blocks.entrySet()) {
       byte[] content = block.getValue();
-      byte[] secret =
+      byte[] pkcs8 =
           switch (block.getKey()) {
             case "PRIVATE KEY" -> content;
-            case "ENCRYPTED PRIVATE KEY" -> decrypted(file, content, passphrase.get());
-            case "EC PRIVATE KEY" -> PrivateKeyConverter.ofSec1(content);
-            case "OPENSSH PRIVATE KEY" -> PrivateKeyConverter.ofSsh(content);
-            default -> new byte[0]; // the public half, or the parameters of a curve
+            case "ENCRYPTED PRIVATE KEY" -> decrypt(file, content, passphrase.get());
+            case "EC PRIVATE KEY" -> PrivateKeyConverter.fromSec1(content);
+            case "OPENSSH PRIVATE KEY" -> PrivateKeyConverter.fromOpenSsh(content);
+            default -> new byte[0]; // Skip public keys and curve parameters.
           };
-      if (secret.length > 0) {
-        return of(secret, Optional.ofNullable(blocks.get("PUBLIC KEY")));
+      if (pkcs8.length > 0) {
+        return fromPkcs8(pkcs8, Optional.ofNullable(blocks.get("PUBLIC KEY")));
       }
     }
     throw new IllegalArgumentException("it has no private half");
   }
 
-  private static byte[] decrypted(Path file, byte[] encoded, char[] passphrase) throws IOException {
-    EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(encoded);
+  private static byte[] decrypt(Path file, byte[] encodedKey, char[] passphrase) throws IOException {
+    EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(encodedKey);
     try {
-      // The parameters name the member of the family that the key's own algorithm is.
+      // The key's algorithm is only the family (PBES2). Its parameters name the actual cipher.
       String algorithm = String.valueOf(info.getAlgParameters());
       Cipher cipher = Cipher.getInstance(algorithm);
-      cipher.init(Cipher.DECRYPT_MODE, key(algorithm, passphrase), info.getAlgParameters());
+      cipher.init(Cipher.DECRYPT_MODE, createPassphraseKey(algorithm, passphrase), info.getAlgParameters());
       return info.getKeySpec(cipher).getEncoded();
     } catch (GeneralSecurityException e) {
       throw AsamanException.badFile(
@@ -163,24 +164,26 @@ public record SigningKey(PrivateKey secret, VerifyingKey verifying) {
     }
   }
 
-  /// @param encoded as PKCS #8 has it
-  /// @param stated the public half that stands beside it: Java does not write it into the key
-  private static SigningKey of(byte[] encoded, Optional<byte[]> stated)
+  /// Decodes a PKCS #8 private key.
+  ///
+  /// @param publicKeyBlock the public key from the same PEM file, needed because Java omits it when
+  ///   it encodes a private key
+  private static SigningKey fromPkcs8(byte[] encodedKey, Optional<byte[]> publicKeyBlock)
       throws GeneralSecurityException {
-    boolean edwards = VerifyingKey.startsWith(encoded, PrivateKeyConverter.ED25519);
-    PrivateKey secret =
-        KeyFactory.getInstance(edwards ? "Ed25519" : "EC")
-            .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-    if (stated.isPresent()) {
-      return new SigningKey(secret, VerifyingKey.of(stated.get()));
+    boolean isEd25519 = VerifyingKey.startsWith(encodedKey, PrivateKeyConverter.ED25519_PREFIX);
+    PrivateKey privateKey =
+        KeyFactory.getInstance(isEd25519 ? "Ed25519" : "EC")
+            .generatePrivate(new PKCS8EncodedKeySpec(encodedKey));
+    if (publicKeyBlock.isPresent()) {
+      return new SigningKey(privateKey, VerifyingKey.fromDer(publicKeyBlock.get()));
     }
     return new SigningKey(
-        secret, edwards ? ofSeed(Arrays.copyOfRange(encoded, 16, 48)) : pointOf(encoded));
+        privateKey, isEd25519 ? deriveEd25519PublicKey(Arrays.copyOfRange(encodedKey, 16, 48)) : extractP256PublicKey(encodedKey));
   }
 
-  /// Java gives the public half of an Ed25519 key only where it makes one, so here it makes this
-  /// one again.
-  private static VerifyingKey ofSeed(byte[] seed) throws GeneralSecurityException {
+  /// Regenerates the key pair from its seed, because Java computes an Ed25519 public key only
+  /// during key generation.
+  private static VerifyingKey deriveEd25519PublicKey(byte[] seed) throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
     generator.initialize(
         255,
@@ -192,16 +195,16 @@ public record SigningKey(PrivateKey secret, VerifyingKey verifying) {
             System.arraycopy(seed, 0, bytes, 0, bytes.length);
           }
         });
-    return VerifyingKey.of(generator.generateKeyPair().getPublic().getEncoded());
+    return VerifyingKey.fromDer(generator.generateKeyPair().getPublic().getEncoded());
   }
 
-  /// The point at the end of a P-256 key.
-  private static VerifyingKey pointOf(byte[] encoded) {
-    int start = encoded.length - 65;
-    if (start < 0 || encoded[start] != 4) {
-      throw new IllegalArgumentException(VerifyingKey.OTHER);
+  /// Extracts the uncompressed public point from the last 65 bytes of a P-256 private key.
+  private static VerifyingKey extractP256PublicKey(byte[] encodedKey) {
+    int start = encodedKey.length - 65;
+    if (start < 0 || encodedKey[start] != 4) {
+      throw new IllegalArgumentException(VerifyingKey.UNSUPPORTED_KEY_MESSAGE);
     }
-    return VerifyingKey.of(
-        PrivateKeyConverter.join(VerifyingKey.P256, Arrays.copyOfRange(encoded, start, encoded.length)));
+    return VerifyingKey.fromDer(
+        PrivateKeyConverter.concat(VerifyingKey.P256_PREFIX, Arrays.copyOfRange(encodedKey, start, encodedKey.length)));
   }
 }

@@ -2,7 +2,8 @@ package org.asaman.formats.evidence;
 
 import java.util.Locale;
 
-/// Why a signed statement does not count. What is refused is not looked at any further.
+/// The reason for rejecting a signed statement. A rejected statement is not examined further. The
+/// constant names appear in output as codes.
 public enum StatementRejection {
   TOO_LARGE("is too large"),
   NOT_JSON("is not JSON, or names a field twice"),
@@ -31,25 +32,24 @@ public enum StatementRejection {
   OLD_RULES("is from rules that leave out notes, so a strict check needs a new signature"),
   LEFT_OUT("ignores differences that were chosen for this package");
 
-  private final String sentence;
+  private final String message;
 
-  StatementRejection(String sentence) {
-    this.sentence = sentence;
+  StatementRejection(String message) {
+    this.message = message;
   }
 
-  /// What is wrong, to be read after the name of a file.
-  public String sentence() {
-    return sentence;
+  /// Returns the error message, worded to follow a file name.
+  public String message() {
+    return message;
   }
 
-  /// Refuses where a condition does not hold.
-  public static void unless(boolean holds, StatementRejection why) throws RejectedStatementException {
-    if (!holds) {
-      throw new RejectedStatementException(why);
+  public static void rejectUnless(boolean condition, StatementRejection reason) throws RejectedStatementException {
+    if (!condition) {
+      throw new RejectedStatementException(reason);
     }
   }
 
-  /// The code of this refusal, such as `bad-signature`.
+  /// Returns the code of this rejection, such as `bad-signature`.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -10,59 +10,59 @@ import java.util.Base64;
 import java.util.HexFormat;
 import org.asaman.formats.digest.Digest;
 
-/// The public half of a key: ECDSA with P-256, or Ed25519.
+/// An ECDSA P-256 or Ed25519 public key.
 ///
-/// @param algorithm of its signatures, as Java names it
+/// @param algorithm Java's name for the signature algorithm
 public record VerifyingKey(PublicKey key, String algorithm) {
-  /// How the encoded keys of the two kinds begin.
-  static final byte[] P256 = hex("3059301306072a8648ce3d020106082a8648ce3d030107034200");
+  /// The bytes before the public point in a DER-encoded P-256 key.
+  static final byte[] P256_PREFIX = parseHex("3059301306072a8648ce3d020106082a8648ce3d030107034200");
 
-  static final String OTHER = "it is neither a P-256 nor an Ed25519 key";
+  static final String UNSUPPORTED_KEY_MESSAGE = "it is neither a P-256 nor an Ed25519 key";
 
-  static final byte[] ED25519 = hex("302a300506032b6570032100");
+  static final byte[] ED25519_PREFIX = parseHex("302a300506032b6570032100");
 
-  /// Reads the line that [#toString] gives.
+  /// Parses the Base64 form that [#toString] returns.
   public static VerifyingKey parse(String line) {
     try {
-      return of(Base64.getDecoder().decode(line));
+      return fromDer(Base64.getDecoder().decode(line));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "'" + line + "' is not a public key as asaman key show prints it", e);
     }
   }
 
-  /// @param encoded a SubjectPublicKeyInfo
-  static VerifyingKey of(byte[] encoded) {
-    boolean curve = startsWith(encoded, P256) && encoded.length == P256.length + 65;
-    if (!curve && !(startsWith(encoded, ED25519) && encoded.length == ED25519.length + 32)) {
-      throw new IllegalArgumentException(OTHER);
+  /// Decodes an X.509 `SubjectPublicKeyInfo`.
+  static VerifyingKey fromDer(byte[] encodedKey) {
+    boolean isP256 = startsWith(encodedKey, P256_PREFIX) && encodedKey.length == P256_PREFIX.length + 65;
+    if (!isP256 && !(startsWith(encodedKey, ED25519_PREFIX) && encodedKey.length == ED25519_PREFIX.length + 32)) {
+      throw new IllegalArgumentException(UNSUPPORTED_KEY_MESSAGE);
     }
     try {
       PublicKey key =
-          KeyFactory.getInstance(curve ? "EC" : "Ed25519")
-              .generatePublic(new X509EncodedKeySpec(encoded));
-      return new VerifyingKey(key, curve ? "SHA256withECDSA" : "Ed25519");
+          KeyFactory.getInstance(isP256 ? "EC" : "Ed25519")
+              .generatePublic(new X509EncodedKeySpec(encodedKey));
+      return new VerifyingKey(key, isP256 ? "SHA256withECDSA" : "Ed25519");
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("its public half is damaged", e);
     }
   }
 
-  static boolean startsWith(byte[] bytes, byte[] start) {
-    return bytes.length > start.length
-        && Arrays.equals(bytes, 0, start.length, start, 0, start.length);
+  static boolean startsWith(byte[] bytes, byte[] prefix) {
+    return bytes.length > prefix.length
+        && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  static byte[] hex(String text) {
+  static byte[] parseHex(String text) {
     return HexFormat.of().parseHex(text);
   }
 
-  /// What signatures and files call the key: the SHA-256 of its encoded form.
+  /// Returns the ID by which signed files refer to this key: the SHA-256 of its DER encoding.
   public String id() {
     return Digest.of(key.getEncoded()).hash();
   }
 
-  /// What its files are called after.
-  public String name() {
+  /// Returns the abbreviated key ID that is used in file names.
+  public String shortId() {
     return id().substring(0, 16);
   }
 
@@ -73,16 +73,16 @@ public record VerifyingKey(PublicKey key, String algorithm) {
       verifier.update(message);
       return verifier.verify(signature);
     } catch (GeneralSecurityException _) {
-      return false; // it does not even have the form of a signature
+      return false; // The signature is malformed.
     }
   }
 
-  /// As openssl and cosign read it.
-  public String pem() {
-    return Pem.write("PUBLIC KEY", key.getEncoded());
+  /// Returns the key as PEM, which OpenSSL and cosign can read.
+  public String toPem() {
+    return Pem.encode("PUBLIC KEY", key.getEncoded());
   }
 
-  /// One line, for a policy.
+  /// Returns the key as one line of Base64, the form used in the settings.
   @Override
   public String toString() {
     return Base64.getEncoder().encodeToString(key.getEncoded());

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Text files that are part of the program.
+/// Reads the text resources that are packaged with asaman.
 public final class Resource {
   private Resource() {}
 
@@ -21,7 +21,7 @@ public final class Resource {
     }
   }
 
-  /// The lines of a resource, without those that are comments.
+  /// Returns the lines of a resource, without `#` comment lines.
   public static Stream<String> lines(String path) {
     return text(path).lines().filter(line -> !line.startsWith("#"));
   }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A package, a library or a crate in a bill of materials. The version and the package URL are
-/// empty if they are unknown.
+/// A package, library or crate in an SBOM. The version and the package URL are empty if they are
+/// unknown.
 ///
-/// @param cpes its names in the CPE dictionary, which scanners use for libraries
-/// @param hashes by the name that CycloneDX gives the algorithm, such as `SHA-256`
-/// @param shipped false for what only a build uses
+/// @param cpes the component's CPE names, by which vulnerability scanners match native libraries
+/// @param hashes hex digests by CycloneDX algorithm name, such as `SHA-256`
+/// @param shipped false if the component is used only at build time
 public record SbomComponent(
     String name,
     String version,
@@ -21,7 +21,7 @@ public record SbomComponent(
     List<License> licenses,
     SortedMap<String, String> hashes,
     boolean shipped) {
-  /// An SPDX expression, or the name of a licence in any words.
+  /// An SPDX license expression, or a free-form license name.
   public record License(String text, boolean isExpression) {
     public static License expression(String text) {
       return new License(text, /* isExpression= */ true);
@@ -42,39 +42,40 @@ public record SbomComponent(
     return "pkg:" + type + "/" + name + "@" + URLEncoder.encode(version, UTF_8);
   }
 
-  /// Whether its package URL has this type, such as `cargo`.
-  public boolean is(String type) {
+  /// Returns true if the package URL has this type, such as `cargo`.
+  public boolean hasPurlType(String type) {
     return purl.startsWith("pkg:" + type + "/");
   }
 
-  /// Whether scanners need a CPE to match it, and it has none. They match Python packages, crates
-  /// and the packages of a Linux distribution by their package URLs.
+  /// Returns true if vulnerability scanners need a CPE to match this component, and it has none.
+  /// They match Python packages, crates and Linux distribution packages by package URL instead.
   public boolean lacksCpe() {
-    return cpes.isEmpty() && (purl.isEmpty() || is("conda") || is("generic"));
+    return cpes.isEmpty() && (purl.isEmpty() || hasPurlType("conda") || hasPurlType("generic"));
   }
 
   /// Returns a copy with one more hash, unless `hex` is empty.
   public SbomComponent withHash(String algorithm, String hex) {
-    SortedMap<String, String> all = new TreeMap<>(hashes);
+    SortedMap<String, String> newHashes = new TreeMap<>(hashes);
     if (!hex.isEmpty()) {
-      all.put(algorithm, hex);
+      newHashes.put(algorithm, hex);
     }
-    return new SbomComponent(name, version, purl, cpes, licenses, all, shipped);
+    return new SbomComponent(name, version, purl, cpes, licenses, newHashes, shipped);
   }
 
-  public SbomComponent withLicenses(List<License> others) {
-    return new SbomComponent(name, version, purl, cpes, others, hashes, shipped);
+  public SbomComponent withLicenses(List<License> newLicenses) {
+    return new SbomComponent(name, version, purl, cpes, newLicenses, hashes, shipped);
   }
 
-  /// Returns a copy with the name that advisories use, and with CPEs if the version is known.
-  public SbomComponent from(UpstreamProject project) {
+  /// Returns a copy with the upstream name that security advisories use, and with CPEs if the
+  /// version is known.
+  public SbomComponent withUpstream(UpstreamProject project) {
     // conda-forge may put an epoch such as `1!` before a version, and writes `_` for `-`.
-    String upstream = version.replaceFirst("^\\d+!", "").replace('_', '-');
+    String upstreamVersion = version.replaceFirst("^\\d+!", "").replace('_', '-');
     return new SbomComponent(
         project.name(),
-        upstream,
+        upstreamVersion,
         purl,
-        upstream.isEmpty() ? List.of() : project.cpes(upstream),
+        upstreamVersion.isEmpty() ? List.of() : project.cpes(upstreamVersion),
         licenses,
         hashes,
         shipped);

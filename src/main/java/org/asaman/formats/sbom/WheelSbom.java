@@ -22,56 +22,56 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What the CycloneDX and SPDX files inside a wheel say (PEP 770). They are untrusted, so a value
-/// without the right form is left out.
+/// The components listed in a wheel's CycloneDX and SPDX files (PEP 770). The files are untrusted,
+/// so malformed values are dropped.
 ///
-/// @param dependencies the components that each one uses, as far as the files say
+/// @param dependencies the direct dependencies of each component, where the files declare them
 public record WheelSbom(List<SbomComponent> components, Map<SbomComponent, List<SbomComponent>> dependencies) {
-  private static final int MOST_FILES = 20;
-  private static final int MOST_BYTES = 16 << 20;
-  private static final int LONGEST_TEXT = 1024;
+  private static final int MAX_FILES = 20;
+  private static final int MAX_FILE_BYTES = 16 << 20;
+  private static final int MAX_STRING_LENGTH = 1024;
   private static final Map<String, Integer> HASH_DIGITS =
       Map.of("SHA-1", 40, "SHA-256", 64, "SHA-384", 96, "SHA-512", 128);
-  private static final Pattern CPE = Pattern.compile("cpe:2\\.3:[aho](:[!-9;-~]++){10}");
+  private static final Pattern CPE_PATTERN = Pattern.compile("cpe:2\\.3:[aho](:[!-9;-~]++){10}");
 
-  /// Reads the files of a wheel. One that cannot be read names nothing.
+  /// Reads the SBOMs in a wheel, ignoring any that are unreadable.
   public static WheelSbom read(Path wheel) {
     WheelSbom sbom = new WheelSbom(new ArrayList<>(), new LinkedHashMap<>());
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
       for (ZipMember member :
           archive.members().stream()
               .filter(file -> file.name().matches("[^/]+\\.dist-info/sboms/.*\\.json"))
-              .limit(MOST_FILES)
+              .limit(MAX_FILES)
               .toList()) {
         try (InputStream in = archive.read(member)) {
-          sbom.add(JsonMapper.shared().readTree(in.readNBytes(MOST_BYTES)));
+          sbom.addDocument(JsonMapper.shared().readTree(in.readNBytes(MAX_FILE_BYTES)));
         } catch (JacksonException _) {
-          // The other files still count.
+          // Skip the malformed SBOM, and read the others.
         }
       }
     } catch (IOException | AsamanException _) {
-      // Whoever reads the wheel's own files reports that it is damaged.
+      // A corrupt wheel is reported by the code that reads its other files.
     }
     return sbom;
   }
 
-  private void add(JsonNode document) {
-    Map<String, SbomComponent> byReference = new HashMap<>();
-    addComponents(document, byReference);
+  private void addDocument(JsonNode document) {
+    Map<String, SbomComponent> componentsByRef = new HashMap<>();
+    addComponents(document, componentsByRef);
     for (JsonNode entry : document.path("dependencies")) {
-      Optional.ofNullable(byReference.get(text(entry.path("ref"))))
-          .ifPresent(user ->
+      Optional.ofNullable(componentsByRef.get(sanitizedString(entry.path("ref"))))
+          .ifPresent(component ->
               dependencies.put(
-                  user,
+                  component,
                   entry
                       .path("dependsOn")
                       .valueStream()
-                      .flatMap(reference -> Stream.ofNullable(byReference.get(text(reference))))
+                      .flatMap(reference -> Stream.ofNullable(componentsByRef.get(sanitizedString(reference))))
                       .toList()));
     }
   }
 
-  private void addComponents(JsonNode parent, Map<String, SbomComponent> byReference) {
+  private void addComponents(JsonNode parent, Map<String, SbomComponent> componentsByRef) {
     Stream.of(
             parent.path("components").valueStream(),
             parent.path("packages").valueStream(),
@@ -79,61 +79,61 @@ public record WheelSbom(List<SbomComponent> components, Map<SbomComponent, List<
         .flatMap(nodes -> nodes)
         .filter(JsonNode::isObject)
         .forEach(node -> {
-          SbomComponent component = component(node);
+          SbomComponent component = parseComponent(node);
           if (!component.name().isEmpty()) {
             components.add(component);
-            byReference.put(text(node.path("bom-ref")), component);
+            componentsByRef.put(sanitizedString(node.path("bom-ref")), component);
           }
-          addComponents(node, byReference);
+          addComponents(node, componentsByRef);
         });
   }
 
-  /// Reads a component of CycloneDX, or a package of SPDX.
-  private static SbomComponent component(JsonNode node) {
+  /// Parses a CycloneDX component or an SPDX package.
+  private static SbomComponent parseComponent(JsonNode node) {
     List<String> identifiers =
         Stream.concat(
                 Stream.of(node.path("purl"), node.path("cpe")),
                 node.path("externalRefs")
                     .valueStream()
                     .map(reference -> reference.path("referenceLocator")))
-            .map(WheelSbom::text)
+            .map(WheelSbom::sanitizedString)
             .toList();
     SortedMap<String, String> hashes = new TreeMap<>();
     for (JsonNode hash : node.path("hashes")) {
-      String algorithm = text(hash.path("alg"));
-      String hex = text(hash.path("content"));
+      String algorithm = sanitizedString(hash.path("alg"));
+      String hex = sanitizedString(hash.path("content"));
       if (HASH_DIGITS.containsKey(algorithm)
           && hex.matches("[0-9a-f]{" + HASH_DIGITS.get(algorithm) + "}")) {
         hashes.put(algorithm, hex);
       }
     }
     return new SbomComponent(
-        text(node.path("name")),
-        text(node.has("version") ? node.path("version") : node.path("versionInfo")),
+        sanitizedString(node.path("name")),
+        sanitizedString(node.has("version") ? node.path("version") : node.path("versionInfo")),
         identifiers.stream()
             .filter(identifier -> identifier.matches("pkg:[a-z][\\w.-]*/[!-~]+"))
             .findFirst()
             .orElse(""),
-        identifiers.stream().filter(CPE.asMatchPredicate()).toList(),
+        identifiers.stream().filter(CPE_PATTERN.asMatchPredicate()).toList(),
         Stream.concat(
-                node.path("licenses").valueStream().map(WheelSbom::license),
-                Stream.of(SbomComponent.License.expression(text(node.path("licenseDeclared")))))
+                node.path("licenses").valueStream().map(WheelSbom::parseLicense),
+                Stream.of(SbomComponent.License.expression(sanitizedString(node.path("licenseDeclared")))))
             .filter(license -> !license.text().isEmpty() && !license.text().equals("NOASSERTION"))
             .toList(),
         hashes,
-        !text(node.path("scope")).equals("excluded"));
+        !sanitizedString(node.path("scope")).equals("excluded"));
   }
 
-  private static SbomComponent.License license(JsonNode node) {
+  private static SbomComponent.License parseLicense(JsonNode node) {
     return node.has("expression")
-        ? SbomComponent.License.expression(text(node.path("expression")))
+        ? SbomComponent.License.expression(sanitizedString(node.path("expression")))
         : new SbomComponent.License(
-            text(node.at(node.path("license").has("id") ? "/license/id" : "/license/name")),
+            sanitizedString(node.at(node.path("license").has("id") ? "/license/id" : "/license/name")),
             node.path("license").has("id"));
   }
 
-  private static String text(JsonNode node) {
+  private static String sanitizedString(JsonNode node) {
     String text = node.stringValue("");
-    return text.length() <= LONGEST_TEXT ? PrintableText.escape(text) : "";
+    return text.length() <= MAX_STRING_LENGTH ? PrintableText.escape(text) : "";
   }
 }

@@ -6,40 +6,40 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
 
-/// The build number of a wheel: breaks ties between wheels of one version. Compares by number, then
-/// by the rest.
+/// The build tag of a wheel, which breaks ties between wheels of the same version. Tags sort by
+/// their leading number, and then by suffix.
 public record BuildTag(BigInteger number, String suffix) implements Comparable<BuildTag> {
 
-  /// The length of the number is bounded because turning digits into a number is not linear.
-  private static final Pattern SYNTAX = Pattern.compile("([0-9]{1,255})([^\\v]*)");
+  /// Limits the number of digits, because parsing a `BigInteger` takes more than linear time.
+  private static final Pattern TAG_PATTERN = Pattern.compile("([0-9]{1,255})([^\\v]*)");
 
   private static final Comparator<BuildTag> ORDER =
       Comparator.comparing(BuildTag::number).thenComparing(BuildTag::suffix);
 
-  /// How many digits of a wheel's SHA-256 an automatic tag has.
+  /// The number of hex digits of the wheel's SHA-256 in an automatic tag.
   private static final int HASH_DIGITS = 12;
 
-  /// The tag of one package cannot have a capital letter, so it is never taken for an automatic
-  /// one.
-  private static final Pattern AUTOMATIC = Pattern.compile(".*X[0-9a-f]{" + HASH_DIGITS + "}");
+  /// A build tag configured for a package cannot contain capital letters, so the `X` marks a tag as
+  /// automatic.
+  private static final Pattern AUTOMATIC_SUFFIX_PATTERN = Pattern.compile(".*X[0-9a-f]{" + HASH_DIGITS + "}");
 
   /// Returns the tag that `build-tag = "auto"` gives a wheel, such as `0X3f9a1c2b7d4e`. It starts
-  /// with the tag that the wheel already has, if any.
+  /// with the wheel's existing build tag, if any.
   ///
-  /// @param content the digest of the wheel before it gets this tag
-  public static BuildTag automatic(WheelName name, Digest content) {
+  /// @param wheelDigest the digest of the wheel before it gets this tag
+  public static BuildTag automatic(WheelName wheelName, Digest wheelDigest) {
     return parse(
-        name.build().map(BuildTag::toString).orElse("0")
+        wheelName.build().map(BuildTag::toString).orElse("0")
             + "X"
-            + content.hash().substring(0, HASH_DIGITS));
+            + wheelDigest.hash().substring(0, HASH_DIGITS));
   }
 
   boolean isAutomatic() {
-    return AUTOMATIC.matcher(suffix).matches();
+    return AUTOMATIC_SUFFIX_PATTERN.matcher(suffix).matches();
   }
 
   public static BuildTag parse(String text) {
-    Matcher matcher = SYNTAX.matcher(text);
+    Matcher matcher = TAG_PATTERN.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
           "'" + text + "' is not a build number: it does not begin with a digit");

@@ -30,15 +30,17 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/// A bill of materials that a build put into its wheel (PEP 770), in canonical form: without the
-/// moment, the number and the folder of the build, and in one order.
+/// The canonical form of an SBOM that a build put into its wheel (PEP 770). Its timestamp, serial
+/// number, file paths and ordering do not depend on when or where the build ran.
 ///
-/// @param how what was made canonical, as fragments; empty if no byte was changed
-public record CanonicalSbom(String text, List<String> how) {
-  /// Larger ones stay as they are, and those after so many.
-  private static final int MOST_SIZE = 1 << 20;
+/// @param changes a short phrase for each thing that was normalized; empty if the file was already
+///   canonical
+public record CanonicalSbom(String text, List<String> changes) {
+  /// An SBOM over this size is left unchanged, and so is any after the first `MAX_FILES` of a
+  /// wheel.
+  private static final int MAX_FILE_BYTES = 1 << 20;
 
-  private static final int MOST = 20;
+  private static final int MAX_FILES = 20;
 
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -49,8 +51,8 @@ public record CanonicalSbom(String text, List<String> how) {
           .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
           .build();
 
-  /// Lists of CycloneDX and SPDX whose order says nothing.
-  private static final Set<String> UNORDERED =
+  /// The keys of the CycloneDX and SPDX arrays whose order has no meaning.
+  private static final Set<String> UNORDERED_ARRAY_KEYS =
       Set.of(
           ("components dependencies dependsOn provides hashes licenses externalReferences properties"
                   + " tools packages files relationships externalRefs externalDocumentRefs checksums"
@@ -58,178 +60,180 @@ public record CanonicalSbom(String text, List<String> how) {
                   + " licenseInfoInFiles")
               .split(" "));
 
-  private static final Pattern UUID =
+  private static final Pattern UUID_PATTERN =
       Pattern.compile(
           "[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{12}");
 
-  private static final String NO_UUID = "00000000-0000-0000-0000-000000000000";
+  private static final String NIL_UUID = "00000000-0000-0000-0000-000000000000";
 
-  /// An absolute path of this machine, as in `path+file:///tmp/build/src#name@1.0`.
-  private static final Pattern FILE = Pattern.compile("file://(/[^#?\\s]*)");
+  /// Matches an absolute path on the build machine, as in `path+file:///tmp/build/src#name@1.0`.
+  private static final Pattern FILE_URL_PATTERN = Pattern.compile("file://(/[^#?\\s]*)");
 
   byte[] content() {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// What is written in place of those of a wheel that are not canonical, by their paths.
-  static SortedMap<String, CanonicalSbom> rewritten(ValidatedWheel wheel, long epochSecond) throws IOException {
-    SortedMap<String, CanonicalSbom> rewritten = new TreeMap<>(RecordFile.BYTEWISE);
+  /// Returns the canonical forms of the wheel's SBOMs by path, omitting SBOMs that are already
+  /// canonical.
+  static SortedMap<String, CanonicalSbom> canonicalizeAll(ValidatedWheel wheel, long epochSecond) throws IOException {
+    SortedMap<String, CanonicalSbom> sbomsByPath = new TreeMap<>(RecordFile.UTF8_ORDER);
     List<ZipMember> members =
         wheel.members().stream()
-            .filter(member -> member.isRegularFile() && member.size() <= MOST_SIZE)
+            .filter(member -> member.isRegularFile() && member.size() <= MAX_FILE_BYTES)
             .filter(member -> member.name().startsWith(wheel.distInfo() + "/sboms/"))
             .filter(member -> member.name().endsWith(".json"))
-            .sorted(Comparator.comparing(ZipMember::name, RecordFile.BYTEWISE))
-            .limit(MOST)
+            .sorted(Comparator.comparing(ZipMember::name, RecordFile.UTF8_ORDER))
+            .limit(MAX_FILES)
             .toList();
     for (ZipMember member : members) {
       try (InputStream in = wheel.read(member)) {
-        canonical(in.readAllBytes(), epochSecond)
-            .filter(sbom -> !sbom.how().isEmpty())
-            .ifPresent(sbom -> rewritten.put(member.name(), sbom));
+        canonicalize(in.readAllBytes(), epochSecond)
+            .filter(sbom -> !sbom.changes().isEmpty())
+            .ifPresent(sbom -> sbomsByPath.put(member.name(), sbom));
       }
     }
-    return rewritten;
+    return sbomsByPath;
   }
 
-  /// The canonical form of a file, or nothing if it is no SBOM of a kind that is known: CycloneDX
-  /// or SPDX 2, in JSON.
-  static Optional<CanonicalSbom> canonical(byte[] content, long epochSecond) {
+  /// Returns the canonical form of an SBOM, or empty if the content is not CycloneDX or SPDX 2 in
+  /// JSON.
+  static Optional<CanonicalSbom> canonicalize(byte[] content, long epochSecond) {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
       if (!(JSON.readTree(text) instanceof ObjectNode root)) {
         return Optional.empty();
       }
-      String time = Instant.ofEpochSecond(epochSecond).toString();
-      CanonicalSbom made;
+      String timestamp = Instant.ofEpochSecond(epochSecond).toString();
+      CanonicalSbom canonicalSbom;
       if (root.path("bomFormat").asString("").equals("CycloneDX")) {
-        made = make(root, root.path("metadata"), "timestamp", time, "serialNumber");
+        canonicalSbom = canonicalizeDocument(root, root.path("metadata"), "timestamp", timestamp, "serialNumber");
       } else if (root.path("spdxVersion").asString("").startsWith("SPDX-2.")) {
-        made = make(root, root.path("creationInfo"), "created", time, "documentNamespace");
+        canonicalSbom = canonicalizeDocument(root, root.path("creationInfo"), "created", timestamp, "documentNamespace");
       } else {
         return Optional.empty();
       }
-      return Optional.of(text.equals(made.text()) ? new CanonicalSbom(text, List.of()) : made)
+      return Optional.of(text.equals(canonicalSbom.text()) ? new CanonicalSbom(text, List.of()) : canonicalSbom)
           .filter(sbom -> StandardCharsets.UTF_8.newEncoder().canEncode(sbom.text()));
     } catch (CharacterCodingException | JacksonException _) {
       return Optional.empty();
     }
   }
 
-  /// @param about the part that says when the document was made, in the field `timeKey`
-  /// @param serialKey the field that says which document of all it is
-  private static CanonicalSbom make(
-      ObjectNode root, JsonNode about, String timeKey, String time, String serialKey) {
-    List<String> how = new ArrayList<>();
-    if (set(about, timeKey, time)) {
-      how.add("its time");
+  /// Normalizes the timestamp, file URLs, array order and UUID of a parsed SBOM.
+  ///
+  /// @param creationInfo the object that holds the field `timestampKey`
+  /// @param serialKey the top-level field that holds the document's unique identifier
+  private static CanonicalSbom canonicalizeDocument(
+      ObjectNode root, JsonNode creationInfo, String timestampKey, String timestamp, String serialKey) {
+    List<String> changes = new ArrayList<>();
+    if (replaceString(creationInfo, timestampKey, timestamp)) {
+      changes.add("its time");
     }
-    ObjectNode made = (ObjectNode) withoutFolder(root);
-    if (!made.equals(root)) {
-      how.add("paths of the build");
+    ObjectNode document = (ObjectNode) relativizeFileUrls(root);
+    if (!document.equals(root)) {
+      changes.add("paths of the build");
     }
-    sortLists("", made);
-    String serial = made.path(serialKey).asString("");
-    if (UUID.matcher(serial).find()) {
-      set(made, serialKey, UUID.matcher(serial).replaceAll(NO_UUID));
-      String derived = uuid(Digest.ofUtf8(text(made)));
-      set(made, serialKey, UUID.matcher(serial).replaceAll(derived));
-      if (!made.path(serialKey).asString("").equals(serial)) {
-        how.add("its serial number");
+    sortUnorderedArrays("", document);
+    String serial = document.path(serialKey).asString("");
+    if (UUID_PATTERN.matcher(serial).find()) {
+      replaceString(document, serialKey, UUID_PATTERN.matcher(serial).replaceAll(NIL_UUID));
+      String contentUuid = deriveUuid(Digest.ofUtf8(toJson(document)));
+      replaceString(document, serialKey, UUID_PATTERN.matcher(serial).replaceAll(contentUuid));
+      if (!document.path(serialKey).asString("").equals(serial)) {
+        changes.add("its serial number");
       }
     }
-    how.add("order and white space");
-    return new CanonicalSbom(text(made), how);
+    changes.add("order and white space");
+    return new CanonicalSbom(toJson(document), changes);
   }
 
-  /// Sets a text that is there; false if it is not there or was the same.
-  private static boolean set(JsonNode node, String key, String text) {
+  /// Replaces the value of an existing string field, and returns true if the value changed.
+  private static boolean replaceString(JsonNode node, String key, String newValue) {
     if (node instanceof ObjectNode object
-        && object.path(key) instanceof StringNode was
-        && !was.asString().equals(text)) {
-      object.put(key, text);
+        && object.path(key) instanceof StringNode oldValue
+        && !oldValue.asString().equals(newValue)) {
+      object.put(key, newValue);
       return true;
     }
     return false;
   }
 
-  /// The document with every address of a file relative to the folder that all of them lie in:
-  /// where it was built.
-  private static JsonNode withoutFolder(JsonNode document) {
+  /// Returns a copy of the document with all file URLs made relative to their common ancestor,
+  /// which is taken to be the build folder.
+  private static JsonNode relativizeFileUrls(JsonNode document) {
     List<String> paths = new ArrayList<>();
     JsonNode _ =
-        withTexts(
+        mapStrings(
             document,
             text -> {
-              FILE.matcher(text).results().map(match -> match.group(1)).forEach(paths::add);
+              FILE_URL_PATTERN.matcher(text).results().map(match -> match.group(1)).forEach(paths::add);
               return text;
             });
-    String folder = paths.stream().reduce(CanonicalSbom::commonFolder).orElse("");
-    return withTexts(
+    String buildFolder = paths.stream().reduce(CanonicalSbom::commonFolder).orElse("");
+    return mapStrings(
         document,
         text ->
-            FILE.matcher(text)
-                .replaceAll(match -> Matcher.quoteReplacement(below(folder, match.group(1)))));
+            FILE_URL_PATTERN.matcher(text)
+                .replaceAll(match -> Matcher.quoteReplacement(toRelativeUrl(buildFolder, match.group(1)))));
   }
 
   private static String commonFolder(String left, String right) {
-    List<String> a = List.of(left.split("/"));
-    List<String> b = List.of(right.split("/"));
-    int same = 0;
-    while (same < Math.min(a.size(), b.size()) && a.get(same).equals(b.get(same))) {
-      same++;
+    List<String> leftParts = List.of(left.split("/"));
+    List<String> rightParts = List.of(right.split("/"));
+    int commonLength = 0;
+    while (commonLength < Math.min(leftParts.size(), rightParts.size()) && leftParts.get(commonLength).equals(rightParts.get(commonLength))) {
+      commonLength++;
     }
-    return String.join("/", a.subList(0, same));
+    return String.join("/", leftParts.subList(0, commonLength));
   }
 
-  private static String below(String folder, String path) {
-    String rest = path.substring(Math.min(path.length(), folder.length()));
-    String name = rest.replaceAll("/+", "/").replaceAll("^/|/$", "");
-    return "file:" + (name.isEmpty() ? "." : name);
+  private static String toRelativeUrl(String folder, String path) {
+    String suffix = path.substring(Math.min(path.length(), folder.length()));
+    String relativePath = suffix.replaceAll("/+", "/").replaceAll("^/|/$", "");
+    return "file:" + (relativePath.isEmpty() ? "." : relativePath);
   }
 
-  private static JsonNode withTexts(JsonNode node, UnaryOperator<String> change) {
+  private static JsonNode mapStrings(JsonNode node, UnaryOperator<String> mapper) {
     return switch (node) {
-      case StringNode text -> StringNode.valueOf(change.apply(text.asString()));
+      case StringNode text -> StringNode.valueOf(mapper.apply(text.asString()));
       case ObjectNode object -> {
-        ObjectNode out = object.objectNode();
-        object.properties().forEach(e -> out.set(e.getKey(), withTexts(e.getValue(), change)));
-        yield out;
+        ObjectNode copy = object.objectNode();
+        object.properties().forEach(property -> copy.set(property.getKey(), mapStrings(property.getValue(), mapper)));
+        yield copy;
       }
       case ArrayNode array -> {
-        ArrayNode out = array.arrayNode();
-        array.forEach(child -> out.add(withTexts(child, change)));
-        yield out;
+        ArrayNode copy = array.arrayNode();
+        array.forEach(child -> copy.add(mapStrings(child, mapper)));
+        yield copy;
       }
       default -> node;
     };
   }
 
-  /// Sorts the lists whose order says nothing.
-  private static void sortLists(String key, JsonNode node) {
+  private static void sortUnorderedArrays(String key, JsonNode node) {
     if (node instanceof ObjectNode object) {
-      object.properties().forEach(field -> sortLists(field.getKey(), field.getValue()));
+      object.properties().forEach(field -> sortUnorderedArrays(field.getKey(), field.getValue()));
     } else if (node instanceof ArrayNode array) {
-      array.forEach(child -> sortLists("", child));
-      if (UNORDERED.contains(key)) {
-        List<JsonNode> sorted =
+      array.forEach(child -> sortUnorderedArrays("", child));
+      if (UNORDERED_ARRAY_KEYS.contains(key)) {
+        List<JsonNode> sortedElements =
             array
                 .valueStream()
                 .map(child -> Map.entry(JSON.writeValueAsString(child), child))
                 .sorted(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
                 .toList();
-        array.removeAll().addAll(sorted);
+        array.removeAll().addAll(sortedElements);
       }
     }
   }
 
-  private static String text(JsonNode node) {
+  private static String toJson(JsonNode node) {
     return JSON.writeValueAsString(node) + "\n";
   }
 
-  /// A UUID of a content, of the version that is left to applications (RFC 9562, version 8).
-  private static String uuid(Digest content) {
-    return content.hash().replaceFirst("(.{8})(.{4}).(.{3}).(.{3})(.{12}).*", "$1-$2-8$3-8$4-$5");
+  /// Derives a UUID from a digest. Uses version 8, which RFC 9562 reserves for custom formats.
+  private static String deriveUuid(Digest digest) {
+    return digest.hash().replaceFirst("(.{8})(.{4}).(.{3}).(.{3})(.{12}).*", "$1-$2-8$3-8$4-$5");
   }
 }

@@ -23,114 +23,116 @@ import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// A wheel in canonical form: its bytes depend on what the files hold, on which of them are
-/// executable and on one time, and on nothing else; what SBOMs hold of the build itself is no part
-/// of that.
+/// A wheel in canonical form. Its bytes depend only on its files, their executable bits and a
+/// single timestamp. Build-specific details in SBOMs are normalized too.
 ///
-/// @param changes what is different from the wheel it was made of; empty if no byte is
+/// @param changes the differences from the original wheel; empty if both are byte-identical
 public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChange> changes) {
 
-  /// Writes the canonical form into a folder, under the wheel's own name: whole or not at all, and
-  /// for this user alone.
+  /// Atomically writes the canonical form of a wheel into `folder`, under the same file name. Only
+  /// the current user can read the new file.
   ///
-  /// @param epochSecond the time of every file; ZIP knows none before 1980
+  /// @param epochSecond the timestamp of every entry; clamped to 1980, the earliest that ZIP
+  ///   supports
   public static CanonicalWheel write(ValidatedWheel wheel, Path folder, long epochSecond) {
     return write(wheel, folder, epochSecond, Optional.empty());
   }
 
-  /// The same with another build tag, in its name and in its WHEEL file.
+  /// Writes the canonical form of a wheel, and sets `buildTag`, if present, in its file name and
+  /// its WHEEL file.
   public static CanonicalWheel write(
-      ValidatedWheel wheel, Path folder, long epochSecond, Optional<BuildTag> tag) {
-    Path file = folder.resolve(tag.map(wheel.name()::with).orElse(wheel.name()).fileName());
+      ValidatedWheel wheel, Path folder, long epochSecond, Optional<BuildTag> buildTag) {
+    Path file = folder.resolve(buildTag.map(wheel.name()::withBuildTag).orElse(wheel.name()).fileName());
     try {
       Files.createDirectories(folder);
-      Path temporary = Files.createTempFile(folder, ".wheel-", ".tmp");
+      Path tempFile = Files.createTempFile(folder, ".wheel-", ".tmp");
       try {
-        SortedMap<String, CanonicalSbom> sboms = CanonicalSbom.rewritten(wheel, epochSecond);
-        SortedMap<String, Digest> files = new TreeMap<>(wheel.files());
-        Map<String, byte[]> replaced = new HashMap<>();
-        sboms.forEach((path, sbom) -> replaced.put(path, sbom.content()));
-        tag.ifPresent(build ->
-            replaced.put(
+        SortedMap<String, CanonicalSbom> sboms = CanonicalSbom.canonicalizeAll(wheel, epochSecond);
+        SortedMap<String, Digest> digests = new TreeMap<>(wheel.files());
+        Map<String, byte[]> replacements = new HashMap<>();
+        sboms.forEach((path, sbom) -> replacements.put(path, sbom.content()));
+        buildTag.ifPresent(newTag ->
+            replacements.put(
                 wheel.distInfo() + "/WHEEL",
-                (new String(wheel.info("WHEEL"), UTF_8)
+                (new String(wheel.readDistInfoFile("WHEEL"), UTF_8)
                             .replaceAll("(?im)^Build:.*\\R?", "")
                             .stripTrailing()
                         + "\nBuild: "
-                        + build
+                        + newTag
                         + "\n")
                     .getBytes(UTF_8)));
-        replaced.forEach((path, content) -> files.put(path, Digest.of(content)));
-        byte[] recordFile = RecordFile.canonical(wheel.distInfo(), files);
-        CanonicalZipWriter.write(temporary, items(wheel, replaced, recordFile), epochSecond);
-        Digest digest = Digest.ofFile(temporary);
-        List<CanonicalizationChange> changes = CanonicalizationDiff.between(wheel, temporary, sboms, recordFile);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        replacements.forEach((path, content) -> digests.put(path, Digest.of(content)));
+        byte[] recordContent = RecordFile.renderCanonical(wheel.distInfo(), digests);
+        CanonicalZipWriter.write(tempFile, createZipItems(wheel, replacements, recordContent), epochSecond);
+        Digest digest = Digest.ofFile(tempFile);
+        List<CanonicalizationChange> changes = CanonicalizationDiff.between(wheel, tempFile, sboms, recordContent);
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         return new CanonicalWheel(file, digest, changes);
       } finally {
-        Files.deleteIfExists(temporary);
+        Files.deleteIfExists(tempFile);
       }
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "");
     }
   }
 
-  /// The files in canonical order: by name, `.dist-info` last, RECORD the last of all. Signatures
-  /// of RECORD are left out: what they sign is gone.
-  private static List<CanonicalZipWriter.Item> items(
-      ValidatedWheel wheel, Map<String, byte[]> replaced, byte[] recordFile) {
-    Set<String> withoutHash = RecordFile.withoutHash(wheel.distInfo());
+  /// Returns the entries in canonical order: sorted by name, with `.dist-info` last and RECORD at
+  /// the very end. Drops the signatures of RECORD, because rewriting it invalidates them.
+  private static List<CanonicalZipWriter.Item> createZipItems(
+      ValidatedWheel wheel, Map<String, byte[]> replacements, byte[] recordContent) {
+    Set<String> unhashedPaths = RecordFile.unhashedPaths(wheel.distInfo());
     Comparator<String> order =
         Comparator.comparing((String path) -> path.startsWith(wheel.distInfo() + "/"))
-            .thenComparing(RecordFile.BYTEWISE);
+            .thenComparing(RecordFile.UTF8_ORDER);
     List<CanonicalZipWriter.Item> items = new ArrayList<>();
     wheel.members().stream()
-        .filter(member -> member.isRegularFile() && !withoutHash.contains(member.name()))
+        .filter(member -> member.isRegularFile() && !unhashedPaths.contains(member.name()))
         .sorted(Comparator.comparing(ZipMember::name, order))
         .forEach(member -> {
-          byte[] other = replaced.get(member.name());
+          byte[] replacement = replacements.get(member.name());
           CanonicalZipWriter.Content content =
-              other == null ? () -> wheel.read(member) : CanonicalZipWriter.Content.of(other);
+              replacement == null ? () -> wheel.read(member) : CanonicalZipWriter.Content.of(replacement);
           items.add(new CanonicalZipWriter.Item(member.name(), member.isExecutable(), content));
         });
     items.add(
         new CanonicalZipWriter.Item(
-            RecordFile.path(wheel.distInfo()), CanonicalZipWriter.Content.of(recordFile)));
+            RecordFile.path(wheel.distInfo()), CanonicalZipWriter.Content.of(recordContent)));
     return items;
   }
 
-  /// The time of a wheel's files, if the wheel is in canonical form.
+  /// Returns the timestamp that a canonical wheel was written with, in epoch seconds, or empty if
+  /// the wheel is not canonical.
   ///
-  /// @param scratch a folder for a copy
-  public static Optional<Long> timeOf(Path file, Path scratch) {
+  /// @param scratchFolder receives a rewritten copy of the wheel for comparison
+  public static Optional<Long> findCanonicalTimestamp(Path file, Path scratchFolder) {
     try {
-      long time;
+      long zipTimestamp;
       try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
         List<ZipMember> members = archive.members();
         if (members.isEmpty() || !looksCanonical(members)) {
           return Optional.empty();
         }
-        time = members.getFirst().modifiedTime().toEpochSecond(ZoneOffset.UTC);
+        zipTimestamp = members.getFirst().modifiedTime().toEpochSecond(ZoneOffset.UTC);
       }
       try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
-        // ZIP has even seconds only, but a bill of materials has the exact time.
-        for (long exact : List.of(time, time + 1)) {
-          if (CanonicalSbom.rewritten(wheel, exact).entrySet().stream()
+        // ZIP rounds timestamps down to even seconds, but an SBOM has the exact one, so try both.
+        for (long timestamp : List.of(zipTimestamp, zipTimestamp + 1)) {
+          if (CanonicalSbom.canonicalizeAll(wheel, timestamp).entrySet().stream()
               .allMatch(sbom ->
                   Digest.of(sbom.getValue().content()).equals(wheel.files().get(sbom.getKey())))) {
-            return write(wheel, scratch, exact).changes().isEmpty()
-                ? Optional.of(exact)
+            return write(wheel, scratchFolder, timestamp).changes().isEmpty()
+                ? Optional.of(timestamp)
                 : Optional.empty();
           }
         }
         return Optional.empty();
       }
     } catch (AsamanException | IOException _) {
-      return Optional.empty(); // asaman writes no faulty wheel
+      return Optional.empty(); // asaman never writes an invalid wheel.
     }
   }
 
-  /// Rules out most wheels without deflating them.
+  /// Checks only the ZIP headers, which rules out most wheels without recompressing them.
   private static boolean looksCanonical(List<ZipMember> members) {
     return members.stream()
         .allMatch(member ->

@@ -1,10 +1,11 @@
 package org.asaman.formats.wheel;
 
-/// One thing that canonical writing changed against the bytes that the build backend wrote.
+/// One difference between the wheel that the build backend wrote and its canonical form.
 ///
-/// What a file holds is never changed, but for RECORD, of which it was proved before that it fits
-/// the files, and for bills of materials, which tell of the build itself.
+/// Canonicalization changes the contents only of RECORD, which is first validated against the
+/// files, and of SBOMs, which hold build-specific details. The component names are stored in build
+/// records.
 ///
-/// @param id a short name that stays, for machines
-/// @param sentence what was changed, for people, without a full stop
+/// @param id a stable, machine-readable identifier, such as `order`
+/// @param sentence a human-readable description, without a full stop
 public record CanonicalizationChange(String id, String sentence) {}

@@ -23,187 +23,186 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Tells what canonical writing changed.
+/// Describes the differences between a wheel and its canonical form.
 final class CanonicalizationDiff {
-  /// Files that were written by this program need no limits.
+  /// asaman wrote the canonical archive itself, so reading it needs no limits.
   private static final ArchiveLimits NO_LIMITS =
       new ArchiveLimits(Long.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE);
 
-  /// So many names are told; the rest are counted.
-  private static final int MOST_NAMES = 3;
+  /// A message lists at most this many names, and counts the rest.
+  private static final int MAX_LISTED_NAMES = 3;
 
-  private static final DateTimeFormatter TIME =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
 
   private final List<CanonicalizationChange> changes = new ArrayList<>();
 
   private CanonicalizationDiff() {}
 
-  /// One file in both archives.
-  private record Pair(ZipMember was, ZipMember now) {}
+  /// The entries for one file in the original and the canonical archive.
+  private record MemberPair(ZipMember original, ZipMember canonical) {}
 
-  /// What was changed from the wheel to the archive written of it; nothing if their bytes are the
-  /// same.
+  /// Returns the changes from `wheel` to `canonicalFile`, or an empty list if they are
+  /// byte-identical.
   static List<CanonicalizationChange> between(
-      ValidatedWheel wheel, Path written, SortedMap<String, CanonicalSbom> sboms, byte[] recordFile)
+      ValidatedWheel wheel, Path canonicalFile, SortedMap<String, CanonicalSbom> sboms, byte[] newRecord)
       throws IOException {
-    if (Files.mismatch(wheel.file(), written) < 0) {
+    if (Files.mismatch(wheel.file(), canonicalFile) < 0) {
       return List.of();
     }
-    CanonicalizationDiff changes = new CanonicalizationDiff();
-    Map<String, ZipMember> before =
+    CanonicalizationDiff diff = new CanonicalizationDiff();
+    Map<String, ZipMember> oldMembersByName =
         wheel.members().stream().collect(Collectors.toMap(ZipMember::name, Function.identity()));
-    List<ZipMember> after;
-    try (ZipArchive archive = ZipArchive.open(written, NO_LIMITS)) {
-      after = archive.members();
+    List<ZipMember> newMembers;
+    try (ZipArchive archive = ZipArchive.open(canonicalFile, NO_LIMITS)) {
+      newMembers = archive.members();
     }
-    changes.members(wheel.members(), after.stream().map(ZipMember::name).toList());
-    changes.headers(
-        after.stream()
-            .map(now -> new Pair(Objects.requireNonNull(before.get(now.name())), now))
+    diff.compareMembers(wheel.members(), newMembers.stream().map(ZipMember::name).toList());
+    diff.compareHeaders(
+        newMembers.stream()
+            .map(member -> new MemberPair(Objects.requireNonNull(oldMembersByName.get(member.name())), member))
             .toList());
     sboms.forEach((path, sbom) ->
-        changes.add(
-            "sbom", "wrote the SBOM " + path + " canonically: " + String.join(", ", sbom.how())));
-    ZipMember oldRecord = Objects.requireNonNull(before.get(RecordFile.path(wheel.distInfo())));
+        diff.add(
+            "sbom", "wrote the SBOM " + path + " canonically: " + String.join(", ", sbom.changes())));
+    ZipMember oldRecord = Objects.requireNonNull(oldMembersByName.get(RecordFile.path(wheel.distInfo())));
     try (InputStream in = wheel.read(oldRecord)) {
-      changes.recordFile(in.readAllBytes(), recordFile, after.size(), sboms.keySet());
+      diff.compareRecord(in.readAllBytes(), newRecord, newMembers.size(), sboms.keySet());
     }
-    if (changes.changes.isEmpty()) {
-      changes.add(
+    if (diff.changes.isEmpty()) {
+      diff.add(
           "encoding", "encoded the archive again; nothing that can be read from it changed");
     }
-    return changes.changes;
+    return diff.changes;
   }
 
-  private void add(String id, String sentence) {
-    changes.add(new CanonicalizationChange(id, sentence));
+  private void add(String id, String description) {
+    changes.add(new CanonicalizationChange(id, description));
   }
 
-  /// Which members there are, and in which order.
-  private void members(List<ZipMember> before, List<String> after) {
-    Set<String> kept = Set.copyOf(after);
-    if (!after.equals(names(before, member -> kept.contains(member.name())))) {
+  /// Records reordered files, and dropped folder entries and signatures.
+  private void compareMembers(List<ZipMember> oldMembers, List<String> newNames) {
+    Set<String> retainedNames = Set.copyOf(newNames);
+    if (!newNames.equals(namesMatching(oldMembers, member -> retainedNames.contains(member.name())))) {
       add("order", "put the files in order: by name, .dist-info last, RECORD at the end");
     }
-    List<String> folders = names(before, ZipMember::isDirectory);
+    List<String> folders = namesMatching(oldMembers, ZipMember::isDirectory);
     if (!folders.isEmpty()) {
-      String entries = folders.size() == 1 ? "entry" : "entries";
-      add("folders", "left out " + folders.size() + " folder " + entries + shown(folders));
+      String noun = folders.size() == 1 ? "entry" : "entries";
+      add("folders", "left out " + folders.size() + " folder " + noun + formatNames(folders));
     }
     List<String> signatures =
-        names(before, member -> member.isRegularFile() && !kept.contains(member.name()));
+        namesMatching(oldMembers, member -> member.isRegularFile() && !retainedNames.contains(member.name()));
     if (!signatures.isEmpty()) {
-      String all = ProblemFormatter.pluralize(signatures.size(), "signature");
-      add("signatures", "left out " + all + " of the old RECORD" + shown(signatures));
+      String signatureCount = ProblemFormatter.pluralize(signatures.size(), "signature");
+      add("signatures", "left out " + signatureCount + " of the old RECORD" + formatNames(signatures));
     }
   }
 
-  /// What the headers of the files say otherwise.
-  private void headers(List<Pair> kept) {
-    List<Pair> times = different(kept, ZipMember::modifiedTime);
-    if (!times.isEmpty()) {
-      List<LocalDateTime> was = times.stream().map(pair -> pair.was().modifiedTime()).sorted().toList();
-      String first = TIME.format(was.getFirst());
-      String last = TIME.format(was.getLast());
+  /// Records changes to timestamps, modes, compression, extra fields and data descriptors.
+  private void compareHeaders(List<MemberPair> pairs) {
+    List<MemberPair> timeChanges = pairsDifferingIn(pairs, ZipMember::modifiedTime);
+    if (!timeChanges.isEmpty()) {
+      List<LocalDateTime> oldTimes = timeChanges.stream().map(pair -> pair.original().modifiedTime()).sorted().toList();
+      String earliestTime = TIME_FORMAT.format(oldTimes.getFirst());
+      String latestTime = TIME_FORMAT.format(oldTimes.getLast());
       add(
           "times",
           String.format(
               "set the time of %s from %s to %s",
-              ProblemFormatter.pluralize(times.size(), "file"),
-              first.equals(last) ? first : first + " - " + last,
-              TIME.format(times.getFirst().now().modifiedTime())));
+              ProblemFormatter.pluralize(timeChanges.size(), "file"),
+              earliestTime.equals(latestTime) ? earliestTime : earliestTime + " - " + latestTime,
+              TIME_FORMAT.format(timeChanges.getFirst().canonical().modifiedTime())));
     }
-    List<Pair> modes = different(kept, ZipMember::unixMode);
-    if (!modes.isEmpty()) {
-      Pair one = modes.getFirst();
-      int was = one.was().unixMode();
+    List<MemberPair> modeChanges = pairsDifferingIn(pairs, ZipMember::unixMode);
+    if (!modeChanges.isEmpty()) {
+      MemberPair example = modeChanges.getFirst();
+      int oldMode = example.original().unixMode();
       add(
           "modes",
           String.format(
               "set the mode of %s: %s had %s, has %06o",
-              ProblemFormatter.pluralize(modes.size(), "file"),
-              one.now().name(),
-              was == 0 ? "none" : String.format("%06o", was),
-              one.now().unixMode()));
+              ProblemFormatter.pluralize(modeChanges.size(), "file"),
+              example.canonical().name(),
+              oldMode == 0 ? "none" : String.format("%06o", oldMode),
+              example.canonical().unixMode()));
     }
-    // Of files whose content was kept; RECORD's is told by itself.
-    List<Pair> packed =
-        different(kept, member -> List.of(member.method(), member.compressedSize())).stream()
-            .filter(pair -> pair.was().crc() == pair.now().crc())
+    // Count only files with unchanged content. A rewritten RECORD is reported separately.
+    List<MemberPair> recompressedFiles =
+        pairsDifferingIn(pairs, member -> List.of(member.method(), member.compressedSize())).stream()
+            .filter(pair -> pair.original().crc() == pair.canonical().crc())
             .toList();
-    if (!packed.isEmpty()) {
-      long was = packed.stream().mapToLong(pair -> pair.was().compressedSize()).sum();
-      long now = packed.stream().mapToLong(pair -> pair.now().compressedSize()).sum();
+    if (!recompressedFiles.isEmpty()) {
+      long oldSize = recompressedFiles.stream().mapToLong(pair -> pair.original().compressedSize()).sum();
+      long newSize = recompressedFiles.stream().mapToLong(pair -> pair.canonical().compressedSize()).sum();
       add(
           "compression",
           "packed "
-              + ProblemFormatter.pluralize(packed.size(), "file")
+              + ProblemFormatter.pluralize(recompressedFiles.size(), "file")
               + " again: "
-              + was
+              + oldSize
               + " bytes became "
-              + now);
+              + newSize);
     }
-    List<String> dropped = new ArrayList<>();
-    int extras = different(kept, ZipMember::hasExtraFields).size();
-    if (extras > 0) {
-      dropped.add("the extra fields of " + ProblemFormatter.pluralize(extras, "file"));
+    List<String> droppedHeaders = new ArrayList<>();
+    int extraFieldCount = pairsDifferingIn(pairs, ZipMember::hasExtraFields).size();
+    if (extraFieldCount > 0) {
+      droppedHeaders.add("the extra fields of " + ProblemFormatter.pluralize(extraFieldCount, "file"));
     }
-    int descriptors = different(kept, ZipMember::hasDataDescriptor).size();
-    if (descriptors > 0) {
-      dropped.add("the data descriptors of " + ProblemFormatter.pluralize(descriptors, "file"));
+    int descriptorCount = pairsDifferingIn(pairs, ZipMember::hasDataDescriptor).size();
+    if (descriptorCount > 0) {
+      droppedHeaders.add("the data descriptors of " + ProblemFormatter.pluralize(descriptorCount, "file"));
     }
-    if (!dropped.isEmpty()) {
-      add("headers", "left out " + String.join(" and ", dropped));
+    if (!droppedHeaders.isEmpty()) {
+      add("headers", "left out " + String.join(" and ", droppedHeaders));
     }
   }
 
-  /// How a RECORD that was right differs from the canonical one.
+  /// Records how the original, valid RECORD differs from the canonical one.
   ///
-  /// @param files how many the canonical one lists
-  /// @param rewritten the files whose content changed
-  private void recordFile(byte[] was, byte[] now, int files, Set<String> rewritten) {
-    if (Arrays.equals(was, now)) {
+  /// @param rewrittenPaths the files whose content changed
+  private void compareRecord(byte[] oldRecord, byte[] newRecord, int newEntryCount, Set<String> rewrittenPaths) {
+    if (Arrays.equals(oldRecord, newRecord)) {
       return;
     }
-    List<RecordFile.Entry> before = RecordFile.parse(was, Integer.MAX_VALUE);
-    List<RecordFile.Entry> hashed = before.stream().filter(one -> !one.hash().isEmpty()).toList();
-    Predicate<RecordFile.Entry> sha256 = one -> one.hash().startsWith("sha256=");
-    List<String> how = new ArrayList<>();
-    List<String> paths = before.stream().map(RecordFile.Entry::path).toList();
-    if (!paths.equals(paths.stream().sorted(RecordFile.BYTEWISE).toList())) {
-      how.add("lines sorted");
+    List<RecordFile.Entry> oldEntries = RecordFile.parse(oldRecord, Integer.MAX_VALUE);
+    List<RecordFile.Entry> hashedEntries = oldEntries.stream().filter(entry -> !entry.hash().isEmpty()).toList();
+    Predicate<RecordFile.Entry> usesSha256 = entry -> entry.hash().startsWith("sha256=");
+    List<String> differences = new ArrayList<>();
+    List<String> paths = oldEntries.stream().map(RecordFile.Entry::path).toList();
+    if (!paths.equals(paths.stream().sorted(RecordFile.UTF8_ORDER).toList())) {
+      differences.add("lines sorted");
     }
-    if (before.size() > files) {
-      how.add("signatures no longer listed");
+    if (oldEntries.size() > newEntryCount) {
+      differences.add("signatures no longer listed");
     }
-    if (!hashed.stream().allMatch(sha256)) {
-      how.add("hashes by SHA-256");
+    if (!hashedEntries.stream().allMatch(usesSha256)) {
+      differences.add("hashes by SHA-256");
     }
-    if (hashed.stream().anyMatch(one -> one.size().isEmpty())) {
-      how.add("sizes added");
+    if (hashedEntries.stream().anyMatch(entry -> entry.size().isEmpty())) {
+      differences.add("sizes added");
     }
-    if (hashed.stream().filter(sha256).anyMatch(one -> rewritten.contains(one.path()))) {
-      how.add("hashes of rewritten files");
+    if (hashedEntries.stream().filter(usesSha256).anyMatch(entry -> rewrittenPaths.contains(entry.path()))) {
+      differences.add("hashes of rewritten files");
     }
-    if (new String(was, StandardCharsets.ISO_8859_1).indexOf('\r') >= 0) {
-      how.add("lines end in a line feed");
+    if (new String(oldRecord, StandardCharsets.ISO_8859_1).indexOf('\r') >= 0) {
+      differences.add("lines end in a line feed");
     }
-    String all = how.isEmpty() ? "quotes and last line end" : String.join(", ", how);
-    add("record", "rewrote RECORD: " + all);
+    String summary = differences.isEmpty() ? "quotes and last line end" : String.join(", ", differences);
+    add("record", "rewrote RECORD: " + summary);
   }
 
-  private static List<Pair> different(List<Pair> kept, Function<ZipMember, Object> property) {
-    return kept.stream()
-        .filter(pair -> !property.apply(pair.was()).equals(property.apply(pair.now())))
+  private static List<MemberPair> pairsDifferingIn(List<MemberPair> pairs, Function<ZipMember, Object> property) {
+    return pairs.stream()
+        .filter(pair -> !property.apply(pair.original()).equals(property.apply(pair.canonical())))
         .toList();
   }
 
-  private static List<String> names(List<ZipMember> members, Predicate<ZipMember> wanted) {
-    return members.stream().filter(wanted).map(ZipMember::name).toList();
+  private static List<String> namesMatching(List<ZipMember> members, Predicate<ZipMember> filter) {
+    return members.stream().filter(filter).map(ZipMember::name).toList();
   }
 
-  static String shown(List<String> names) {
-    return ": " + ProblemFormatter.abbreviateList(names, MOST_NAMES);
+  static String formatNames(List<String> names) {
+    return ": " + ProblemFormatter.abbreviateList(names, MAX_LISTED_NAMES);
   }
 }

@@ -14,83 +14,85 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 
-/// The fields of METADATA or PKG-INFO that decide what gets installed. They are in normal form,
-/// which serves a screen or a note, and no proof: an installer may act on the spelling.
+/// The fields of METADATA or PKG-INFO that decide what gets installed. The values are normalized.
+/// That is enough for a quick check or a note, but cannot prove two files equivalent, because an
+/// installer may depend on the exact spelling.
 ///
-/// pip and uv disagree on where a line ends and where malformed headers end, so each reading is
-/// kept.
+/// pip and uv disagree on where a line ends and where malformed headers end, so every
+/// interpretation is kept.
 ///
-/// @param readings the strictest first; a well-formed file has one
-public record CoreMetadata(List<Reading> readings) {
-  /// One line of ASCII without an escape. pip and uv read other text differently: only pip undoes
-  /// `\x33`, and only uv `=?utf-8?q?3?=`.
-  private static final Pattern PLAIN = Pattern.compile("[ -\\[\\]-~]*");
+/// @param interpretations the strictest first; a well-formed file has only one
+public record CoreMetadata(List<Interpretation> interpretations) {
+  /// Matches one line of printable ASCII without backslashes. pip and uv decode other text
+  /// differently: only pip decodes `\x33`, and only uv decodes `=?utf-8?q?3?=`.
+  private static final Pattern PLAIN_VALUE_PATTERN = Pattern.compile("[ -\\[\\]-~]*");
 
-  /// Starts a value that equals only the same text. No parser takes it for a requirement.
-  private static final String UNUSUAL = "(in an unusual form)";
+  /// Marks a value that is compared verbatim instead of being normalized. With this prefix, it
+  /// cannot parse as a requirement.
+  private static final String AMBIGUOUS_PREFIX = "(in an unusual form)";
 
-  /// What one parser finds, in normal form.
+  /// The normalized field values as one parser reads them.
   ///
-  /// @param extras those of `Provides-Extra` that a requirement mentions; pip ignores undeclared
-  ///   ones
-  public record Reading(
-      Set<String> names, Set<String> requirements, Set<String> pythons, Set<String> extras) {}
+  /// @param extras the `Provides-Extra` values that a requirement refers to; they matter because
+  ///   pip ignores undeclared extras
+  public record Interpretation(
+      Set<String> names, Set<String> requirements, Set<String> requiresPython, Set<String> extras) {}
 
   public static CoreMetadata parse(byte[] content) {
-    String head = new String(content, UTF_8).split("\n\r?\n", 2)[0];
+    String headerText = new String(content, UTF_8).split("\n\r?\n", 2)[0];
     return new CoreMetadata(
         Stream.of(
                 MetadataHeaders.parse(content),
-                lenient(head),
-                lenient(head.replaceAll("\r\n?", "\n")))
+                parseLeniently(headerText),
+                parseLeniently(headerText.replaceAll("\r\n?", "\n")))
             .distinct()
-            .map(CoreMetadata::reading)
+            .map(CoreMetadata::interpret)
             .distinct()
             .toList());
   }
 
-  /// Reads on after a line that is no field.
-  private static MetadataHeaders lenient(String head) {
+  /// Parses headers, skipping malformed lines instead of stopping at the first one.
+  private static MetadataHeaders parseLeniently(String headerText) {
     return new MetadataHeaders(
-        Stream.of(head.split("\n(?![ \t])"))
+        Stream.of(headerText.split("\n(?![ \t])"))
             .map(line -> line.split(":", 2))
             .filter(parts -> parts.length == 2)
             .map(parts -> new MetadataHeaders.Field(parts[0].strip(), parts[1]))
             .toList());
   }
 
-  private static Reading reading(MetadataHeaders headers) {
-    Set<String> requirements = values(headers, "Requires-Dist", Requirement::parse);
-    Set<String> extras = values(headers, "Provides-Extra", ProjectName::normalize);
-    Set<String> mentioned =
+  private static Interpretation interpret(MetadataHeaders headers) {
+    Set<String> requirements = normalizedValues(headers, "Requires-Dist", Requirement::parse);
+    Set<String> extras = normalizedValues(headers, "Provides-Extra", ProjectName::normalize);
+    Set<String> referencedNames =
         requirements.stream()
-            .flatMap(text -> Stream.of(text.split("[\"' ,]")).skip(1))
+            .flatMap(requirement -> Stream.of(requirement.split("[\"' ,]")).skip(1))
             .map(ProjectName::normalize)
             .collect(Collectors.toSet());
-    extras.removeIf(name ->
-        !mentioned.contains(name)
-            && !name.startsWith(UNUSUAL)
-            && requirements.stream().noneMatch(text -> text.startsWith(UNUSUAL)));
-    return new Reading(
-        values(headers, "Name", ProjectName::normalize),
+    extras.removeIf(extra ->
+        !referencedNames.contains(extra)
+            && !extra.startsWith(AMBIGUOUS_PREFIX)
+            && requirements.stream().noneMatch(requirement -> requirement.startsWith(AMBIGUOUS_PREFIX)));
+    return new Interpretation(
+        normalizedValues(headers, "Name", ProjectName::normalize),
         requirements,
-        values(headers, "Requires-Python", SpecifierSet::parse),
+        normalizedValues(headers, "Requires-Python", SpecifierSet::parse),
         extras);
   }
 
-  private static Set<String> values(
-      MetadataHeaders headers, String field, Function<String, Object> parser) {
+  private static Set<String> normalizedValues(
+      MetadataHeaders headers, String fieldName, Function<String, Object> parser) {
     Set<String> values = new TreeSet<>();
-    for (MetadataHeaders.Field found : headers.fields()) {
-      if (!found.name().equalsIgnoreCase(field)) {
+    for (MetadataHeaders.Field header : headers.fields()) {
+      if (!header.name().equalsIgnoreCase(fieldName)) {
         continue;
       }
-      String value = found.value().replaceAll("\r(?=\n|\\z)", "");
+      String value = header.value().replaceAll("\r(?=\n|\\z)", "");
       try {
         values.add(
-            PLAIN.matcher(value).matches() && !value.contains("=?")
+            PLAIN_VALUE_PATTERN.matcher(value).matches() && !value.contains("=?")
                 ? parser.apply(value.strip()).toString()
-                : UNUSUAL + value);
+                : AMBIGUOUS_PREFIX + value);
       } catch (IllegalArgumentException _) {
         values.add(value.strip());
       }

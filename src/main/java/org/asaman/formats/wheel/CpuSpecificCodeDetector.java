@@ -9,72 +9,72 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Finds out whether machine code was compiled for the processor of the machine that built it.
+/// Detects machine code that was compiled for the CPU of the build machine.
 ///
-/// GCC writes its switches into debug information (DW_AT_producer). It replaces `-march=native` and
-/// `-mtune=native` by what it found, among it the sizes of the caches, which it writes only then:
-/// so code for a processor that was named (`-mavx2`, `-march=haswell`), which is the same
-/// everywhere, is not mistaken for it.
+/// GCC records its flags in the debug information (`DW_AT_producer`). It expands `-march=native`
+/// and `-mtune=native` to the detected CPU, and only then adds the cache sizes. That distinguishes
+/// them from explicit flags such as `-mavx2` or `-march=haswell`, which give the same code on every
+/// machine.
 final class CpuSpecificCodeDetector {
-  private static final byte[] ELF = {0x7f, 'E', 'L', 'F'};
+  private static final byte[] ELF_MAGIC = {0x7f, 'E', 'L', 'F'};
 
-  /// How a producer begins, as bytes; and as much of it as is looked at.
-  private static final byte[] PRODUCER = "GNU ".getBytes(StandardCharsets.US_ASCII);
+  /// The start of GCC's `DW_AT_producer` string.
+  private static final byte[] PRODUCER_PREFIX = "GNU ".getBytes(StandardCharsets.US_ASCII);
 
-  private static final int MOST = 8192;
+  private static final int MAX_PRODUCER_LENGTH = 8192;
 
-  /// What `-mtune=native` leaves.
-  private static final Set<String> BASELINE = Set.of("-march=x86-64", "-march=armv8-a");
+  /// GCC's default `-march` flags. They remain with `-mtune=native`, and do not identify the CPU.
+  private static final Set<String> BASELINE_FLAGS = Set.of("-march=x86-64", "-march=armv8-a");
 
-  private static final String CACHES = " --param=l1-cache-size=";
-  private static final Pattern CPU =
+  private static final String CACHE_SIZE_FLAG = " --param=l1-cache-size=";
+  private static final Pattern CPU_FLAG_PATTERN =
       Pattern.compile(" (-m(?:arch|tune|cpu)=[A-Za-z0-9._+-]{1,40})");
 
   private CpuSpecificCodeDetector() {}
 
-  /// The switch that names the processor which the code of a file was compiled for, if it was that
-  /// of the machine.
-  static Optional<String> of(InputStream content) throws IOException {
+  /// If an ELF file was compiled for the build machine's CPU, returns the evidence for a message,
+  /// such as `-march=znver3`. Otherwise returns empty.
+  static Optional<String> detect(InputStream content) throws IOException {
     if (!isElf(content)) {
       return Optional.empty();
     }
     InputStream in = new BufferedInputStream(content, 1 << 16);
-    int matched = 0;
+    int matchedLength = 0;
     for (int b = in.read(); b >= 0; b = in.read()) {
-      matched = b == PRODUCER[matched] ? matched + 1 : b == PRODUCER[0] ? 1 : 0;
-      if (matched == PRODUCER.length) {
-        matched = 0;
-        Optional<String> found = processor(text(in));
-        if (found.isPresent()) {
-          return found;
+      matchedLength = b == PRODUCER_PREFIX[matchedLength] ? matchedLength + 1 : b == PRODUCER_PREFIX[0] ? 1 : 0;
+      if (matchedLength == PRODUCER_PREFIX.length) {
+        matchedLength = 0;
+        Optional<String> cpuFlag = findCpuFlag(readCString(in));
+        if (cpuFlag.isPresent()) {
+          return cpuFlag;
         }
       }
     }
     return Optional.empty();
   }
 
-  /// Whether a content begins as machine code of Linux does.
+  /// Returns true if the stream starts with the ELF magic number. Consumes those bytes.
   static boolean isElf(InputStream content) throws IOException {
-    return Arrays.equals(content.readNBytes(ELF.length), ELF);
+    return Arrays.equals(content.readNBytes(ELF_MAGIC.length), ELF_MAGIC);
   }
 
-  /// The bytes up to a NUL.
-  private static String text(InputStream in) throws IOException {
+  /// Reads a NUL-terminated string, truncated to `MAX_PRODUCER_LENGTH`.
+  private static String readCString(InputStream in) throws IOException {
     StringBuilder text = new StringBuilder();
-    for (int b = in.read(); b > 0 && text.length() < MOST; b = in.read()) {
+    for (int b = in.read(); b > 0 && text.length() < MAX_PRODUCER_LENGTH; b = in.read()) {
       text.append((char) b);
     }
     return text.toString();
   }
 
-  private static Optional<String> processor(String producer) {
-    if (!producer.contains(CACHES)) {
+  private static Optional<String> findCpuFlag(String producer) {
+    if (!producer.contains(CACHE_SIZE_FLAG)) {
       return Optional.empty();
     }
-    return CPU.matcher(producer)
+    return CPU_FLAG_PATTERN.matcher(producer)
         .results()
         .map(match -> match.group(1))
-        .filter(named -> !BASELINE.contains(named))
+        .filter(flag -> !BASELINE_FLAGS.contains(flag))
         .findFirst()
         .or(() -> Optional.of("its caches"));
   }

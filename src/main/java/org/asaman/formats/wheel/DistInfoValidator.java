@@ -11,112 +11,114 @@ import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 
-/// Checks what the texts in a wheel's `.dist-info` say.
+/// Validates the METADATA, WHEEL and `entry_points.txt` files of a wheel.
 ///
-/// Each method throws an [IllegalArgumentException] if the text cannot be read at all.
+/// Each method adds inconsistencies to `errors`, and throws [IllegalArgumentException] if the file
+/// cannot be parsed.
 ///
-/// @param name of the wheel's file, with which they must agree
-record DistInfoValidator(WheelName name, WheelErrorCollector faults) {
-  /// What Python's `str.splitlines` splits at.
-  private static final Pattern LINE_END = Pattern.compile("\\R|[\\x1c-\\x1e]");
+/// @param wheelName the wheel's file name, which the metadata must match
+record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
+  /// Matches the line boundaries of Python's `str.splitlines`.
+  private static final Pattern LINE_END_PATTERN = Pattern.compile("\\R|[\\x1c-\\x1e]");
 
-  /// Some readers take all of them off, some only the outermost.
-  private static final Pattern BRACKETS = Pattern.compile("^\\[+|(?<!\\])\\]+$");
+  /// Matches all brackets around a section name. Some parsers strip them all, and others only the
+  /// outermost pair.
+  private static final Pattern SECTION_BRACKETS_PATTERN = Pattern.compile("^\\[+|(?<!\\])\\]+$");
 
   private static final Set<String> SCRIPT_SECTIONS = Set.of("console_scripts", "gui_scripts");
-  private static final Pattern UNSAFE = Pattern.compile("[/\\\\:\\p{Cc}]");
+  private static final Pattern UNSAFE_CHARACTER_PATTERN = Pattern.compile("[/\\\\:\\p{Cc}]");
 
   void checkMetadata(String path, byte[] content) {
-    MetadataHeaders block = MetadataHeaders.parse(content);
-    String format = block.requiredValue("Metadata-Version");
-    // Every release of majors 1 and 2 is read: a new minor only adds fields.
-    if (!format.matches("[12]\\.[0-9]{1,9}")) {
-      throw new IllegalArgumentException("Metadata-Version '" + format + "' is none that is known");
+    MetadataHeaders headers = MetadataHeaders.parse(content);
+    String formatVersion = headers.requiredValue("Metadata-Version");
+    // Accept any 1.x or 2.x, because a new minor version only adds fields.
+    if (!formatVersion.matches("[12]\\.[0-9]{1,9}")) {
+      throw new IllegalArgumentException("Metadata-Version '" + formatVersion + "' is none that is known");
     }
-    // Which of two an installer would take, nobody knows.
-    Optional<String> _ = block.optionalValue("Requires-Python");
-    ProjectName project = ProjectName.of(block.requiredValue("Name"));
-    Version version = Version.parse(block.requiredValue("Version"));
-    agree(path, "name", project, name.name());
-    agree(path, "version", version, name.version());
+    // Reject a duplicate field, because an installer might use either value.
+    Optional<String> _ = headers.optionalValue("Requires-Python");
+    ProjectName project = ProjectName.of(headers.requiredValue("Name"));
+    Version version = Version.parse(headers.requiredValue("Version"));
+    checkMatchesFileName(path, "name", project, wheelName.name());
+    checkMatchesFileName(path, "version", version, wheelName.version());
   }
 
-  /// Gives whether WHEEL says that all of the wheel is `purelib`.
+  /// Validates the WHEEL file, and returns its `Root-Is-Purelib` value.
   boolean checkWheel(String path, byte[] content) {
-    MetadataHeaders block = MetadataHeaders.parse(content);
-    String format = block.requiredValue("Wheel-Version");
-    // A new minor version may be installed by older tools, a new major one must not.
-    if (!format.matches("1\\.[0-9]{1,9}")) {
+    MetadataHeaders headers = MetadataHeaders.parse(content);
+    String formatVersion = headers.requiredValue("Wheel-Version");
+    // Older tools may install a wheel with a newer minor version, but not a newer major one.
+    if (!formatVersion.matches("1\\.[0-9]{1,9}")) {
       throw new IllegalArgumentException(
-          "Wheel-Version '" + format + "' is not 1.0 or one that is compatible with it");
+          "Wheel-Version '" + formatVersion + "' is not 1.0 or one that is compatible with it");
     }
-    String pure = block.requiredValue("Root-Is-Purelib");
-    if (!pure.matches("(?i)true|false")) {
+    String rootIsPurelib = headers.requiredValue("Root-Is-Purelib");
+    if (!rootIsPurelib.matches("(?i)true|false")) {
       throw new IllegalArgumentException(
-          "Root-Is-Purelib is '" + pure + "', neither true nor false");
+          "Root-Is-Purelib is '" + rootIsPurelib + "', neither true nor false");
     }
-    SortedSet<WheelTag> tags = tags(block.values("Tag"));
-    Optional<BuildTag> build = block.optionalValue("Build").map(BuildTag::parse);
-    agree(path, "tags", tags, name.tags());
-    agree(path, "build number", words(build), words(name.build()));
-    return Boolean.parseBoolean(pure);
+    SortedSet<WheelTag> tags = parseTags(headers.values("Tag"));
+    Optional<BuildTag> buildTag = headers.optionalValue("Build").map(BuildTag::parse);
+    checkMatchesFileName(path, "tags", tags, wheelName.tags());
+    checkMatchesFileName(path, "build number", formatBuildTag(buildTag), formatBuildTag(wheelName.build()));
+    return Boolean.parseBoolean(rootIsPurelib);
   }
 
-  /// The format wants one line for each tag; some backends write the compressed set instead.
-  private static SortedSet<WheelTag> tags(List<String> lines) {
+  /// Parses the `Tag` fields. The specification requires one tag per line, but some backends write
+  /// a compressed tag set.
+  private static SortedSet<WheelTag> parseTags(List<String> lines) {
     if (lines.isEmpty()) {
       throw new IllegalArgumentException("the field Tag is missing");
     }
     SortedSet<WheelTag> tags = new TreeSet<>();
-    int all = 0;
+    int tagCount = 0;
     for (String line : lines) {
-      SortedSet<WheelTag> more = WheelTag.parseSet(line);
-      all += more.size();
-      if (all > WheelTag.MOST_TAGS) {
-        throw new IllegalArgumentException("it has more than " + WheelTag.MOST_TAGS + " tags");
+      SortedSet<WheelTag> lineTags = WheelTag.parseSet(line);
+      tagCount += lineTags.size();
+      if (tagCount > WheelTag.MAX_TAGS) {
+        throw new IllegalArgumentException("it has more than " + WheelTag.MAX_TAGS + " tags");
       }
-      tags.addAll(more);
+      tags.addAll(lineTags);
     }
     return tags;
   }
 
-  private static String words(Optional<BuildTag> build) {
-    return build.map(BuildTag::toString).orElse("none");
+  private static String formatBuildTag(Optional<BuildTag> buildTag) {
+    return buildTag.map(BuildTag::toString).orElse("none");
   }
 
-  private void agree(String path, String what, Object said, Object fileName) {
-    faults.addIf(
-        !said.equals(fileName),
+  private void checkMatchesFileName(String path, String field, Object declaredValue, Object fileNameValue) {
+    errors.addIf(
+        !declaredValue.equals(fileNameValue),
         path,
-        "gives as " + what + " " + said + ", but the file name says " + fileName);
+        "gives as " + field + " " + declaredValue + ", but the file name says " + fileNameValue);
   }
 
-  /// Looks at the scripts that installing the wheel creates.
+  /// Checks that every console or GUI script has a safe file name.
   ///
-  /// Readers differ on indented lines and on semicolons, so each line that is no section and does
-  /// not start with `#` counts as an entry: whatever any of them could make a script of is looked
-  /// at.
+  /// Parsers disagree on indented lines and `;` comments. To cover every script that an installer
+  /// might create, any line other than a section header or a `#` comment counts as an entry.
   void checkEntryPoints(String path, byte[] content) {
-    boolean scripts = false;
-    for (String raw : LINE_END.split(new String(content, StandardCharsets.UTF_8))) {
-      String line = raw.strip();
-      int equals = line.indexOf('=');
+    boolean inScriptSection = false;
+    for (String rawLine : LINE_END_PATTERN.split(new String(content, StandardCharsets.UTF_8))) {
+      String line = rawLine.strip();
+      int equalsIndex = line.indexOf('=');
       if (line.startsWith("[")) {
         if (!line.endsWith("]")) {
           throw new IllegalArgumentException("'" + line + "' is not a section");
         }
-        scripts = SCRIPT_SECTIONS.contains(BRACKETS.matcher(line).replaceAll("").strip());
-      } else if (scripts && equals >= 0 && !line.startsWith("#")) {
-        String script = line.substring(0, equals).strip();
-        faults.addIf(!isFileName(script), path, "names a script '" + script + "': not a file name");
+        inScriptSection = SCRIPT_SECTIONS.contains(SECTION_BRACKETS_PATTERN.matcher(line).replaceAll("").strip());
+      } else if (inScriptSection && equalsIndex >= 0 && !line.startsWith("#")) {
+        String script = line.substring(0, equalsIndex).strip();
+        errors.addIf(!isSafeFileName(script), path, "names a script '" + script + "': not a file name");
       }
     }
   }
 
-  /// Whether it would stay a plain file in the folder of scripts.
-  private static boolean isFileName(String script) {
+  /// Returns true if the script name is a plain file name that cannot escape the scripts folder.
+  private static boolean isSafeFileName(String script) {
     return !Set.of("", ".", "..").contains(script)
         && script.length() <= 255
-        && !UNSAFE.matcher(script).find();
+        && !UNSAFE_CHARACTER_PATTERN.matcher(script).find();
   }
 }

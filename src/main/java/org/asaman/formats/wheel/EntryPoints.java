@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.asaman.formats.python.IniFile;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The commands and plug-ins of an `entry_points.txt`.
+/// The scripts and plugins declared in an `entry_points.txt`.
 ///
-/// @param groups the target of each name, by group; without empty groups
+/// @param groups maps each non-empty group to the names and targets of its entry points
 public record EntryPoints(Map<String, Map<String, String>> groups) {
 
-  /// Empty if parsers may disagree on it: with repeated names, continued lines or control
-  /// characters.
+  /// Parses the file strictly. Returns empty if parsers may disagree on it, as with duplicate
+  /// names, continuation lines or control characters.
   public static Optional<EntryPoints> parse(byte[] content) {
     String text = new String(content, UTF_8);
     List<String> lines =
@@ -40,7 +40,7 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
         }
       } else if (groups.isEmpty()
           || parts.length < 2
-          || group.put(parts[0].strip(), target(parts[1])) != null) {
+          || group.put(parts[0].strip(), normalizeTarget(parts[1])) != null) {
         return Optional.empty();
       }
     }
@@ -48,46 +48,48 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
     return Optional.of(new EntryPoints(groups));
   }
 
-  /// Each entry point as `[group] name = target`.
+  /// Returns each entry point as `[group] name = target`.
   public List<String> lines() {
     return groups.entrySet().stream()
-        .flatMap(group -> lines(group.getKey(), group.getValue()))
+        .flatMap(group -> toLines(group.getKey(), group.getValue()))
         .toList();
   }
 
-  public static Stream<String> lines(String group, Map<String, String> entries) {
+  public static Stream<String> toLines(String group, Map<String, String> entries) {
     return entries.entrySet().stream()
         .map(entry ->
-            "[" + group + "] " + entry.getKey().strip() + " = " + target(entry.getValue()));
+            "[" + group + "] " + entry.getKey().strip() + " = " + normalizeTarget(entry.getValue()));
   }
 
-  public static Stream<String> lines(TomlTableReader groups) {
-    return groups.keys().stream().flatMap(group -> lines(group, groups.table(group).toStringMap()));
+  public static Stream<String> toLines(TomlTableReader groups) {
+    return groups.keys().stream().flatMap(group -> toLines(group, groups.table(group).toStringMap()));
   }
 
-  /// A line without the minor version of Python at the end of a command's name, as in `pip3.12`.
-  public static String forAnyPython(String line) {
+  /// Replaces the Python minor version at the end of a script name with a newline as a placeholder,
+  /// so that the lines for `pip3.12` and `pip3.13` are equal.
+  public static String maskPythonMinorVersion(String line) {
     return line.replaceFirst(
         "^(\\[(?:console|gui)_scripts] [^=]*[^=\\d.]3\\.)\\d{1,2}(?= = )", "$1\n");
   }
 
-  /// Reads a text of the settings as loosely as setuptools does.
-  public static Stream<String> lines(String text) {
-    Stream.Builder<String> all = Stream.builder();
+  /// Parses INI-style entry points as leniently as setuptools does, and returns each as `[group]
+  /// name = target`.
+  public static Stream<String> parseLeniently(String text) {
+    Stream.Builder<String> entryPoints = Stream.builder();
     String group = "";
     for (String line :
-        text.lines().map(String::strip).filter(one -> !one.startsWith("#")).toList()) {
+        text.lines().map(String::strip).filter(strippedLine -> !strippedLine.startsWith("#")).toList()) {
       String[] parts = line.split("=", 2);
       if (line.startsWith("[") && line.endsWith("]")) {
         group = line.substring(1, line.length() - 1).strip();
       } else if (parts.length == 2) {
-        lines(group, Map.of(parts[0], parts[1].replaceFirst(" #.*", ""))).forEach(all);
+        toLines(group, Map.of(parts[0], parts[1].replaceFirst(" #.*", ""))).forEach(entryPoints);
       }
     }
-    return all.build();
+    return entryPoints.build();
   }
 
-  private static String target(String text) {
+  private static String normalizeTarget(String text) {
     return text.strip().replaceAll("\\s+", " ").replaceAll(" ?([:,\\[\\]]) ?", "$1");
   }
 }

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The paths in the published wheel of a release; none if that is not known.
+/// The file paths in the published wheel of a release. The list is empty if they are unknown.
 public record PublishedWheelPaths(List<String> paths) {
   public boolean hasMachineCode() {
     return paths.stream()
-        .anyMatch(path -> WheelContents.isExtension(path) || path.contains(".so."));
+        .anyMatch(path -> WheelContents.isExtensionModule(path) || path.contains(".so."));
   }
 
   public boolean hasModule(String name) {
@@ -19,30 +19,32 @@ public record PublishedWheelPaths(List<String> paths) {
   }
 
   public boolean hasLibrary(String file) {
-    return libraries(paths).anyMatch(own -> isSame(own, BundledLibrary.stemOf(file)));
+    return libraryStems(paths).anyMatch(stem -> isSameLibrary(stem, BundledLibrary.stemOf(file)));
   }
 
-  /// The libraries that it bundles, and a wheel with these paths does not.
-  public List<String> librariesNotIn(List<String> others) {
-    List<String> there = libraries(others).toList();
-    return libraries(paths.stream().filter(path -> path.contains(".libs/")).toList())
-        .filter(name -> there.stream().noneMatch(other -> isSame(name, other)))
+  /// Returns the libraries that the published wheel bundles, but that are missing from
+  /// `otherPaths`.
+  public List<String> librariesNotIn(List<String> otherPaths) {
+    List<String> otherStems = libraryStems(otherPaths).toList();
+    return libraryStems(paths.stream().filter(path -> path.contains(".libs/")).toList())
+        .filter(stem -> otherStems.stream().noneMatch(otherStem -> isSameLibrary(stem, otherStem)))
         .distinct()
         .sorted()
         .toList();
   }
 
-  private static Stream<String> libraries(List<String> paths) {
+  private static Stream<String> libraryStems(List<String> paths) {
     return paths.stream()
         .filter(path -> path.length() <= 1024 && path.contains(".so"))
         .map(BundledLibrary::stemOf)
-        .filter(name -> name.startsWith("lib"));
+        .filter(stem -> stem.startsWith("lib"));
   }
 
-  /// Builders vary names: `libpng16` is `libpng`, and `libscipy_openblas64_` is `libopenblasp`.
-  private static boolean isSame(String one, String other) {
-    return Stream.of(one, other)
-            .map(name -> name.replaceAll("scipy_|(?<=openblas)(64_)?p|_x86_64$|_r$|[0-9_]+$", ""))
+  /// Compares library names loosely, because they vary between builds: `libpng16` matches `libpng`,
+  /// and `libscipy_openblas64_` matches `libopenblasp`.
+  private static boolean isSameLibrary(String firstStem, String secondStem) {
+    return Stream.of(firstStem, secondStem)
+            .map(stem -> stem.replaceAll("scipy_|(?<=openblas)(64_)?p|_x86_64$|_r$|[0-9_]+$", ""))
             .distinct()
             .count()
         == 1;

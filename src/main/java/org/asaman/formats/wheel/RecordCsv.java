@@ -6,33 +6,36 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Comma-separated values as RECORD holds them: quotes where needed, quotes doubled inside quotes.
+/// Reads and writes the CSV dialect of RECORD: fields are quoted only if needed, and embedded
+/// quotes are doubled.
 ///
-/// Reading takes only what every reader takes the same way: a quote within an unquoted field, text
-/// after a closing quote and an open quote at the end are refused.
+/// The parser rejects input that CSV readers disagree on: a quote in an unquoted field, text after
+/// a closing quote, and an unclosed quote.
 final class RecordCsv {
-  private static final String QUOTED = "\"(?<quoted>[^\"]*+(?:\"\"[^\"]*+)*+)\"";
-  private static final Pattern FIELD =
-      Pattern.compile("\\G(?:" + QUOTED + "|(?<plain>[^\",\r\n]*+))(?<end>,|\r?\n|\\z)");
+  private static final String QUOTED_FIELD_REGEX = "\"(?<quoted>[^\"]*+(?:\"\"[^\"]*+)*+)\"";
+  private static final Pattern FIELD_PATTERN =
+      Pattern.compile("\\G(?:" + QUOTED_FIELD_REGEX + "|(?<plain>[^\",\r\n]*+))(?<end>,|\r?\n|\\z)");
 
   private RecordCsv() {}
 
-  /// @throws IllegalArgumentException if there are more than `most`
-  static List<List<String>> rows(String text, int most) {
+  /// Splits CSV text into rows of fields.
+  ///
+  /// @throws IllegalArgumentException if the text is malformed or has more than `maxRows` rows
+  static List<List<String>> parse(String text, int maxRows) {
     List<List<String>> rows = new ArrayList<>();
     List<String> fields = new ArrayList<>();
-    Matcher field = FIELD.matcher(text);
-    for (int at = 0; at < text.length() || !fields.isEmpty(); at = field.end()) {
+    Matcher matcher = FIELD_PATTERN.matcher(text);
+    for (int offset = 0; offset < text.length() || !fields.isEmpty(); offset = matcher.end()) {
       int line = rows.size() + 1;
-      if (line > most) {
-        throw new IllegalArgumentException("has more than " + most + " lines");
+      if (line > maxRows) {
+        throw new IllegalArgumentException("has more than " + maxRows + " lines");
       }
-      if (!field.find(at)) {
-        throw new IllegalArgumentException("line " + line + ": " + mistake(text.substring(at)));
+      if (!matcher.find(offset)) {
+        throw new IllegalArgumentException("line " + line + ": " + describeSyntaxError(text.substring(offset)));
       }
-      String quoted = field.group("quoted");
-      fields.add(quoted == null ? field.group("plain") : quoted.replace("\"\"", "\""));
-      if (!field.group("end").equals(",")) {
+      String quotedValue = matcher.group("quoted");
+      fields.add(quotedValue == null ? matcher.group("plain") : quotedValue.replace("\"\"", "\""));
+      if (!matcher.group("end").equals(",")) {
         rows.add(fields);
         fields = new ArrayList<>();
       }
@@ -40,9 +43,9 @@ final class RecordCsv {
     return rows;
   }
 
-  /// Why no field stands at the start of a text.
-  private static String mistake(String text) {
-    if (text.startsWith("\"") && !text.matches("(?s)" + QUOTED + ".*")) {
+  /// Explains why `text` does not start with a valid field.
+  private static String describeSyntaxError(String text) {
+    if (text.startsWith("\"") && !text.matches("(?s)" + QUOTED_FIELD_REGEX + ".*")) {
       return "a quote that is never closed";
     }
     return text.matches("(?s)[^\",\r\n]++\".*")
@@ -50,17 +53,17 @@ final class RecordCsv {
         : "text after a closing quote, or a bare carriage return";
   }
 
-  /// One row with its line end, as Python's `csv` writes it.
-  static String row(List<String> fields) {
-    return fields.stream().map(RecordCsv::quoted).collect(Collectors.joining(",", "", "\n"));
+  /// Formats a row as Python's `csv` module does, with a trailing newline.
+  static String formatRow(List<String> fields) {
+    return fields.stream().map(RecordCsv::quoteIfNeeded).collect(Collectors.joining(",", "", "\n"));
   }
 
-  private static String quoted(String field) {
-    boolean plain =
+  private static String quoteIfNeeded(String field) {
+    boolean isPlain =
         field.indexOf(',') < 0
             && field.indexOf('"') < 0
             && field.indexOf('\r') < 0
             && field.indexOf('\n') < 0;
-    return plain ? field : '"' + field.replace("\"", "\"\"") + '"';
+    return isPlain ? field : '"' + field.replace("\"", "\"\"") + '"';
   }
 }

@@ -14,34 +14,37 @@ import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.asaman.formats.digest.Digest;
 
-/// The RECORD of a wheel: every file with its hash and size.
+/// Reads and writes a wheel's RECORD, which lists every file with its hash and size.
 public final class RecordFile {
-  /// Paths by the bytes of their UTF-8 form, which is the order of code points.
-  static final Comparator<String> BYTEWISE =
+  /// Orders paths by their UTF-8 bytes, which equals code point order.
+  static final Comparator<String> UTF8_ORDER =
       (a, b) ->
           Arrays.compareUnsigned(
               a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
 
   private RecordFile() {}
 
-  private static final Pattern SIZE = Pattern.compile("[0-9]{0,18}");
+  private static final Pattern SIZE_PATTERN = Pattern.compile("[0-9]{0,18}");
 
-  /// A file as listed: the hash is `algorithm=value`, the size a number; both may be empty.
+  /// One row of RECORD. `hash` has the form `algorithm=value`, and `size` is a decimal number. Both
+  /// may be empty.
   public record Entry(int line, String path, String hash, String size) {
     public boolean hasSha256(String hex) {
-      return hash.equals("sha256=" + base64(HexFormat.of().parseHex(hex)));
+      return hash.equals("sha256=" + encodeHash(HexFormat.of().parseHex(hex)));
     }
   }
 
-  /// Reads the content of a RECORD file, strictly.
-  public static List<Entry> parse(byte[] content, int most) {
+  /// Parses a RECORD file strictly.
+  ///
+  /// @throws IllegalArgumentException if it is malformed or has more than `maxEntries` rows
+  public static List<Entry> parse(byte[] content, int maxEntries) {
     List<Entry> entries = new ArrayList<>();
-    for (List<String> fields : RecordCsv.rows(utf8(content), most)) {
+    for (List<String> fields : RecordCsv.parse(decodeUtf8(content), maxEntries)) {
       int line = entries.size() + 1;
       if (fields.size() != 3) {
         throw new IllegalArgumentException("line " + line + ": is not a path, a hash and a size");
       }
-      if (!SIZE.matcher(fields.get(2)).matches()) {
+      if (!SIZE_PATTERN.matcher(fields.get(2)).matches()) {
         throw new IllegalArgumentException(
             "line " + line + ": '" + fields.get(2) + "' is not a size");
       }
@@ -54,33 +57,33 @@ public final class RecordFile {
     return distInfo + "/RECORD";
   }
 
-  /// The files that cannot have a hash in RECORD: itself, and signatures of it.
-  static Set<String> withoutHash(String distInfo) {
+  /// Returns the paths that cannot have a hash in RECORD: RECORD itself and its signatures.
+  static Set<String> unhashedPaths(String distInfo) {
     return Set.of(path(distInfo), path(distInfo) + ".jws", path(distInfo) + ".p7s");
   }
 
-  /// The canonical RECORD: one line for each file, sorted by path, with SHA-256 and size; RECORD's
-  /// own line without them; no line for a signature.
-  static byte[] canonical(String distInfo, SortedMap<String, Digest> files) {
-    Set<String> withoutHash = withoutHash(distInfo);
+  /// Returns the canonical RECORD: one row per file, sorted by path, with its SHA-256 and size.
+  /// RECORD's own row has neither, and signatures are omitted.
+  static byte[] renderCanonical(String distInfo, SortedMap<String, Digest> files) {
+    Set<String> unhashedPaths = unhashedPaths(distInfo);
     StringBuilder text = new StringBuilder();
     files.forEach((path, digest) -> {
       if (path.equals(path(distInfo))) {
-        text.append(RecordCsv.row(List.of(path, "", "")));
-      } else if (!withoutHash.contains(path)) {
-        String hash = "sha256=" + base64(HexFormat.of().parseHex(digest.hash()));
-        text.append(RecordCsv.row(List.of(path, hash, Long.toString(digest.size()))));
+        text.append(RecordCsv.formatRow(List.of(path, "", "")));
+      } else if (!unhashedPaths.contains(path)) {
+        String hash = "sha256=" + encodeHash(HexFormat.of().parseHex(digest.hash()));
+        text.append(RecordCsv.formatRow(List.of(path, hash, Long.toString(digest.size()))));
       }
     });
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /// The form in which RECORD holds a hash: URL-safe, without padding.
-  static String base64(byte[] hash) {
+  /// Encodes a hash as RECORD requires: URL-safe Base64 without padding.
+  static String encodeHash(byte[] hash) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
   }
 
-  private static String utf8(byte[] content) {
+  private static String decodeUtf8(byte[] content) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
     } catch (CharacterCodingException e) {

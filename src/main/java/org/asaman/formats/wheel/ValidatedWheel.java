@@ -36,91 +36,92 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// A wheel that agrees with itself: file name, METADATA, WHEEL and RECORD say the same, and RECORD
-/// fits the content.
+/// An open wheel that is internally consistent: its file name, METADATA and WHEEL agree, and RECORD
+/// matches its files.
 ///
-/// Opening a wheel checks all this, and refuses everything else.
+/// Opening a wheel validates it, and throws if it is invalid.
 public final class ValidatedWheel implements AutoCloseable {
-  private static final Pattern ONE_PYTHON =
+  private static final Pattern VERSIONED_EXTENSION_PATTERN =
       Pattern.compile("\\.(?:cpython-[0-9]+[a-z]*-[^/.]*\\.so|cp[0-9]+-[^/.]*\\.pyd)$");
 
-  private static final Pattern NATIVE = Pattern.compile("\\.(?:so|pyd|dylib|dll)$");
+  private static final Pattern NATIVE_SUFFIX_PATTERN = Pattern.compile("\\.(?:so|pyd|dylib|dll)$");
 
-  /// METADATA holds a whole read-me; nothing honest comes near this.
-  private static final int MOST_TEXT = 16 << 20;
+  /// METADATA includes the whole README, but no legitimate file comes near this limit.
+  private static final int MAX_METADATA_BYTES = 16 << 20;
 
-  /// RECORD has a line for each member.
-  private static final int MOST_RECORD = 64 << 20;
+  /// RECORD needs a higher limit, because it has a line for each file.
+  private static final int MAX_RECORD_BYTES = 64 << 20;
 
-  /// So many wrong lines can be told one by one, however few files there are.
-  private static final int MORE_LINES = 1000;
+  /// Added to RECORD's line limit, so that even a small wheel gets specific errors for surplus
+  /// lines.
+  private static final int EXTRA_RECORD_LINES = 1000;
 
-  /// A hash in RECORD; MD5 and SHA-1 prove nothing any more.
-  private static final Pattern HASH = Pattern.compile("(?s)(sha256|sha384|sha512)=(.*)");
+  /// Matches a hash in RECORD. MD5 and SHA-1 are rejected as insecure.
+  private static final Pattern HASH_PATTERN = Pattern.compile("(?s)(sha256|sha384|sha512)=(.*)");
 
-  /// The most content that [#openToRewrite] keeps in memory.
-  private static final int MOST_KEPT = 8 << 20;
+  /// The maximum total size of the files that [#openToRewrite] caches in memory.
+  private static final int MAX_CACHED_BYTES = 8 << 20;
 
   private final Path file;
   private final WheelName name;
   private final ZipArchive archive;
-  private final WheelErrorCollector faults;
+  private final WheelErrorCollector errors;
   private final String distInfo;
-  private final Map<String, ZipMember> byPath;
-  private final SortedMap<String, Digest> files = new TreeMap<>(RecordFile.BYTEWISE);
+  private final Map<String, ZipMember> membersByPath;
+  private final SortedMap<String, Digest> files = new TreeMap<>(RecordFile.UTF8_ORDER);
   private final Set<String> elfFiles = new HashSet<>();
-  private final Map<String, byte[]> kept = new HashMap<>();
-  private long room;
+  private final Map<String, byte[]> contentCache = new HashMap<>();
+  private long freeCacheBytes;
   private boolean rootIsPurelib;
 
-  private ValidatedWheel(Path file, WheelName name, ZipArchive archive, long room) {
-    this.room = room;
+  private ValidatedWheel(Path file, WheelName name, ZipArchive archive, long maxCachedBytes) {
+    this.freeCacheBytes = maxCachedBytes;
     this.file = file;
     this.name = name;
     this.archive = archive;
-    this.faults = new WheelErrorCollector(file.toString());
-    this.distInfo = new WheelLayout(name, archive.members(), faults).check();
-    this.byPath =
+    this.errors = new WheelErrorCollector(file.toString());
+    this.distInfo = new WheelLayoutValidator(name, archive.members(), errors).validate();
+    this.membersByPath =
         archive.members().stream()
             .filter(ZipMember::isRegularFile)
             .collect(Collectors.toMap(ZipMember::name, Function.identity()));
-    check();
-    faults.throwIfAny();
+    validate();
+    errors.throwIfAny();
   }
 
-  /// Reads and checks all that stands in the wheel itself; what is wrong is reported together.
+  /// Opens and validates a wheel. All errors are reported together, in one exception.
   public static ValidatedWheel open(Path file, ArchiveLimits limits) {
-    return open(file, nameOf(file), limits);
+    return open(file, parseName(file), limits);
   }
 
-  /// The same for a file that is stored under another name.
+  /// Opens and validates a wheel whose file on disk is not named `name`.
   public static ValidatedWheel open(Path file, WheelName name, ArchiveLimits limits) {
     return open(file, name, limits, 0);
   }
 
-  /// The same for a wheel that is read again at once. Files that fit in memory are inflated only
-  /// once.
+  /// Opens and validates a wheel that is about to be read again. Files that fit in a memory cache
+  /// are decompressed only once.
   public static ValidatedWheel openToRewrite(Path file, ArchiveLimits limits) {
-    return open(file, nameOf(file), limits, MOST_KEPT);
+    return open(file, parseName(file), limits, MAX_CACHED_BYTES);
   }
 
-  private static ValidatedWheel open(Path file, WheelName name, ArchiveLimits limits, long room) {
+  private static ValidatedWheel open(Path file, WheelName name, ArchiveLimits limits, long maxCachedBytes) {
     try {
       ZipArchive archive = ZipArchive.open(file, limits);
       try {
-        return new ValidatedWheel(file, name, archive, room);
+        return new ValidatedWheel(file, name, archive, maxCachedBytes);
       } catch (RuntimeException e) {
         archive.close();
         throw e;
       }
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.BadArchive(String archive, String member, String what)
-          ? new AsamanException(new Problem.BadWheel(archive, member, what), e)
+      throw e.problem() instanceof Problem.BadArchive(String archive, String member, String message)
+          ? new AsamanException(new Problem.BadWheel(archive, member, message), e)
           : e;
     }
   }
 
-  private static WheelName nameOf(Path file) {
+  private static WheelName parseName(Path file) {
     try {
       return WheelName.of(file);
     } catch (IllegalArgumentException e) {
@@ -129,36 +130,36 @@ public final class ValidatedWheel implements AutoCloseable {
     }
   }
 
-  private void check() {
-    DistInfoValidator texts = new DistInfoValidator(name, faults);
-    String entryPoints = distInfo + "/entry_points.txt";
-    check(distInfo + "/METADATA", MOST_TEXT, texts::checkMetadata);
-    check(
+  private void validate() {
+    DistInfoValidator validator = new DistInfoValidator(name, errors);
+    String entryPointsPath = distInfo + "/entry_points.txt";
+    checkRequiredFile(distInfo + "/METADATA", MAX_METADATA_BYTES, validator::checkMetadata);
+    checkRequiredFile(
         distInfo + "/WHEEL",
-        MOST_TEXT,
-        (path, content) -> rootIsPurelib = texts.checkWheel(path, content));
-    if (byPath.containsKey(entryPoints)) {
-      check(entryPoints, MOST_TEXT, texts::checkEntryPoints);
+        MAX_METADATA_BYTES,
+        (path, content) -> rootIsPurelib = validator.checkWheel(path, content));
+    if (membersByPath.containsKey(entryPointsPath)) {
+      checkRequiredFile(entryPointsPath, MAX_METADATA_BYTES, validator::checkEntryPoints);
     }
-    byPath.forEach((path, member) -> files.put(path, read(member, in -> digest(member, in))));
-    check(RecordFile.path(distInfo), MOST_RECORD, (_, content) -> checkRecord(content));
+    membersByPath.forEach((path, member) -> files.put(path, read(member, in -> scanMember(member, in))));
+    checkRequiredFile(RecordFile.path(distInfo), MAX_RECORD_BYTES, (_, content) -> checkRecord(content));
   }
 
-  /// Has a file looked at that must be there; a fault if it cannot be read.
-  private void check(String path, int most, BiConsumer<String, byte[]> reader) {
-    ZipMember member = byPath.get(path);
+  /// Passes a file to `validator`. Records an error if the file is missing, too large or malformed.
+  private void checkRequiredFile(String path, int maxBytes, BiConsumer<String, byte[]> validator) {
+    ZipMember member = membersByPath.get(path);
     if (member == null) {
-      faults.add(path, "is missing");
+      errors.add(path, "is missing");
       return;
     }
-    if (member.size() > most) {
-      faults.add(path, "is of " + member.size() + " bytes; more than " + most + " are not read");
+    if (member.size() > maxBytes) {
+      errors.add(path, "is of " + member.size() + " bytes; more than " + maxBytes + " are not read");
       return;
     }
     try {
-      reader.accept(path, read(member, InputStream::readAllBytes));
+      validator.accept(path, read(member, InputStream::readAllBytes));
     } catch (IllegalArgumentException e) {
-      faults.add(path, String.valueOf(e.getMessage()));
+      errors.add(path, String.valueOf(e.getMessage()));
     }
   }
 
@@ -166,62 +167,61 @@ public final class ValidatedWheel implements AutoCloseable {
     return ExceptionTranslator.read(file, () -> read(member), reader);
   }
 
-  /// Compares RECORD with the files of the wheel: all of them listed, nothing else, each with its
-  /// right hash and size.
+  /// Checks that RECORD lists exactly the files of the wheel, each with the correct hash and size.
   private void checkRecord(byte[] content) {
-    Set<String> withoutHash = RecordFile.withoutHash(distInfo);
-    Set<String> listed = new HashSet<>();
-    for (RecordFile.Entry entry : RecordFile.parse(content, 2 * files.size() + MORE_LINES)) {
+    Set<String> unhashedPaths = RecordFile.unhashedPaths(distInfo);
+    Set<String> listedPaths = new HashSet<>();
+    for (RecordFile.Entry entry : RecordFile.parse(content, 2 * files.size() + EXTRA_RECORD_LINES)) {
       String path = entry.path();
-      if (!listed.add(path)) {
-        wrong(entry, "lists '" + path + "' a second time");
+      if (!listedPaths.add(path)) {
+        addRecordError(entry, "lists '" + path + "' a second time");
       } else if (!files.containsKey(path)) {
-        wrong(entry, "lists '" + path + "', which " + whereabouts(path));
-      } else if (!withoutHash.contains(path)) {
+        addRecordError(entry, "lists '" + path + "', which " + describeUnknownPath(path));
+      } else if (!unhashedPaths.contains(path)) {
         checkHashAndSize(entry);
       } else if (!entry.hash().isEmpty() || !entry.size().isEmpty()) {
-        wrong(entry, "gives '" + path + "' a hash or size, which it cannot know");
+        addRecordError(entry, "gives '" + path + "' a hash or size, which it cannot know");
       }
     }
     for (String path : files.keySet()) {
-      boolean signature = withoutHash.contains(path) && !path.equals(RecordFile.path(distInfo));
-      faults.addIf(!signature && !listed.contains(path), path, "is not listed in RECORD");
+      boolean isSignature = unhashedPaths.contains(path) && !path.equals(RecordFile.path(distInfo));
+      errors.addIf(!isSignature && !listedPaths.contains(path), path, "is not listed in RECORD");
     }
   }
 
-  private static String whereabouts(String path) {
-    boolean climbs = List.of(path.split("[/\\\\]", -1)).contains("..");
-    boolean absolute = path.startsWith("/") || path.startsWith("\\") || path.matches("[A-Za-z]:.*");
-    return climbs || absolute ? "lies outside the wheel" : "is not a file of the wheel";
+  private static String describeUnknownPath(String path) {
+    boolean hasParentSegment = List.of(path.split("[/\\\\]", -1)).contains("..");
+    boolean isAbsolute = path.startsWith("/") || path.startsWith("\\") || path.matches("[A-Za-z]:.*");
+    return hasParentSegment || isAbsolute ? "lies outside the wheel" : "is not a file of the wheel";
   }
 
   private void checkHashAndSize(RecordFile.Entry entry) {
-    Matcher hash = HASH.matcher(entry.hash());
+    Matcher hashMatcher = HASH_PATTERN.matcher(entry.hash());
     long size = Objects.requireNonNull(files.get(entry.path())).size();
     if (entry.hash().isEmpty()) {
-      wrong(entry, "gives no hash of '" + entry.path() + "'");
-    } else if (!hash.matches()) {
-      wrong(entry, "'" + entry.hash() + "' is not a hash by sha256, sha384 or sha512");
-    } else if (!hash.group(2).equals(RecordFile.base64(hash(entry.path(), hash.group(1))))) {
-      faults.add(entry.path(), "its content does not have the hash that RECORD gives");
+      addRecordError(entry, "gives no hash of '" + entry.path() + "'");
+    } else if (!hashMatcher.matches()) {
+      addRecordError(entry, "'" + entry.hash() + "' is not a hash by sha256, sha384 or sha512");
+    } else if (!hashMatcher.group(2).equals(RecordFile.encodeHash(computeHash(entry.path(), hashMatcher.group(1))))) {
+      errors.add(entry.path(), "its content does not have the hash that RECORD gives");
     } else if (!entry.size().isEmpty() && Long.parseLong(entry.size()) != size) {
-      faults.add(entry.path(), "is of " + size + " bytes, but RECORD says " + entry.size());
+      errors.add(entry.path(), "is of " + size + " bytes, but RECORD says " + entry.size());
     }
   }
 
-  private byte[] hash(String path, String algorithm) {
+  private byte[] computeHash(String path, String algorithm) {
     if (algorithm.equals("sha256")) {
       return HexFormat.of().parseHex(Objects.requireNonNull(files.get(path)).hash());
     }
-    MessageDigest digest = Digest.by(algorithm);
-    ZipMember member = Objects.requireNonNull(byPath.get(path));
+    MessageDigest digest = Digest.newMessageDigest(algorithm);
+    ZipMember member = Objects.requireNonNull(membersByPath.get(path));
     OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
     long _ = read(member, in -> in.transferTo(out));
     return digest.digest();
   }
 
-  private void wrong(RecordFile.Entry entry, String what) {
-    faults.add(RecordFile.path(distInfo), "line " + entry.line() + " " + what);
+  private void addRecordError(RecordFile.Entry entry, String message) {
+    errors.add(RecordFile.path(distInfo), "line " + entry.line() + " " + message);
   }
 
   public Path file() {
@@ -232,97 +232,98 @@ public final class ValidatedWheel implements AutoCloseable {
     return name;
   }
 
-  /// The name of the `.dist-info` folder.
+  /// Returns the name of the `.dist-info` folder.
   public String distInfo() {
     return distInfo;
   }
 
-  /// The members as the archive has them, folders included.
+  /// Returns all ZIP entries in archive order, including folders.
   public List<ZipMember> members() {
     return archive.members();
   }
 
-  /// The digest of every file by its path, RECORD included, in bytewise order.
+  /// Returns the digest of every file, including RECORD, sorted bytewise by path.
   public SortedMap<String, Digest> files() {
     return files;
   }
 
   public InputStream read(ZipMember member) {
-    byte[] content = kept.get(member.name());
+    byte[] content = contentCache.get(member.name());
     return content == null ? archive.read(member) : new ByteArrayInputStream(content);
   }
 
-  /// Whether the wheel is the same for every machine: all of it is `purelib`, no tag names a
-  /// platform, and it holds no machine code.
+  /// Returns true if the wheel is platform-independent: its root is `purelib`, no tag names a
+  /// platform, and it contains no machine code.
   public boolean isPure() {
-    return callsItselfPure() && machineCode().isEmpty();
+    return isTaggedPure() && nativeFiles().isEmpty();
   }
 
-  private boolean callsItselfPure() {
+  private boolean isTaggedPure() {
     return rootIsPurelib && name.isForAnyPlatform();
   }
 
-  /// The files with machine code, by their names or their first bytes.
-  public SortedMap<String, Digest> machineCode() {
-    SortedMap<String, Digest> found = new TreeMap<>(files);
-    found.keySet().removeIf(path -> !hasNativeName(path) && !elfFiles.contains(path));
-    return found;
+  /// Returns the files that contain machine code, judged by file extension or ELF header.
+  public SortedMap<String, Digest> nativeFiles() {
+    SortedMap<String, Digest> nativeFiles = new TreeMap<>(files);
+    nativeFiles.keySet().removeIf(path -> !hasNativeSuffix(path) && !elfFiles.contains(path));
+    return nativeFiles;
   }
 
-  private static boolean hasNativeName(String path) {
-    return NATIVE
+  private static boolean hasNativeSuffix(String path) {
+    return NATIVE_SUFFIX_PATTERN
         .matcher(path)
         .region(Math.max(0, path.lastIndexOf('.')), path.length())
         .lookingAt();
   }
 
-  /// What is odd, but no reason to refuse: sentences for the user.
-  public List<String> remarks() {
-    Optional<String> binary =
-        callsItselfPure() ? machineCode().keySet().stream().findFirst() : Optional.empty();
+  /// Returns messages for the user about problems that do not make the wheel invalid.
+  public List<String> warnings() {
+    Optional<String> nativeFile =
+        isTaggedPure() ? nativeFiles().keySet().stream().findFirst() : Optional.empty();
     return Stream.concat(
-            binary.stream()
+            nativeFile.stream()
                 .map(path -> "is tagged as pure Python, but contains machine code: " + path),
-            Stream.concat(forOnePython().stream(), ownProcessor().stream()))
+            Stream.concat(abi3MismatchWarning().stream(), cpuSpecificCodeWarning().stream()))
         .toList();
   }
 
-  /// The first module that CPython of one version alone loads, in a wheel for many.
-  private Optional<String> forOnePython() {
+  /// Returns a warning if an abi3 wheel contains an extension module that only one CPython version
+  /// loads.
+  private Optional<String> abi3MismatchWarning() {
     if (!name.tags().stream().allMatch(tag -> tag.abi().equals("abi3"))) {
       return Optional.empty();
     }
     return files.keySet().stream()
-        .filter(path -> ONE_PYTHON.matcher(path).find())
+        .filter(path -> VERSIONED_EXTENSION_PATTERN.matcher(path).find())
         .findFirst()
         .map(path -> "is tagged abi3, but contains a module for one Python version only: " + path);
   }
 
-  /// The first file that was compiled for the processor of the machine that built it.
-  private Optional<String> ownProcessor() {
+  /// Returns a warning for the first file that was compiled for the build machine's CPU.
+  private Optional<String> cpuSpecificCodeWarning() {
     for (ZipMember member : members()) {
-      Optional<String> processor =
-          elfFiles.contains(member.name()) ? read(member, CpuSpecificCodeDetector::of) : Optional.empty();
-      if (processor.isPresent()) {
+      Optional<String> cpuFlag =
+          elfFiles.contains(member.name()) ? read(member, CpuSpecificCodeDetector::detect) : Optional.empty();
+      if (cpuFlag.isPresent()) {
         return Optional.of(
             member.name()
                 + " was compiled for the processor of this machine (its debug information has "
-                + processor.get()
+                + cpuFlag.get()
                 + "): it may crash on other machines");
       }
     }
     return Optional.empty();
   }
 
-  public void checkRequested(ProjectName project, Version version) {
-    WheelErrorCollector others = new WheelErrorCollector(file.toString());
-    others.addIf(
+  public void requireRelease(ProjectName project, Version version) {
+    WheelErrorCollector mismatches = new WheelErrorCollector(file.toString());
+    mismatches.addIf(
         !name.name().equals(project), "", "is a wheel of " + name.name() + ", not " + project);
-    others.addIf(
+    mismatches.addIf(
         !name.release().isBuildOf(new Release(name.name(), version)),
         "",
         "is of version " + name.version() + ", not " + version);
-    others.throwIfAny();
+    mismatches.throwIfAny();
   }
 
   @Override
@@ -330,33 +331,36 @@ public final class ValidatedWheel implements AutoCloseable {
     archive.close();
   }
 
-  /// The RECORD of the installed wheel, with the files that an installer adds.
-  public byte[] installedRecord(Map<String, Digest> added) {
-    SortedMap<String, Digest> all = new TreeMap<>(files);
-    all.putAll(added);
-    return RecordFile.canonical(distInfo, all);
+  /// Returns the RECORD of the installed wheel, including the files that the installer adds.
+  public byte[] installedRecord(Map<String, Digest> installerFiles) {
+    SortedMap<String, Digest> installedFiles = new TreeMap<>(files);
+    installedFiles.putAll(installerFiles);
+    return RecordFile.renderCanonical(distInfo, installedFiles);
   }
 
-  /// The content of METADATA or entry_points.txt, whose sizes were checked; empty if there is none.
-  public byte[] info(String name) {
-    ZipMember member = byPath.get(distInfo + "/" + name);
-    return member == null ? new byte[0] : read(member, in -> in.readNBytes(MOST_TEXT));
+  /// Returns the content of a file in `.dist-info`, or an empty array if it is missing. Meant for
+  /// METADATA, WHEEL and `entry_points.txt`, whose sizes were validated: other files may be
+  /// truncated.
+  public byte[] readDistInfoFile(String fileName) {
+    ZipMember member = membersByPath.get(distInfo + "/" + fileName);
+    return member == null ? new byte[0] : read(member, in -> in.readNBytes(MAX_METADATA_BYTES));
   }
 
-  /// Hashes a member, and notes on the way whether it is machine code.
-  private Digest digest(ZipMember member, InputStream content) throws IOException {
-    boolean keeps = member.size() < room;
-    byte[] start = content.readNBytes(keeps ? Integer.MAX_VALUE : 4);
-    if (CpuSpecificCodeDetector.isElf(new ByteArrayInputStream(start))) {
+  /// Returns the digest of a file. In the same pass, records whether it is an ELF file, and caches
+  /// its content if there is room.
+  private Digest scanMember(ZipMember member, InputStream content) throws IOException {
+    boolean fitsInCache = member.size() < freeCacheBytes;
+    byte[] head = content.readNBytes(fitsInCache ? Integer.MAX_VALUE : 4);
+    if (CpuSpecificCodeDetector.isElf(new ByteArrayInputStream(head))) {
       elfFiles.add(member.name());
     }
-    if (keeps) {
-      room -= start.length;
-      kept.put(member.name(), start);
-      return Digest.of(start);
+    if (fitsInCache) {
+      freeCacheBytes -= head.length;
+      contentCache.put(member.name(), head);
+      return Digest.of(head);
     }
-    return Digest.copy(
-        new SequenceInputStream(new ByteArrayInputStream(start), content),
+    return Digest.copyAndHash(
+        new SequenceInputStream(new ByteArrayInputStream(head), content),
         OutputStream.nullOutputStream());
   }
 }

@@ -7,47 +7,49 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// The modules and package data of a wheel, by names that two builds of one release share.
+/// The modules and package data of a wheel, with normalized paths so that two builds of a release
+/// can be compared.
 ///
-/// @param files the path of each in the wheel
+/// @param files maps each normalized path to the actual path in the wheel
 public record WheelContents(SortedMap<String, String> files) {
-  /// Metadata, bundled libraries, and what builds leave behind.
-  private static final Pattern IGNORED =
+  /// Matches metadata, bundled libraries and build leftovers.
+  private static final Pattern IGNORED_PATTERN =
       Pattern.compile(
           "[^/]*\\.(dist-info|libs)/.*|(.*/)?(\\.[^/]*|[^/]*\\.egg-info)(/.*)?|.*(\\.(pyc|c|cc|cpp|o)|-nspkg\\.pth|__mypyc\\.[^/]*)|(?!(.*/)?(include|headers)/).*\\.(h|hpp)|(.*/)?includes/.+/__init__\\.py|(.*/)?py\\.typed|(LICEN[CS]E|README|CHANGE|NOTICE|AUTHORS)[^/]*");
 
-  private static final Pattern DATA = Pattern.compile("^[^/]+\\.data/((purelib|platlib)/)?");
-  private static final Pattern EXTENSION =
+  private static final Pattern DATA_PREFIX_PATTERN = Pattern.compile("^[^/]+\\.data/((purelib|platlib)/)?");
+  private static final Pattern EXTENSION_SUFFIX_PATTERN =
       Pattern.compile("(\\.(abi3t?(-[\\w-]+)?|cp[\\w-]+|pypy[\\w-]+))?\\.(so|pyd)$");
 
   public static WheelContents of(List<String> paths) {
     SortedMap<String, String> files = new TreeMap<>();
     paths.stream()
-        .filter(path -> path.length() <= 1024 && !IGNORED.matcher(path).matches())
+        .filter(path -> path.length() <= 1024 && !IGNORED_PATTERN.matcher(path).matches())
         .forEach(path ->
             files.put(
-                EXTENSION.matcher(DATA.matcher(path).replaceFirst("")).replaceFirst(".so"), path));
+                EXTENSION_SUFFIX_PATTERN.matcher(DATA_PREFIX_PATTERN.matcher(path).replaceFirst("")).replaceFirst(".so"), path));
     return new WheelContents(files);
   }
 
-  /// Whether only Python 3.15 and later find this module, though its wheel has the stable ABI.
+  /// Returns true for an abi3 module with the platform in its file name, which only Python 3.15 and
+  /// later can import.
   public static boolean needsPython315(String path) {
     return path.matches(".*\\.abi3-[\\w-]+\\.so");
   }
 
-  public static boolean isExtension(String path) {
-    return EXTENSION.matcher(path).find();
+  public static boolean isExtensionModule(String path) {
+    return EXTENSION_SUFFIX_PATTERN.matcher(path).find();
   }
 
-  /// The paths that only the other wheel has, extension modules first. Some publishers pack data
-  /// with gzip after the build.
-  public List<String> lacks(WheelContents other) {
-    return other.files.entrySet().stream()
+  /// Returns the paths of `reference` that this wheel lacks, extension modules first. A `.gz` file
+  /// also matches its uncompressed name, because some publishers gzip data after the build.
+  public List<String> findMissingPaths(WheelContents reference) {
+    return reference.files.entrySet().stream()
         .filter(file ->
             !files.containsKey(file.getKey())
                 && !files.containsKey(file.getKey().replaceFirst("\\.gz$", "")))
         .map(Map.Entry::getValue)
-        .sorted(Comparator.comparing(path -> !isExtension(path)))
+        .sorted(Comparator.comparing(path -> !isExtensionModule(path)))
         .toList();
   }
 }

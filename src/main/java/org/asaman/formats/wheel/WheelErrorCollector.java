@@ -5,36 +5,36 @@ import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// What is wrong with one wheel, collected so that it is reported together.
+/// Collects the validation errors of one wheel, so that they are reported together.
 final class WheelErrorCollector {
-  /// A hostile wheel may be wrong in as many ways as it has members.
-  private static final int MOST = 20;
+  /// Limits the output, because a malicious wheel can have an error in every entry.
+  private static final int MAX_ERRORS = 20;
 
   private final String wheel;
   private final List<Problem> problems = new ArrayList<>();
-  private int more;
+  private int omittedCount;
 
   WheelErrorCollector(String wheel) {
     this.wheel = wheel;
   }
 
-  void add(String member, String what) {
-    if (problems.size() < MOST) {
-      problems.add(new Problem.BadWheel(wheel, member, what));
+  void add(String member, String message) {
+    if (problems.size() < MAX_ERRORS) {
+      problems.add(new Problem.BadWheel(wheel, member, message));
     } else {
-      more++;
+      omittedCount++;
     }
   }
 
-  void addIf(boolean wrong, String member, String what) {
-    if (wrong) {
-      add(member, what);
+  void addIf(boolean condition, String member, String message) {
+    if (condition) {
+      add(member, message);
     }
   }
 
   void throwIfAny() {
-    if (more > 0) {
-      problems.add(new Problem.BadWheel(wheel, "", "is wrong in " + more + " more places"));
+    if (omittedCount > 0) {
+      problems.add(new Problem.BadWheel(wheel, "", "is wrong in " + omittedCount + " more places"));
     }
     AsamanException.throwIfAny(problems);
   }

@@ -16,60 +16,61 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.Requirement;
 
-/// Reads `.dist-info` of a wheel that need not agree with itself.
+/// Reads files from a wheel's `.dist-info` folder without validating the wheel.
 public final class WheelMetadataReader {
-  private static final int LIMIT = 16 << 20;
-  private static final int MOST_ROWS = 1_000_000;
+  private static final int MAX_METADATA_BYTES = 16 << 20;
+  private static final int MAX_RECORD_ROWS = 1_000_000;
 
-  /// pip ends a row at some of these, even within quotes. uv takes a quote as an escape.
-  private static final Pattern AMBIGUOUS = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\"]");
+  /// Matches characters that installers parse differently in RECORD. pip ends a row at some of
+  /// them, even inside quotes, and uv treats a quote as an escape character.
+  private static final Pattern AMBIGUOUS_CHARACTER_PATTERN = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\"]");
 
   private WheelMetadataReader() {}
 
-  /// The fields; none if the wheel has no METADATA.
-  public static MetadataHeaders of(Path wheel) {
-    return MetadataHeaders.parse(content(wheel, LIMIT).orElse(new byte[0]));
+  /// Returns the headers of METADATA, which are empty if the wheel has no such file.
+  public static MetadataHeaders readHeaders(Path wheel) {
+    return MetadataHeaders.parse(readMetadata(wheel, MAX_METADATA_BYTES).orElse(new byte[0]));
   }
 
-  /// Its `Requires-Dist` lines, without those that installers cannot read either.
-  public static List<Requirement> requirements(Path wheel) {
-    return of(wheel).values("Requires-Dist").stream()
+  /// Returns the wheel's `Requires-Dist` requirements. Skips malformed ones, which installers
+  /// cannot parse either.
+  public static List<Requirement> readRequirements(Path wheel) {
+    return readHeaders(wheel).values("Requires-Dist").stream()
         .flatMap(text -> {
           return ExceptionTranslator.tryParse(() -> Requirement.parse(text)).stream();
         })
         .toList();
   }
 
-  /// The first bytes of METADATA, if the wheel has one.
-  public static Optional<byte[]> content(Path wheel, int most) {
+  /// Returns up to `maxBytes` of METADATA, or empty if the wheel has no such file.
+  public static Optional<byte[]> readMetadata(Path wheel, int maxBytes) {
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
-      Optional<ZipMember> metadata = member(archive, "METADATA");
+      Optional<ZipMember> metadata = findDistInfoFile(archive, "METADATA");
       if (metadata.isEmpty()) {
         return Optional.empty();
       }
       try (InputStream in = archive.read(metadata.get())) {
-        return Optional.of(in.readNBytes(most));
+        return Optional.of(in.readNBytes(maxBytes));
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(wheel, e);
     }
   }
 
-  /// A file of `.dist-info`, if there is one of that name.
-  public static Optional<ZipMember> member(ZipArchive archive, String name) {
-    String ending = ".dist-info/" + name;
+  public static Optional<ZipMember> findDistInfoFile(ZipArchive archive, String fileName) {
+    String suffix = ".dist-info/" + fileName;
     return archive.members().stream()
-        .filter(member -> member.name().endsWith(ending))
-        .filter(member -> member.name().matches("[^/]+" + Pattern.quote(ending)))
+        .filter(member -> member.name().endsWith(suffix))
+        .filter(member -> member.name().matches("[^/]+" + Pattern.quote(suffix)))
         .findFirst();
   }
 
-  /// The paths that a RECORD lists; empty if it is malformed, or if installers may read it
+  /// Returns the paths that a RECORD lists, or empty if it is malformed or installers may parse it
   /// differently.
-  public static Optional<List<String>> recordedPaths(byte[] record) {
-    String rows = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
-    return ExceptionTranslator.tryParse(() -> RecordCsv.rows(rows, MOST_ROWS))
-        .filter(all -> all.stream().flatMap(List::stream).noneMatch(AMBIGUOUS.asPredicate()))
-        .map(all -> all.stream().map(List::getFirst).toList());
+  public static Optional<List<String>> parseRecordPaths(byte[] record) {
+    String csv = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
+    return ExceptionTranslator.tryParse(() -> RecordCsv.parse(csv, MAX_RECORD_ROWS))
+        .filter(rows -> rows.stream().flatMap(List::stream).noneMatch(AMBIGUOUS_CHARACTER_PATTERN.asPredicate()))
+        .map(rows -> rows.stream().map(List::getFirst).toList());
   }
 }

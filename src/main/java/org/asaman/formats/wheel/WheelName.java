@@ -11,10 +11,11 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// The name of a wheel file and what it says, as Python's `packaging` reads it (PEP 427).
+/// A wheel's file name (PEP 427), parsed as Python's `packaging` does.
 ///
-/// Stricter in two points: the project's name must be one that PEP 508 allows, and a path separator
-/// or control character is refused, so that a parsed name is always safe as a file's name.
+/// Parsing is stricter in two ways, so that the result is always safe to use as a file name: the
+/// project name must be valid under PEP 508, and path separators and control characters are
+/// rejected.
 public record WheelName(
     ProjectName name,
     Version version,
@@ -24,13 +25,13 @@ public record WheelName(
 
   private static final String SUFFIX = ".whl";
 
-  private static final Pattern UNSAFE = Pattern.compile("[/\\\\\\p{Cc}]");
+  private static final Pattern UNSAFE_CHARACTER_PATTERN = Pattern.compile("[/\\\\\\p{Cc}]");
 
   public static WheelName parse(String fileName) {
     if (!fileName.endsWith(SUFFIX)) {
       throw new IllegalArgumentException("'" + fileName + "' does not end in .whl");
     }
-    if (UNSAFE.matcher(fileName).find()) {
+    if (UNSAFE_CHARACTER_PATTERN.matcher(fileName).find()) {
       throw new IllegalArgumentException(
           "'" + fileName + "' holds a path separator or a control character");
     }
@@ -45,12 +46,12 @@ public record WheelName(
           "'%s' in '%s' is not a project name escaped for a wheel"
               .formatted(parts.getFirst(), fileName));
     }
-    int tagsFrom = parts.size() - 3;
+    int tagsStart = parts.size() - 3;
     return new WheelName(
         ProjectName.of(parts.getFirst()),
         Version.parse(parts.get(1)),
         parts.size() == 6 ? Optional.of(BuildTag.parse(parts.get(2))) : Optional.empty(),
-        WheelTag.parseSet(String.join("-", parts.subList(tagsFrom, parts.size()))),
+        WheelTag.parseSet(String.join("-", parts.subList(tagsStart, parts.size()))),
         fileName);
   }
 
@@ -58,21 +59,21 @@ public record WheelName(
     return parse(String.valueOf(wheel.getFileName()));
   }
 
-  /// The name that indexes expect: the project in lower case with underscores, and the version in
-  /// its normal form.
+  /// Returns the file name that indexes expect, with the project name in lower case with
+  /// underscores, and a normalized version.
   public WheelName normalized() {
     return parse(name.value().replace('-', '_') + "-" + version + "-" + fileName.split("-", 3)[2]);
   }
 
-  /// Whether its build tag has the form that `build-tag = "auto"` gives.
+  /// Returns true if the build tag has the form that `build-tag = "auto"` generates.
   public boolean hasAutoBuildTag() {
     return build.filter(BuildTag::isAutomatic).isPresent();
   }
 
-  public WheelName with(BuildTag other) {
+  public WheelName withBuildTag(BuildTag buildTag) {
     List<String> parts = new ArrayList<>(List.of(fileName.split("-", -1)));
     parts.subList(2, parts.size() - 3).clear();
-    parts.add(2, other.toString());
+    parts.add(2, buildTag.toString());
     return parse(String.join("-", parts));
   }
 
@@ -93,7 +94,7 @@ public record WheelName(
     return fileName;
   }
 
-  /// Empty if the file is not named like a wheel.
+  /// Parses a wheel's file name, or returns empty if it is invalid.
   public static Optional<WheelName> tryParse(String fileName) {
     return ExceptionTranslator.tryParse(() -> parse(fileName));
   }

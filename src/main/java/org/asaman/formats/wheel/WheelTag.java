@@ -7,11 +7,12 @@ import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// What a wheel runs on: interpreter, ABI and platform, in lower case (PEP 425).
+/// A wheel compatibility tag (PEP 425): interpreter, ABI and platform, in lower case.
 public record WheelTag(String interpreter, String abi, String platform) implements Comparable<WheelTag> {
 
-  /// A compressed set stands for a product; no honest one comes near this.
-  static final long MOST_TAGS = 10_000;
+  /// Limits the Cartesian product that a compressed tag set expands to. No legitimate set comes
+  /// near it.
+  static final long MAX_TAGS = 10_000;
 
   public WheelTag {
     interpreter = interpreter.toLowerCase(Locale.ROOT);
@@ -19,7 +20,7 @@ public record WheelTag(String interpreter, String abi, String platform) implemen
     platform = platform.toLowerCase(Locale.ROOT);
   }
 
-  /// All tags of a compressed tag set such as `py2.py3-none-any`.
+  /// Expands a compressed tag set such as `py2.py3-none-any`.
   public static SortedSet<WheelTag> parseSet(String text) {
     List<List<String>> parts =
         Arrays.stream(text.split("-", -1)).map(part -> List.of(part.split("\\.", -1))).toList();
@@ -29,7 +30,7 @@ public record WheelTag(String interpreter, String abi, String platform) implemen
     if (parts.stream().anyMatch(part -> part.contains(""))) {
       throw new IllegalArgumentException("tag '" + text + "' has an empty part");
     }
-    if (parts.stream().mapToLong(List::size).reduce(1, Math::multiplyExact) > MOST_TAGS) {
+    if (parts.stream().mapToLong(List::size).reduce(1, Math::multiplyExact) > MAX_TAGS) {
       throw new IllegalArgumentException("tag '" + text + "' stands for too many tags");
     }
     if (!parts.getFirst().stream().allMatch(WheelTag::isIdentifier)) {
@@ -46,12 +47,11 @@ public record WheelTag(String interpreter, String abi, String platform) implemen
     return Collections.unmodifiableSortedSet(tags);
   }
 
-  /// Whether the tag asks for nothing of the machine.
   public boolean isAnyPlatform() {
     return platform.equals("any");
   }
 
-  /// As Python's `str.isidentifier`.
+  /// Mirrors Python's `str.isidentifier`.
   private static boolean isIdentifier(String text) {
     int first = text.codePointAt(0);
     return (first == '_' || Character.isUnicodeIdentifierStart(first))
@@ -70,7 +70,7 @@ public record WheelTag(String interpreter, String abi, String platform) implemen
     return interpreter + "-" + abi + "-" + platform;
   }
 
-  /// Whether it is for a Python without the GIL, as `cp314t` and `abi3t` are.
+  /// Returns true if the ABI is for a Python without the GIL, such as `cp314t` or `abi3t`.
   public boolean isFreeThreaded() {
     return abi.matches("abi3t|cp3.*t.*");
   }

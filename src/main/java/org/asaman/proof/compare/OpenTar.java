@@ -72,7 +72,7 @@ final class OpenTar extends OpenArchive implements ArchiveMemberSink {
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
     beginnings.put(path, contents.position());
-    Digest digest = Digest.copy(content, Channels.newOutputStream(contents));
+    Digest digest = Digest.copyAndHash(content, Channels.newOutputStream(contents));
     add(path, ArchiveMember.Type.FILE, digest, executable, "");
   }
 

@@ -62,7 +62,7 @@ final class OpenZip extends OpenArchive {
 
   private Digest digest(InputStream content) {
     return ExceptionTranslator.read(
-        file, () -> content, in -> Digest.copy(in, OutputStream.nullOutputStream()));
+        file, () -> content, in -> Digest.copyAndHash(in, OutputStream.nullOutputStream()));
   }
 
   private byte[] bytes(ZipMember entry, int most) throws IOException {

@@ -32,7 +32,7 @@ public record Author(Optional<SigningKey> key, String program, Instant time) {
   }
 
   String id() {
-    return key.map(own -> id(own.verifying())).orElse("urn:asaman:builder:unsigned");
+    return key.map(own -> id(own.verifyingKey())).orElse("urn:asaman:builder:unsigned");
   }
 
   /// Writes its id and its versions into a part of a statement.
@@ -45,11 +45,11 @@ public record Author(Optional<SigningKey> key, String program, Instant time) {
 
   /// What the files of this author are called after.
   String name() {
-    return key.map(own -> own.verifying().name()).orElse("unsigned");
+    return key.map(own -> own.verifyingKey().shortId()).orElse("unsigned");
   }
 
   String text(InTotoStatement statement) {
-    return key.map(statement::signed).orElseGet(statement::text);
+    return key.map(statement::sign).orElseGet(statement::toJson);
   }
 
   String suffix() {

@@ -88,7 +88,7 @@ public final class BillOfMaterials {
     for (ShippedWheel wheel : sorted) {
       wheels.put(wheel, contents.next());
       declared.put(
-          wheel.wheel(), wheel.wheel().file().map(WheelMetadataReader::requirements).orElse(List.of()));
+          wheel.wheel(), wheel.wheel().file().map(WheelMetadataReader::readRequirements).orElse(List.of()));
       Stream.concat(Stream.of(wheel.wheel()), wheel.tools().stream())
           .forEach(part -> packages.computeIfAbsent(part, BillOfMaterials::component));
     }
@@ -171,7 +171,7 @@ public final class BillOfMaterials {
 
   /// Two builds of one library differ in their hashes. A crate has only one content.
   private static String reference(SbomComponent component) {
-    return component.is("cargo")
+    return component.hasPurlType("cargo")
         ? SbomComponent.purl("cargo", component.name(), component.version())
         : (component.purl().isEmpty()
                 ? (component.name() + " " + component.version()).strip()
@@ -378,7 +378,7 @@ public final class BillOfMaterials {
         .map(file ->
             component
                 .withHash("SHA-512", FileHasher.hashFile(file, List.of("sha512")).getFirst().hex())
-                .withLicenses(licenses(WheelMetadataReader.of(file))))
+                .withLicenses(licenses(WheelMetadataReader.readHeaders(file))))
         .orElse(component);
   }
 

@@ -102,7 +102,7 @@ public record BuildTools(
       if (file.toString().endsWith(BuildRecord.SUFFIX)) {
         statement = Provenance.of(BuildRecord.read(file), Author.now(Optional.empty(), ""));
       } else if (file.toString().endsWith(InTotoStatement.SUFFIX)) {
-        statement = InTotoStatement.unverified(Files.readAllBytes(file));
+        statement = InTotoStatement.readUnverified(Files.readAllBytes(file));
       } else if (file.toString().endsWith(".whl")) {
         return Optional.of(
             unknown(
@@ -118,21 +118,21 @@ public record BuildTools(
           files
               .valueStream()
               .skip(1) // the source distribution
-              .map(tool -> InTotoStatement.text(tool, "/uri"))
+              .map(tool -> InTotoStatement.stringAt(tool, "/uri"))
               .filter(uri -> PURL.matcher(uri).matches())
               .toList();
       return Optional.of(
           published.isObject()
               ? new BuildTools(
-                  InTotoStatement.text(published, "/name"),
-                  InTotoStatement.text(published, "/digest/sha256"),
+                  InTotoStatement.stringAt(published, "/name"),
+                  InTotoStatement.stringAt(published, "/digest/sha256"),
                   true,
                   packages,
                   true,
                   List.of(),
                   List.of())
               : new BuildTools(
-                  statement.file(),
+                  statement.fileName(),
                   statement.sha256(),
                   false,
                   packages,
@@ -185,7 +185,7 @@ public record BuildTools(
     return components.stream()
         .filter(
             part -> hasName(part.purl(), part.name(), wanted) && isMeant(part.version(), wanted))
-        .map(part -> (part.is("cargo") ? "crate " : "") + part.name() + " " + part.version())
+        .map(part -> (part.hasPurlType("cargo") ? "crate " : "") + part.name() + " " + part.version())
         .toList();
   }
 
@@ -193,7 +193,7 @@ public record BuildTools(
   private static boolean hasName(String purl, String name, Requirement wanted) {
     return purl.matches("pkg:(pypi|cargo)/.*")
         ? ProjectName.normalize(name).equals(wanted.name().value())
-        : UpstreamProject.isMeant(wanted.name(), name);
+        : UpstreamProject.matchesPackage(wanted.name(), name);
   }
 
   /// A version that cannot be compared may be meant.

@@ -70,7 +70,7 @@ final class EmbeddedComponents {
         .forEach(components::add);
     Set<String> declared =
         components.stream()
-            .filter(component -> component.is("cargo"))
+            .filter(component -> component.hasPurlType("cargo"))
             .map(crate -> crate.name() + " " + crate.version())
             .collect(Collectors.toSet());
     wheel.crates().stream()
@@ -141,7 +141,7 @@ final class EmbeddedComponents {
   }
 
   private boolean isTheWheel(SbomComponent component) {
-    return (component.is("pypi") || component.purl().isEmpty())
+    return (component.hasPurlType("pypi") || component.purl().isEmpty())
         && ProjectName.normalize(component.name())
             .equals(ProjectName.normalize(wheel.wheel().name()));
   }
@@ -163,7 +163,7 @@ final class EmbeddedComponents {
 
   /// Adds the hash from the lock, and a library's upstream name and CPE.
   private SbomComponent complete(SbomComponent component) {
-    if (component.is("cargo")) {
+    if (component.hasPurlType("cargo")) {
       return wheel.crates().stream()
           .filter(crate ->
               crate.name().equals(component.name()) && crate.version().equals(component.version()))
@@ -174,7 +174,7 @@ final class EmbeddedComponents {
     SbomComponent pinned =
         wheel.toolchain().stream()
             .filter(pin ->
-                component.is("conda")
+                component.hasPurlType("conda")
                     && pin.name().equals(component.name())
                     && pin.version().equals(Optional.of(component.version())))
             // A cross-build may have the package for the builder too.
@@ -182,9 +182,9 @@ final class EmbeddedComponents {
             .map(pin -> component.withHash("SHA-256", pin.content().hash()))
             .orElse(component);
 
-    return UpstreamProject.named(component.name())
+    return UpstreamProject.findByName(component.name())
         .filter(_ -> component.lacksCpe())
-        .map(pinned::from)
+        .map(pinned::withUpstream)
         .orElse(pinned);
   }
 
@@ -202,7 +202,7 @@ final class EmbeddedComponents {
   /// that are linked into a module.
   private void searchFiles(Path file) {
     List<SbomComponent> declared =
-        components.stream().filter(component -> !component.is("cargo")).toList();
+        components.stream().filter(component -> !component.hasPurlType("cargo")).toList();
     try (ZipArchive archive = ZipArchive.open(file, ArchiveLimits.DEFAULT)) {
       for (ZipMember member : archive.members()) {
         Optional<BuildRecord.Graft> graft =
@@ -213,7 +213,7 @@ final class EmbeddedComponents {
         if (!member.isRegularFile()) {
           continue;
         }
-        if (graft.isPresent() || BundledLibrary.at(member.name()).isPresent()) {
+        if (graft.isPresent() || BundledLibrary.fromPath(member.name()).isPresent()) {
           hasMachineCode = true;
           addBundled(archive, member, graft, declared);
         } else if (isElf(archive, member)) {
@@ -243,7 +243,7 @@ final class EmbeddedComponents {
         ExceptionTranslator.tryParse(() -> ProjectName.of(file.library().name()))
             .flatMap(name ->
                 declared.stream()
-                    .filter(library -> UpstreamProject.isMeant(name, library.name()))
+                    .filter(library -> UpstreamProject.matchesPackage(name, library.name()))
                     .findFirst());
     if (known.isPresent()) {
       occurrences.add(new Occurrence(known.get(), file.path(), file.sha256()));
@@ -281,11 +281,11 @@ final class EmbeddedComponents {
     loaded.put(
         member.name(), MachineCode.neededBy(content).stream().map(BundledLibrary::stemOf).toList());
     // The SBOM of a hermetic build names all bundled libraries.
-    boolean mayBeNew = declared.stream().noneMatch(component -> component.is("conda"));
+    boolean mayBeNew = declared.stream().noneMatch(component -> component.hasPurlType("conda"));
     List<SbomComponent> strings = mayBeNew ? linkedInto(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
-        UpstreamProject.ofFile(stem).map(UpstreamProject::name).orElse(PrintableText.escape(stem));
+        UpstreamProject.findByLibrary(stem).map(UpstreamProject::name).orElse(PrintableText.escape(stem));
     SbomComponent library =
         graft
             .flatMap(BuildRecord.Graft::owner)
@@ -295,7 +295,7 @@ final class EmbeddedComponents {
             .or(() -> strings.stream().filter(found -> found.name().equals(name)).findFirst())
             .orElse(SbomComponent.of(name, "", ""));
     try (InputStream in = archive.read(member)) {
-      String sha256 = Digest.copy(in, OutputStream.nullOutputStream()).hash();
+      String sha256 = Digest.copyAndHash(in, OutputStream.nullOutputStream()).hash();
       add(
           new Occurrence(library.withHash("SHA-256", sha256), member.name(), Optional.of(sha256)),
           declared,

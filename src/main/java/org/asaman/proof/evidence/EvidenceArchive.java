@@ -108,7 +108,7 @@ public final class EvidenceArchive {
       StringBuilder sums = new StringBuilder();
       for (var member : members.entrySet()) {
         try (InputStream in = member.getValue().open()) {
-          String hash = Digest.copy(in, java.io.OutputStream.nullOutputStream()).hash();
+          String hash = Digest.copyAndHash(in, java.io.OutputStream.nullOutputStream()).hash();
           sums.append(hash + "  " + member.getKey() + "\n");
         }
       }

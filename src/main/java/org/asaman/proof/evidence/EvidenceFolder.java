@@ -122,7 +122,7 @@ public record EvidenceFolder(Path root, Author author) {
   private void index(WheelName wheel) {
     author
         .key()
-        .ifPresent(key -> write(KEYS + "/" + author.name() + ".pem", key.verifying().pem()));
+        .ifPresent(key -> write(KEYS + "/" + author.name() + ".pem", key.verifyingKey().toPem()));
     List<String> parts = List.of(folder(wheel).split("/"));
     for (int depth = 0; depth <= parts.size(); depth++) {
       String folder = String.join("/", parts.subList(0, depth));
@@ -131,7 +131,7 @@ public record EvidenceFolder(Path root, Author author) {
           new EvidencePage(
                   root.resolve(folder),
                   parts.subList(0, depth),
-                  author.key().map(SigningKey::verifying))
+                  author.key().map(SigningKey::verifyingKey))
               .of(list(folder)));
     }
   }

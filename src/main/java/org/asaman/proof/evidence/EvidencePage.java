@@ -61,10 +61,10 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
     }
     try {
       JsonNode predicate =
-          InTotoStatement.unverified(Files.readAllBytes(folder.resolve(name))).predicate();
-      String result = InTotoStatement.text(predicate, "/runDetails/byproducts/0/annotations/result");
+          InTotoStatement.readUnverified(Files.readAllBytes(folder.resolve(name))).predicate();
+      String result = InTotoStatement.stringAt(predicate, "/runDetails/byproducts/0/annotations/result");
       String repository =
-          InTotoStatement.text(predicate, "/runDetails/byproducts/0/annotations/repository/result");
+          InTotoStatement.stringAt(predicate, "/runDetails/byproducts/0/annotations/repository/result");
       return "<br>"
           + (name.startsWith(SUMMARY)
               ? "The published wheel matches its source distribution"
@@ -79,7 +79,7 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
   }
 
   private boolean isOwn(String name) {
-    return key.filter(own -> name.endsWith("-" + own.name() + InTotoStatement.SUFFIX)).isPresent();
+    return key.filter(own -> name.endsWith("-" + own.shortId() + InTotoStatement.SUFFIX)).isPresent();
   }
 
   private static String settings(VerifyingKey key) {

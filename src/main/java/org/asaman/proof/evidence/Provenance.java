@@ -1,7 +1,7 @@
 package org.asaman.proof.evidence;
 
-import static org.asaman.formats.evidence.StatementRejection.unless;
-import static org.asaman.formats.evidence.InTotoStatement.text;
+import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
+import static org.asaman.formats.evidence.InTotoStatement.stringAt;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -247,25 +247,25 @@ public record Provenance(
 
   /// Reads what a builder signed.
   static Provenance read(byte[] content, VerifyingKey key, Kind kind) throws RejectedStatementException {
-    InTotoStatement statement = InTotoStatement.read(content, key);
-    unless(statement.predicateType().equals(TYPE), StatementRejection.PREDICATE);
+    InTotoStatement statement = InTotoStatement.readVerified(content, key);
+    rejectUnless(statement.predicateType().equals(TYPE), StatementRejection.PREDICATE);
     JsonNode predicate = statement.predicate();
-    unless(text(predicate, "/buildDefinition/buildType").equals(kind.type()), StatementRejection.BUILD_TYPE);
-    unless(text(predicate, "/runDetails/builder/id").equals(Author.id(key)), StatementRejection.BUILDER);
-    unless(
+    rejectUnless(stringAt(predicate, "/buildDefinition/buildType").equals(kind.type()), StatementRejection.BUILD_TYPE);
+    rejectUnless(stringAt(predicate, "/runDetails/builder/id").equals(Author.id(key)), StatementRejection.BUILDER);
+    rejectUnless(
         predicate
             .at("/buildDefinition/resolvedDependencies")
             .valueStream()
-            .filter(file -> text(file, "/name").equals(ACTION))
-            .anyMatch(file -> isSha256(text(file, "/digest/sha256"))),
+            .filter(file -> stringAt(file, "/name").equals(ACTION))
+            .anyMatch(file -> isSha256(stringAt(file, "/digest/sha256"))),
         StatementRejection.ACTION);
-    String source = text(predicate, "/buildDefinition/externalParameters/source/digest/sha256");
-    unless(isSha256(source), StatementRejection.SOURCE);
+    String source = stringAt(predicate, "/buildDefinition/externalParameters/source/digest/sha256");
+    rejectUnless(isSha256(source), StatementRejection.SOURCE);
     return new Provenance(
-        statement.file(),
+        statement.fileName(),
         statement.sha256(),
         Optional.of(source),
-        time(text(predicate, "/runDetails/metadata/finishedOn")),
+        time(stringAt(predicate, "/runDetails/metadata/finishedOn")),
         predicate.at("/buildDefinition/internalParameters"),
         predicate.at("/runDetails/builder/version/rules").asInt(0),
         kind == Kind.BUILD
@@ -275,17 +275,17 @@ public record Provenance(
 
   /// Reads what OSS Rebuild signed.
   static Provenance ofOssRebuild(byte[] content, VerifyingKey key) throws RejectedStatementException {
-    OssRebuildAttestation said = OssRebuildAttestation.read(content, key);
+    OssRebuildAttestation said = OssRebuildAttestation.readVerified(content, key);
     return new Provenance(
-        said.file(),
+        said.fileName(),
         said.sha256(),
         Optional.empty(),
-        time(said.time()),
+        time(said.finishTime()),
         MissingNode.getInstance(),
         0,
         Optional.of(
             new Published(
-                said.file(),
+                said.fileName(),
                 said.sha256(),
                 said.identical() ? Result.MATCH : Result.REPACKED,
                 "equivalent to a build from the repository",
@@ -309,16 +309,16 @@ public record Provenance(
   }
 
   private static Published published(JsonNode byproducts) throws RejectedStatementException {
-    unless(byproducts.isArray() && byproducts.size() == 1, StatementRejection.RESULT);
+    rejectUnless(byproducts.isArray() && byproducts.size() == 1, StatementRejection.RESULT);
     JsonNode file = byproducts.path(0);
-    Optional<Result> result = result(text(file, "/annotations/result"));
-    String sha256 = text(file, "/digest/sha256");
-    unless(result.isPresent() && isSha256(sha256), StatementRejection.RESULT);
+    Optional<Result> result = result(stringAt(file, "/annotations/result"));
+    String sha256 = stringAt(file, "/digest/sha256");
+    rejectUnless(result.isPresent() && isSha256(sha256), StatementRejection.RESULT);
     return new Published(
-        text(file, "/name"),
+        stringAt(file, "/name"),
         sha256,
         result.orElseThrow(),
-        text(file, "/annotations/what"),
+        stringAt(file, "/annotations/what"),
         result(file.at("/annotations/" + LENIENT).asString("")),
         List.of(),
         file.at("/annotations/" + Cause.OTHER_INSTRUCTIONS).asBoolean(false),

@@ -1,6 +1,6 @@
 package org.asaman.proof.evidence;
 
-import static org.asaman.formats.evidence.StatementRejection.unless;
+import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -150,12 +150,12 @@ public record Witnesses(
       }
       String path =
           builder.ossRebuild()
-              ? EvidenceFolder.folder(question.wheel()) + "/" + OssRebuildAttestation.FILE
+              ? EvidenceFolder.folder(question.wheel()) + "/" + OssRebuildAttestation.FILE_NAME
               : EvidenceFolder.path(
-                  question.wheel(), question.kind().word, key.name(), InTotoStatement.SUFFIX);
+                  question.wheel(), question.kind().word, key.shortId(), InTotoStatement.SUFFIX);
       try {
         Optional<byte[]> content =
-            index.fetchBytes(IndexOptions.resolveUrl(builder.evidenceLocation(), path), InTotoStatement.LIMIT);
+            index.fetchBytes(IndexOptions.resolveUrl(builder.evidenceLocation(), path), InTotoStatement.MAX_FILE_BYTES);
         if (content.isPresent()) {
           useful.add(name);
           Votes.File statement = new Votes.File(path, Digest.of(content.get()).hash());
@@ -182,7 +182,7 @@ public record Witnesses(
         new Vote(
             name,
             Optional.empty(),
-            refusal.map(e -> "its evidence " + e.getMessage() + " (" + e.why() + ")").orElse(""),
+            refusal.map(e -> "its evidence " + e.getMessage() + " (" + e.reason() + ")").orElse(""),
             Optional.empty(),
             Optional.empty(),
             List.of(),
@@ -220,10 +220,10 @@ public record Witnesses(
   private Vote judged(
       TrustConfig.TrustedBuilder builder, Provenance said, Question asked, Votes.File statement)
       throws RejectedStatementException {
-    unless(builder.isTrustedAt(said.time()), StatementRejection.NOT_VALID_THEN);
-    unless(said.source().orElse(asked.source()).equals(asked.source()), StatementRejection.SOURCE);
+    rejectUnless(builder.isTrustedAt(said.time()), StatementRejection.NOT_VALID_THEN);
+    rejectUnless(said.source().orElse(asked.source()).equals(asked.source()), StatementRejection.SOURCE);
     String file = said.published().map(Provenance.Published::file).orElse(said.file());
-    unless(file.equals(asked.wheel().fileName()), StatementRejection.OTHER_FILE);
+    rejectUnless(file.equals(asked.wheel().fileName()), StatementRejection.OTHER_FILE);
     Result result = Result.MATCH;
     String what = "";
     boolean noted = false;
@@ -231,7 +231,7 @@ public record Witnesses(
     Optional<Votes.File> other = Optional.empty();
     if (said.published().isPresent()) {
       Provenance.Published published = said.published().get();
-      unless(published.sha256().equals(asked.sha256()), StatementRejection.OTHER_CONTENT);
+      rejectUnless(published.sha256().equals(asked.sha256()), StatementRejection.OTHER_CONTENT);
       Result signed =
           strictness.result(
               published.lenient().orElse(published.result()), published.lenient().isPresent());
@@ -240,7 +240,7 @@ public record Witnesses(
           signed.isAsGoodAs(Result.COMPILED)
               && (signed != Result.MATCH
                   || (strictness == Strictness.STRICT && !said.isPlainRebuild()));
-      unless(!byRules || strictness.trusts(published.rules()), StatementRejection.OLD_RULES);
+      rejectUnless(!byRules || strictness.trusts(published.rules()), StatementRejection.OLD_RULES);
       noted =
           signed != published.result()
               || (byRules && !Strictness.NOTES_FAIL.trusts(published.rules()));
@@ -260,14 +260,14 @@ public record Witnesses(
       other = Optional.of(new Votes.File(path, said.sha256()));
     } else if (asked.expected().isPresent()) {
       ExpectedBuildInputs expected = asked.expected().get();
-      unless(
-          BuildRecord.inputsOf(said.parameters())
+      rejectUnless(
+          BuildRecord.parseInputs(said.parameters())
               .filter(inputs ->
                   expected.findMismatches(inputs).isEmpty()
                       && expected.findOverriddenSettings(inputs).isEmpty())
               .isPresent(),
           StatementRejection.SETTINGS);
-      unless(said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(), StatementRejection.RECORD_ALONE);
+      rejectUnless(said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(), StatementRejection.RECORD_ALONE);
     }
     // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(

@@ -96,7 +96,7 @@ public record UnlistedDependencies(
     }
     Digest content =
         hosted.fetch(new Original.Published(wheel.filename(), wheel.sha256(), Optional.empty()));
-    return remember(store, wheel.sha256(), WheelMetadataReader.of(store.verifiedPath(content)));
+    return remember(store, wheel.sha256(), WheelMetadataReader.readHeaders(store.verifiedPath(content)));
   }
 
   private static Digest key(String sha256) {

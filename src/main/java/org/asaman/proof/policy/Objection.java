@@ -132,7 +132,7 @@ public record Objection(
   /// could replace that of another package.
   private static AcceptedFinding.Subject subject(Rule rule, Identity file, String wheel) {
     String project = ProjectName.normalize(wheel.replaceFirst("-.*", ""));
-    return BundledLibrary.at(file.path())
+    return BundledLibrary.fromPath(file.path())
         .filter(library ->
             rule == Rule.BUNDLED_LIBRARY
                 && ProjectName.normalize(library.project()).equals(project))

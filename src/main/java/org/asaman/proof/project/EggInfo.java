@@ -36,7 +36,7 @@ public record EggInfo(
         listed.isEmpty()
             ? Requires.ofEgg(folder.map(path -> files.text(path + "requires.txt")).orElse(""))
             : listed,
-        EntryPoints.lines(folder.map(path -> files.text(path + "entry_points.txt")).orElse(""))
+        EntryPoints.parseLeniently(folder.map(path -> files.text(path + "entry_points.txt")).orElse(""))
             .toList());
   }
 

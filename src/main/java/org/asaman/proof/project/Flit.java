@@ -52,9 +52,9 @@ final class Flit implements Backend {
                     .toList()),
             Declared.of(
                 Stream.of(
-                        EntryPoints.lines("console_scripts", flit.tableAt("scripts").toStringMap()),
-                        EntryPoints.lines(flit.tableAt("entrypoints")),
-                        EntryPoints.lines(
+                        EntryPoints.toLines("console_scripts", flit.tableAt("scripts").toStringMap()),
+                        EntryPoints.toLines(flit.tableAt("entrypoints")),
+                        EntryPoints.parseLeniently(
                             folder.text(
                                 old.optionalString("entry-points-file").orElse("entry_points.txt"))))
                     .flatMap(Function.identity())

@@ -54,9 +54,9 @@ public record Metadata(
     Declared<String> entryPoints =
         Declared.of(
             Stream.of(
-                    EntryPoints.lines("console_scripts", project.tableAt("scripts").toStringMap()),
-                    EntryPoints.lines("gui_scripts", project.tableAt("gui-scripts").toStringMap()),
-                    EntryPoints.lines(project.tableAt("entry-points")))
+                    EntryPoints.toLines("console_scripts", project.tableAt("scripts").toStringMap()),
+                    EntryPoints.toLines("gui_scripts", project.tableAt("gui-scripts").toStringMap()),
+                    EntryPoints.toLines(project.tableAt("entry-points")))
                 .flatMap(Function.identity())
                 .toList());
     boolean always = open.contains("dependencies");

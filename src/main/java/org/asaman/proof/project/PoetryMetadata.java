@@ -48,7 +48,7 @@ final class PoetryMetadata {
     TomlTableReader scripts = poetry.tableAt("scripts");
     Declared<String> points =
         Declared.all(scripts.keys().stream().map(name -> script(scripts, name)))
-            .plus(Declared.of(EntryPoints.lines(poetry.tableAt("plugins")).toList()));
+            .plus(Declared.of(EntryPoints.toLines(poetry.tableAt("plugins")).toList()));
     Metadata old =
         new Metadata(
             poetry.optionalString("name"),
@@ -83,7 +83,7 @@ final class PoetryMetadata {
         scripts.isString(name)
             ? Declared.of(List.of(scripts.string(name)))
             : targets(scripts.table(name));
-    return targets.flatMap(target -> EntryPoints.lines("console_scripts", Map.of(name, target)));
+    return targets.flatMap(target -> EntryPoints.toLines("console_scripts", Map.of(name, target)));
   }
 
   /// Only some versions write a script's `extras`, and version 2 ignores a `callable`.

@@ -136,21 +136,21 @@ final class Setuptools implements Backend {
             options.get("entry_points").options().stream()
                 .map(value ->
                     value instanceof Value.Text(String text)
-                        ? Declared.of(EntryPoints.lines(text).toList())
+                        ? Declared.of(EntryPoints.parseLeniently(text).toList())
                         : values.entries(
                             value,
                             (group, lines) ->
                                 values
                                     .strings(lines)
                                     .flatMap(
-                                        text -> EntryPoints.lines("[" + group + "]\n" + text))))
+                                        text -> EntryPoints.parseLeniently("[" + group + "]\n" + text))))
                 .toList(),
             String::equals);
     // pbr reads a section of its own.
     List<String> ofPlugIn =
         options.config.section("entry_points").entrySet().stream()
             .filter(_ -> options.isOpen())
-            .flatMap(group -> EntryPoints.lines("[" + group.getKey() + "]\n" + group.getValue()))
+            .flatMap(group -> EntryPoints.parseLeniently("[" + group.getKey() + "]\n" + group.getValue()))
             .toList();
     boolean tagged =
         options.names("use_scm_version")

@@ -56,7 +56,7 @@ public record Recipe(
   private static final String SCHEMA = "asaman/recipe/1";
   private static final long LIMIT = 16L << 20;
   private static final JsonMapper JSON =
-      BuildRecord.json().disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY).build();
+      BuildRecord.newMapperBuilder().disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY).build();
 
   public Recipe {
     ProjectName _ = ProjectName.of(name);

@@ -57,7 +57,7 @@ final class DeclaredMetadata {
                 : requirements(sides, path)
                     .filter(_ ->
                         path.endsWith("/requires.txt")
-                            || CoreMetadata.parse(bytes).readings().size() == 1))
+                            || CoreMetadata.parse(bytes).interpretations().size() == 1))
         .filter(mismatch -> !mismatch.isEmpty())
         .map(mismatch ->
             Digest.ofUtf8(
@@ -92,7 +92,7 @@ final class DeclaredMetadata {
                     declared(sides).requirements()));
           }
           CoreMetadata found = CoreMetadata.parse(content);
-          if (!found.readings().stream()
+          if (!found.interpretations().stream()
                   .allMatch(
                       reading -> reading.names().equals(Set.of(sides.release().name().value())))
               || !MetadataHeaders.parse(content).values("Version").stream()
@@ -102,7 +102,7 @@ final class DeclaredMetadata {
             return Optional.empty();
           }
           List<Mismatch> all =
-              found.readings().stream()
+              found.interpretations().stream()
                   .map(reading ->
                       sides.link == Link.REBUILD
                           ? withRebuild(sides, path, found, reading)
@@ -116,20 +116,20 @@ final class DeclaredMetadata {
   }
 
   private static Mismatch withRebuild(
-      Sides sides, String path, CoreMetadata found, CoreMetadata.Reading reading) {
+      Sides sides, String path, CoreMetadata found, CoreMetadata.Interpretation reading) {
     CoreMetadata rebuilt = CoreMetadata.parse(sides.expected.metadata(path).orElse(new byte[0]));
     if (rebuilt.equals(found)) {
       return new Mismatch(List.of(), List.of(), false);
     }
-    CoreMetadata.Reading expected = rebuilt.readings().getFirst();
+    CoreMetadata.Interpretation expected = rebuilt.interpretations().getFirst();
     Mismatch lines = compare(sides, parsed(reading), Declared.of(parsed(expected)));
     return with(
         lines,
-        pythons(reading, Requires.specifiers(String.join(",", expected.pythons()))),
+        pythons(reading, Requires.specifiers(String.join(",", expected.requiresPython()))),
         expected.extras().equals(reading.extras()) ? Stream.empty() : Stream.of("Provides-Extra"));
   }
 
-  private static Mismatch withSettings(Sides sides, CoreMetadata.Reading reading) {
+  private static Mismatch withSettings(Sides sides, CoreMetadata.Interpretation reading) {
     Metadata declared = declared(sides);
     Mismatch lines = compare(sides, parsed(reading), declared.requirements());
     if (sides.link == Link.SOURCE) {
@@ -159,8 +159,8 @@ final class DeclaredMetadata {
   }
 
   private static Stream<String> pythons(
-      CoreMetadata.Reading reading, Optional<SpecifierSet> expected) {
-    String text = String.join(",", reading.pythons());
+      CoreMetadata.Interpretation reading, Optional<SpecifierSet> expected) {
+    String text = String.join(",", reading.requiresPython());
     return expected.stream()
         .filter(set ->
             Requires.specifiers(text)
@@ -176,7 +176,7 @@ final class DeclaredMetadata {
         lines.computed());
   }
 
-  private static List<Requires> parsed(CoreMetadata.Reading reading) {
+  private static List<Requires> parsed(CoreMetadata.Interpretation reading) {
     return reading.requirements().stream().map(Requires::parse).toList();
   }
 
@@ -220,21 +220,21 @@ final class DeclaredMetadata {
             ? Declared.of(read.apply(sides.expected).orElse(List.of("?")))
             : declared(sides).entryPoints();
     Set<String> possible =
-        declared.possible().stream().map(EntryPoints::forAnyPython).collect(Collectors.toSet());
+        declared.possible().stream().map(EntryPoints::maskPythonMinorVersion).collect(Collectors.toSet());
     // A target with declared extras also stands for the one without.
     Set<String> present =
         found.get().stream()
-            .map(EntryPoints::forAnyPython)
+            .map(EntryPoints::maskPythonMinorVersion)
             .filter(possible::contains)
             .flatMap(line -> Stream.of(line, line.replaceFirst("\\[[^\\[]*]$", "")))
             .collect(Collectors.toSet());
     return Optional.of(
         new Mismatch(
             found.get().stream()
-                .filter(line -> !possible.contains(EntryPoints.forAnyPython(line)))
+                .filter(line -> !possible.contains(EntryPoints.maskPythonMinorVersion(line)))
                 .toList(),
             declared.certain().stream()
-                .filter(line -> !present.contains(EntryPoints.forAnyPython(line)))
+                .filter(line -> !present.contains(EntryPoints.maskPythonMinorVersion(line)))
                 .distinct()
                 .toList(),
             declared.open() && sides.project().files() instanceof CommitFiles));

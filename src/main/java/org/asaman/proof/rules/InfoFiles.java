@@ -46,7 +46,7 @@ final class InfoFiles {
         && sides
             .found
             .content(path, FileTree.MOST_METADATA)
-            .flatMap(WheelMetadataReader::recordedPaths)
+            .flatMap(WheelMetadataReader::parseRecordPaths)
             .filter(rows -> rows.stream().allMatch(row -> isOwn(wheel, row.replace('\\', '/'))))
             .isPresent();
   }

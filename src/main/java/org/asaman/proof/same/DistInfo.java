@@ -79,7 +79,7 @@ record DistInfo(String folder, WheelTree published, WheelTree built) {
   /// What RECORD lists and the wheel lacks, and the reverse. Uninstalling deletes what it lists.
   private static Optional<Set<String>> wrongRows(WheelTree wheel, byte[] content) {
 
-    return WheelMetadataReader.recordedPaths(content)
+    return WheelMetadataReader.parseRecordPaths(content)
         .map(rows -> {
           Set<String> wrong = new HashSet<>(wheel.paths());
           rows.forEach(wrong::remove);

@@ -37,7 +37,7 @@ public record Fingerprint(String sha256, String lines, long size, boolean text) 
     private static final long ONES = 0x0101010101010101L;
     private static final long RETURNS = '\r' * ONES;
 
-    private final MessageDigest exact = Digest.sha256();
+    private final MessageDigest exact = Digest.newSha256();
     private final byte[] buffer = new byte[32 << 10];
     private final long[] words = new long[buffer.length / Long.BYTES];
 

@@ -177,8 +177,8 @@ record InstalledCheck(
             one.rule() == Rule.INSTALLED_REMOVED
                 || (installed.get().contains(one.member())
                     && (Finding.isInfo(one.member())
-                        || WheelContents.isExtension(one.member())
-                        || BundledLibrary.at(one.member()).isPresent()));
+                        || WheelContents.isExtensionModule(one.member())
+                        || BundledLibrary.fromPath(one.member()).isPresent()));
     if (changes.stream().noneMatch(ofBuild)) {
       return changed(wheel, changes);
     }

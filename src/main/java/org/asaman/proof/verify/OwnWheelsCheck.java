@@ -214,7 +214,7 @@ final class OwnWheelsCheck {
             environment.asInstalled(release).orElse(Set.of()).stream()
                 .filter(path -> !path.startsWith("../"))
                 .toList());
-    return !WheelContents.of(ZipArchive.listFileNames(wheel).orElse(List.of())).lacks(installed).isEmpty();
+    return !WheelContents.of(ZipArchive.listFileNames(wheel).orElse(List.of())).findMissingPaths(installed).isEmpty();
   }
 
   private VerificationResult equal(WheelFolder.CheckedWheel wheel) {

@@ -79,7 +79,7 @@ public final class WheelReuseCheck {
     WheelName name = wheel.name();
     if (autoBuildTag && !name.hasAutoBuildTag()) {
       // A sync adds the missing tag to the existing wheel, which needs no build.
-      name = name.with(BuildTag.automatic(name, wheel.digest()));
+      name = name.withBuildTag(BuildTag.automatic(name, wheel.digest()));
     }
     if (name.hasAutoBuildTag() != autoBuildTag) {
       return Optional.empty();

@@ -53,7 +53,7 @@ public record WheelFile(
   }
 
   public WheelFile(Path file, Digest digest, Optional<BuildRecord> record, Origin origin) {
-    this(file, digest, record, record.map(build -> build.inputs().lockedDigest()), origin, false);
+    this(file, digest, record, record.map(build -> build.inputs().lockedInputsDigest()), origin, false);
   }
 
   /// Refers to a downloaded wheel in the cache.
@@ -80,7 +80,7 @@ public record WheelFile(
         file,
         recorded.map(WheelWithBuildRecord::digest).orElseGet(() -> WheelWithBuildRecord.hashWheel(file)),
         recorded.map(WheelWithBuildRecord::record),
-        recorded.map(wheel -> wheel.record().inputs().lockedDigest()),
+        recorded.map(wheel -> wheel.record().inputs().lockedInputsDigest()),
         Origin.KEPT,
         WheelFolder.hasRecord(file));
   }
@@ -127,7 +127,7 @@ public record WheelFile(
   /// for a Python that it was not built for.
   public boolean hasOriginalTags() {
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
-      return Set.copyOf(MetadataHeaders.parse(wheel.info("WHEEL")).values("Tag"))
+      return Set.copyOf(MetadataHeaders.parse(wheel.readDistInfoFile("WHEEL")).values("Tag"))
           .equals(name().tags().stream().map(Object::toString).collect(Collectors.toSet()));
     } catch (AsamanException _) {
       return false;

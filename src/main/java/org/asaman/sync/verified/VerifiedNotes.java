@@ -77,7 +77,7 @@ public final class VerifiedNotes {
                 lookup
                     .apply(wheel)
                     .map(WheelNote::inputs)
-                    .or(() -> wheel.buildRecord().map(record -> record.inputs().lockedDigest()))
+                    .or(() -> wheel.buildRecord().map(record -> record.inputs().lockedInputsDigest()))
                     .orElse(PUBLISHED))
             .sorted()
             .collect(Collectors.joining(" ", " ", "\n"))

@@ -207,7 +207,7 @@ record WheelFolderUpdate(
       // A killed sync may have written the tagged wheel's record, and deleted the untagged one's.
       return old.filter(record ->
               record.wheel().sha256().equals(wheel.digest().hash())
-                  && wheel.inputs().equals(Optional.of(record.inputs().lockedDigest())))
+                  && wheel.inputs().equals(Optional.of(record.inputs().lockedInputsDigest())))
           .isPresent();
     }
     return old.isPresent()

@@ -185,7 +185,7 @@ final class HostedWorld implements AutoCloseable {
   }
 
   private static void forgeRecord(Map<String, byte[]> files) {
-    MessageDigest sha256 = Digest.sha256();
+    MessageDigest sha256 = Digest.newSha256();
     StringBuilder record = new StringBuilder();
     files.remove(INFO + "RECORD");
     files.forEach((path, content) -> {

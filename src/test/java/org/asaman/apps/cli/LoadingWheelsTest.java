@@ -110,7 +110,7 @@ final class LoadingWheelsTest {
       assertThat(world.build().err()).contains("nobody here compiled it: libcore.so");
       try (ValidatedWheel wheel =
           ValidatedWheel.open(folder.resolve("wheels/demo-1.0-2_ssl-py3-none-any.whl"), ArchiveLimits.DEFAULT)) {
-        assertThat(wheel.info("WHEEL")).asString(UTF_8).endsWith("any\nBuild: 2_ssl\n");
+        assertThat(wheel.readDistInfoFile("WHEEL")).asString(UTF_8).endsWith("any\nBuild: 2_ssl\n");
       }
     }
   }

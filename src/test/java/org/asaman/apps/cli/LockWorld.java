@@ -97,7 +97,7 @@ final class LockWorld implements AutoCloseable {
   }
 
   static String sha512(Path file) {
-    return HexFormat.of().formatHex(Digest.by("sha512").digest(bytes(file)));
+    return HexFormat.of().formatHex(Digest.newMessageDigest("sha512").digest(bytes(file)));
   }
 
   private void offer(String name, Path file) {

@@ -184,7 +184,7 @@ final class QuickVerifyTest {
     world.publish(files);
     SigningKey key = SigningKey.generate();
     Path secret =
-        Files.writeString(Files.createTempFile(folder, "key", ".pem"), key.pem(new char[0]));
+        Files.writeString(Files.createTempFile(folder, "key", ".pem"), key.toPem(new char[0]));
     Path evidence = folder.resolve("lab");
     verify(
         answer == 42 ? 0 : 1,
@@ -199,7 +199,7 @@ final class QuickVerifyTest {
       Files.writeString(
           file.resolveSibling("pyproject.toml"),
           "[tool.asaman.trust]\nquorum = %d\nbuilder = [{ name = 'lab', key = '%s', evidence = '%s' }]\n"
-              .formatted(quorum, key.verifying(), evidence));
+              .formatted(quorum, key.verifyingKey(), evidence));
       Commands.Result run = other.verify(file, "--quick");
       assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
       assertThat(other.results().getFirst().at("/contents/result").asString())

@@ -128,7 +128,7 @@ final class VerifyCommandTest {
         key = "%s"
         evidence = "lab"
         """
-            .formatted(SigningKey.generate().verifying()));
+            .formatted(SigningKey.generate().verifyingKey()));
     Path file = folder.resolve("requirements.txt");
     Files.writeString(file, "tool==1.0 --hash=sha512:" + "0".repeat(128) + "\n");
     Result result = world.verify(file.toString(), "--no-rebuild");

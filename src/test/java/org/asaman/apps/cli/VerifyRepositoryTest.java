@@ -144,7 +144,7 @@ final class VerifyRepositoryTest {
     world.publish(honest ? release : release.backend("print('more')"));
     SigningKey key = SigningKey.generate();
     Path secret =
-        Files.writeString(Files.createTempFile(folder, "key", ".pem"), key.pem(new char[0]));
+        Files.writeString(Files.createTempFile(folder, "key", ".pem"), key.toPem(new char[0]));
     Path archive = folder.resolve("evidence.zip");
     Commands.Result run =
         world.releases.commands.run(
@@ -167,10 +167,10 @@ final class VerifyRepositoryTest {
       assertThat(component.path("properties").toString()).contains(word, commit);
       assertThat(component.has("pedigree")).isEqualTo(honest);
       Path statements = zip.getPath("evidence/tool/1.0/tool-1.0-py3-none-any.whl");
-      String end = key.verifying().name() + InTotoStatement.SUFFIX;
+      String end = key.verifyingKey().shortId() + InTotoStatement.SUFFIX;
       assertThat(
-              InTotoStatement.read(
-                      Files.readAllBytes(statements.resolve("rebuild-" + end)), key.verifying())
+              InTotoStatement.readVerified(
+                      Files.readAllBytes(statements.resolve("rebuild-" + end)), key.verifyingKey())
                   .predicate()
                   .at("/runDetails/byproducts/0/annotations/repository")
                   .toString())

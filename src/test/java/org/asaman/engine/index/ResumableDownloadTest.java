@@ -87,7 +87,7 @@ class ResumableDownloadTest {
   @ParameterizedTest
   @ValueSource(strings = {"sha256", "sha384", "sha512"})
   void verifiesEachSupportedHashAlgorithm(String algorithm) {
-    String correctHex = HexFormat.of().formatHex(Digest.by(algorithm).digest(CONTENT));
+    String correctHex = HexFormat.of().formatHex(Digest.newMessageDigest(algorithm).digest(CONTENT));
 
     download(Map.of(), WRONG_HASH, new Hash(algorithm, correctHex));
 

@@ -18,27 +18,27 @@ class BuildRecordTest {
   @TempDir Path folder;
 
   @Test
-  void readsWhatItWrites() throws IOException {
+  void roundTripsThroughJson() throws IOException {
     Path file = Files.write(folder.resolve("a.build.json"), RECORD.toBytes());
     assertThat(BuildRecord.read(file)).isEqualTo(RECORD);
     assertThat(BuildRecord.read(file).toBytes()).isEqualTo(RECORD.toBytes());
   }
 
   @Test
-  void refusesWhatIsNoRecordInOneLine() throws IOException {
-    String text = new String(RECORD.toBytes(), UTF_8);
-    for (String wrong :
+  void rejectsInvalidRecordWithOneLineError() throws IOException {
+    String validJson = new String(RECORD.toBytes(), UTF_8);
+    for (String invalidJson :
         new String[] {
           "",
           "[]",
           "{",
           "{\"schema\": 1}",
-          text.replace("build-record/2", "build-record/1"),
-          text.replace("\"name\" : \"demo\",", ""),
-          text.replace("\"toolchain\" : [", "\"toolchain\" : 1, \"other\" : ["),
-          text.replace("\"size\" : 5", "\"size\" : \"x\"")
+          validJson.replace("build-record/2", "build-record/1"),
+          validJson.replace("\"name\" : \"demo\",", ""),
+          validJson.replace("\"toolchain\" : [", "\"toolchain\" : 1, \"other\" : ["),
+          validJson.replace("\"size\" : 5", "\"size\" : \"x\"")
         }) {
-      Path file = Files.writeString(folder.resolve("a.build.json"), wrong);
+      Path file = Files.writeString(folder.resolve("a.build.json"), invalidJson);
       assertThatThrownBy(() -> BuildRecord.read(file))
           .isInstanceOf(AsamanException.class)
           .hasMessageStartingWith(file + ": is not a build record")

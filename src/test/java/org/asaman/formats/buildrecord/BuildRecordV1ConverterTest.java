@@ -9,21 +9,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BuildRecordV1ConverterTest {
-  private static Path sample(String release) {
+  private static Path sampleRecordFile(String release) {
     return Path.of("src/test/released", release, "wheels/tiny-1.0-py3-none-any.whl.build.json");
   }
 
   @Test
-  void bothFormatsGiveTheSameInputsForOneBuild() {
-    BuildRecord first = BuildRecord.read(sample("91e5e65"));
-    BuildRecord second = BuildRecord.read(sample("221d1b6"));
-    assertThat(first.inputs()).isEqualTo(second.inputs());
-    assertThat(first.wheel()).isEqualTo(second.wheel());
+  void readsSameInputsFromV1AndV2Records() {
+    BuildRecord v1Record = BuildRecord.read(sampleRecordFile("91e5e65"));
+    BuildRecord v2Record = BuildRecord.read(sampleRecordFile("221d1b6"));
+    assertThat(v1Record.inputs()).isEqualTo(v2Record.inputs());
+    assertThat(v1Record.wheel()).isEqualTo(v2Record.wheel());
   }
 
   @Test
-  void keepsWhatOnlyNativeWheelsHave(@TempDir Path folder) throws IOException {
-    String more =
+  void convertsNativeBuildFields(@TempDir Path folder) throws IOException {
+    String nativeFields =
         """
         {"network": true, "toolchain": ["packages: gcc 12", "packages: gcc-doc "],
          "root": {"digest": "ab/1", "packages": ["gcc 12"]},
@@ -33,7 +33,7 @@ class BuildRecordV1ConverterTest {
           "grafted": [{"file": "c.so", "sonames": [], "path": "/c.so", "sha256": "ab", "package":
            {"type": "deb", "distribution": "debian", "name": "libffi8", "version": "3"}}]},
         """;
-    String text = more + Files.readString(sample("91e5e65")).substring(1);
+    String text = nativeFields + Files.readString(sampleRecordFile("91e5e65")).substring(1);
     BuildRecord record = BuildRecord.read(Files.writeString(folder.resolve("record"), text));
 
     BuildRecord.Inputs inputs = record.inputs();

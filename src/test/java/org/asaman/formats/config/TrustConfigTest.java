@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the parsing of `[tool.asaman.trust]`, in which every invalid entry must be a fatal error.
 final class TrustConfigTest {
-  private static final VerifyingKey FIRST_KEY = SigningKey.generate().verifying();
-  private static final VerifyingKey SECOND_KEY = SigningKey.generate().verifying();
+  private static final VerifyingKey FIRST_KEY = SigningKey.generate().verifyingKey();
+  private static final VerifyingKey SECOND_KEY = SigningKey.generate().verifyingKey();
 
   @TempDir Path folder;
 
@@ -46,7 +46,7 @@ final class TrustConfigTest {
                 + builderTable("name = 'lab'; key = ['ONE', 'TWO']; evidence = 'https://lab.example/e'")
                 + builderTable(
                     "name = 'gone'; revoked = true; key = '"
-                        + SigningKey.generate().verifying()
+                        + SigningKey.generate().verifyingKey()
                         + "'"));
     assertThat(trust.builders()).hasSize(1);
     TrustConfig.TrustedBuilder builder = trust.builders().getFirst();

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Statements in the form that OSS Rebuild documents, signed by a key of this test.
+/// Tests statements in the format that OSS Rebuild documents, signed with a test key.
 final class OssRebuildAttestationTest {
   private static final SigningKey KEY = SigningKey.generate();
-  private static final String PUBLISHED = "1".repeat(64);
-  private static final String REBUILT = "2".repeat(64);
+  private static final String PUBLISHED_SHA256 = "1".repeat(64);
+  private static final String REBUILT_SHA256 = "2".repeat(64);
 
-  private static final String EQUIVALENCE =
+  private static final String EQUIVALENCE_TEMPLATE =
       """
       {"_type": "https://in-toto.io/Statement/v1", "predicateType": "https://slsa.dev/provenance/v1",
        "subject": [{"name": "tool-1.0-py3-none-any.whl", "digest": {"sha256": "PUBLISHED"}}],
@@ -33,7 +33,7 @@ final class OssRebuildAttestationTest {
          "metadata": {"invocationId": "one"}}}}
       """;
 
-  private static final String BUILD =
+  private static final String BUILD_TEMPLATE =
       """
       {"_type": "https://in-toto.io/Statement/v1", "predicateType": "https://slsa.dev/provenance/v1",
        "subject": [{"name": "rebuild/tool-1.0-py3-none-any.whl", "digest": {"sha256": "REBUILT"}}],
@@ -53,47 +53,47 @@ final class OssRebuildAttestationTest {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  private static String text(String statement, String rebuilt, String fix) {
-    return statement
-        .replace("PUBLISHED", PUBLISHED)
-        .replace("REBUILT", rebuilt)
-        .replace("FIX", base64(fix.getBytes(StandardCharsets.UTF_8)));
+  private static String render(String template, String rebuiltSha256, String buildFixJson) {
+    return template
+        .replace("PUBLISHED", PUBLISHED_SHA256)
+        .replace("REBUILT", rebuiltSha256)
+        .replace("FIX", base64(buildFixJson.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private static String envelope(String statement) {
-    return envelope(statement, "application/vnd.in-toto+json");
+  private static String signEnvelope(String statement) {
+    return signEnvelope(statement, "application/vnd.in-toto+json");
   }
 
-  private static String envelope(String statement, String type) {
+  private static String signEnvelope(String statement, String payloadType) {
     byte[] payload = statement.getBytes(StandardCharsets.UTF_8);
 
-    String signed = "DSSEv1 " + type.length() + " " + type + " " + payload.length + " " + statement;
+    String preAuthEncoding = "DSSEv1 " + payloadType.length() + " " + payloadType + " " + payload.length + " " + statement;
     return "{\"payloadType\":\"%s\",\"payload\":\"%s\",\"signatures\":[{\"keyid\":\"k\",\"sig\":\"%s\"}]}\n"
         .formatted(
-            type, base64(payload), base64(KEY.sign(signed.getBytes(StandardCharsets.UTF_8))));
+            payloadType, base64(payload), base64(KEY.sign(preAuthEncoding.getBytes(StandardCharsets.UTF_8))));
   }
 
-  private static OssRebuildAttestation read(String... statements) throws RejectedStatementException {
-    String all =
-        String.join("", List.of(statements).stream().map(OssRebuildAttestationTest::envelope).toList());
-    return OssRebuildAttestation.read(all.getBytes(StandardCharsets.UTF_8), KEY.verifying());
+  private static OssRebuildAttestation signAndRead(String... statements) throws RejectedStatementException {
+    String bundle =
+        String.join("", List.of(statements).stream().map(OssRebuildAttestationTest::signEnvelope).toList());
+    return OssRebuildAttestation.readVerified(bundle.getBytes(StandardCharsets.UTF_8), KEY.verifyingKey());
   }
 
   @Test
-  void anotherRebuildIsEquivalentOnly() throws RejectedStatementException {
-    OssRebuildAttestation said = read(text(EQUIVALENCE, REBUILT, "{}"), text(BUILD, REBUILT, "{}"));
-    assertThat(said)
+  void reportsRebuildWithOtherHashAsNotIdentical() throws RejectedStatementException {
+    OssRebuildAttestation attestation = signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"), render(BUILD_TEMPLATE, REBUILT_SHA256, "{}"));
+    assertThat(attestation)
         .isEqualTo(
             new OssRebuildAttestation(
                 "tool-1.0-py3-none-any.whl",
-                PUBLISHED,
+                PUBLISHED_SHA256,
                 /* identical= */ false,
                 "2026-06-01T12:00:00Z"));
   }
 
   @Test
-  void theSameBytesAreIdentical() throws RejectedStatementException {
-    assertThat(read(text(EQUIVALENCE, PUBLISHED, "{}"), text(BUILD, PUBLISHED, "{}")).identical())
+  void reportsRebuildWithSameHashAsIdentical() throws RejectedStatementException {
+    assertThat(signAndRead(render(EQUIVALENCE_TEMPLATE, PUBLISHED_SHA256, "{}"), render(BUILD_TEMPLATE, PUBLISHED_SHA256, "{}")).identical())
         .isTrue();
   }
 
@@ -106,48 +106,48 @@ final class OssRebuildAttestationTest {
     "Statement/v1, Statement/v0.1, STATEMENT",
     "REBUILT, 3333333333333333333333333333333333333333333333333333333333333333, RESULT"
   })
-  void whatDoesNotFitIsRefused(String now, String then, StatementRejection why) {
-    String build = text(BUILD.replace(now, then), REBUILT, "{}");
+  void rejectsMismatchedBuildStatement(String oldText, String replacement, StatementRejection expectedReason) {
+    String build = render(BUILD_TEMPLATE.replace(oldText, replacement), REBUILT_SHA256, "{}");
     assertThatExceptionOfType(RejectedStatementException.class)
-        .isThrownBy(() -> read(text(EQUIVALENCE, REBUILT, "{}"), build))
-        .satisfies(refused -> assertThat(refused.why()).isEqualTo(why));
+        .isThrownBy(() -> signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"), build))
+        .satisfies(e -> assertThat(e.reason()).isEqualTo(expectedReason));
   }
 
-  /// Such a rule may leave out whole files.
+  /// A custom stabilizer can exclude whole files from OSS Rebuild's comparison.
   @Test
-  void differencesThatSomebodyChoseToIgnoreAreNone() {
-    String fix = "{\"custom_stabilizers\": [{\"reason\": \"x\"}]}";
+  void rejectsCustomStabilizers() {
+    String buildFixJson = "{\"custom_stabilizers\": [{\"reason\": \"x\"}]}";
     assertThatExceptionOfType(RejectedStatementException.class)
-        .isThrownBy(() -> read(text(EQUIVALENCE, REBUILT, "{}"), text(BUILD, REBUILT, fix)))
-        .satisfies(refused -> assertThat(refused.why()).isEqualTo(StatementRejection.LEFT_OUT));
-  }
-
-  @Test
-  void halfOfItIsNothing() {
-    assertThatExceptionOfType(RejectedStatementException.class)
-        .isThrownBy(() -> read(text(EQUIVALENCE, REBUILT, "{}")));
+        .isThrownBy(() -> signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"), render(BUILD_TEMPLATE, REBUILT_SHA256, buildFixJson)))
+        .satisfies(e -> assertThat(e.reason()).isEqualTo(StatementRejection.LEFT_OUT));
   }
 
   @Test
-  void anotherKeyIsRefused() {
-    String signed = envelope(text(EQUIVALENCE, REBUILT, "{}"));
+  void rejectsMissingBuildStatement() {
+    assertThatExceptionOfType(RejectedStatementException.class)
+        .isThrownBy(() -> signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}")));
+  }
+
+  @Test
+  void rejectsSignatureFromAnotherKey() {
+    String envelope = signEnvelope(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"));
     assertThatExceptionOfType(RejectedStatementException.class)
         .isThrownBy(() ->
-            OssRebuildAttestation.read(
-                signed.getBytes(StandardCharsets.UTF_8), SigningKey.generate().verifying()))
-        .satisfies(refused -> assertThat(refused.why()).isEqualTo(StatementRejection.BAD_SIGNATURE));
+            OssRebuildAttestation.readVerified(
+                envelope.getBytes(StandardCharsets.UTF_8), SigningKey.generate().verifyingKey()))
+        .satisfies(e -> assertThat(e.reason()).isEqualTo(StatementRejection.BAD_SIGNATURE));
   }
 
   @Test
-  void theOldPayloadTypeCountsOnlyIfItWasSigned() throws RejectedStatementException {
-    String old = "https://in-toto.io/Statement/v1";
+  void acceptsLegacyPayloadTypeButRejectsTamperedType() throws RejectedStatementException {
+    String legacyType = "https://in-toto.io/Statement/v1";
     String bundle =
-        envelope(text(EQUIVALENCE, PUBLISHED, "{}"), old)
-            + envelope(text(BUILD, PUBLISHED, "{}"), old);
-    assertThat(OssRebuildAttestation.read(bundle.getBytes(UTF_8), KEY.verifying()).identical()).isTrue();
-    byte[] relabelled = bundle.replace(old, "application/vnd.in-toto+json").getBytes(UTF_8);
+        signEnvelope(render(EQUIVALENCE_TEMPLATE, PUBLISHED_SHA256, "{}"), legacyType)
+            + signEnvelope(render(BUILD_TEMPLATE, PUBLISHED_SHA256, "{}"), legacyType);
+    assertThat(OssRebuildAttestation.readVerified(bundle.getBytes(UTF_8), KEY.verifyingKey()).identical()).isTrue();
+    byte[] tamperedBundle = bundle.replace(legacyType, "application/vnd.in-toto+json").getBytes(UTF_8);
     assertThatExceptionOfType(RejectedStatementException.class)
-        .isThrownBy(() -> OssRebuildAttestation.read(relabelled, KEY.verifying()))
-        .satisfies(refused -> assertThat(refused.why()).isEqualTo(StatementRejection.BAD_SIGNATURE));
+        .isThrownBy(() -> OssRebuildAttestation.readVerified(tamperedBundle, KEY.verifyingKey()))
+        .satisfies(e -> assertThat(e.reason()).isEqualTo(StatementRejection.BAD_SIGNATURE));
   }
 }

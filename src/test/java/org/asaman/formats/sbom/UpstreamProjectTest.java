@@ -16,7 +16,7 @@ final class UpstreamProjectTest {
     "libxml2, libxml2-16, true",
     "libssl, libssh2, false"
   })
-  void aUserMayNameTheProjectItsPackageOrItsFile(String wanted, String name, boolean isMeant) {
-    assertThat(UpstreamProject.isMeant(ProjectName.of(wanted), name)).isEqualTo(isMeant);
+  void matchesByProjectPackageOrLibraryName(String requestedName, String packageName, boolean expectedMatch) {
+    assertThat(UpstreamProject.matchesPackage(ProjectName.of(requestedName), packageName)).isEqualTo(expectedMatch);
   }
 }

@@ -16,9 +16,9 @@ class BundledLibraryTest {
     "libopenblas64_p-r0-0cf96a72.3.23.dev.so, libopenblas64_p-r0, libopenblas64_p-r0.3.23.dev.so",
     "libgfortran-040039e1-0352e75f.so.5.0.0, libgfortran, libgfortran.so.5.0.0"
   })
-  void readsTheNamesThatAuditwheelGives(String name, String stem, String original) {
-    assertThat(BundledLibrary.at("a.b.libs/" + name)).contains(new BundledLibrary("a.b", stem));
-    assertThat(BundledLibrary.originalName(name)).isEqualTo(original);
+  void parsesAuditwheelFileNames(String name, String stem, String originalName) {
+    assertThat(BundledLibrary.fromPath("a.b.libs/" + name)).contains(new BundledLibrary("a.b", stem));
+    assertThat(BundledLibrary.originalName(name)).isEqualTo(originalName);
   }
 
   @ParameterizedTest
@@ -33,7 +33,7 @@ class BundledLibraryTest {
         "demo/demo.libs/libz-a273e504.so",
         "demo/libz-a273e504.so"
       })
-  void takesNoOtherFileForALibrary(String path) {
-    assertThat(BundledLibrary.at(path)).isEmpty();
+  void ignoresPathsThatAreNotBundledLibraries(String path) {
+    assertThat(BundledLibrary.fromPath(path)).isEmpty();
   }
 }

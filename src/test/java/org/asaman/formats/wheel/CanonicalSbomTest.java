@@ -1,7 +1,7 @@
 package org.asaman.formats.wheel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.DIST_INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class CanonicalSbomTest {
   private static final long EPOCH = 1309379017;
-  private static final String FILE = INFO + "sboms/demo.cyclonedx.json";
+  private static final String SBOM_PATH = DIST_INFO + "sboms/demo.cyclonedx.json";
 
-  /// As maturin writes one: with a random number, the time and the folder of the build.
+  /// Returns an SBOM like maturin's, with a serial number, a timestamp and the build folder.
   private static String cycloneDx(String serial, String time, String folder) {
     return """
     {
@@ -51,31 +51,31 @@ final class CanonicalSbomTest {
         .replace("FOLDER", folder);
   }
 
-  private static final String ONE =
+  private static final String SAMPLE_SBOM =
       cycloneDx(
           "971a9884-3899-4c2c-9b68-41cf6dbebffc", "2026-11-27T07:06:53.97Z", "/tmp/pip-x/demo");
 
-  private static CanonicalSbom canonical(String text) {
-    return CanonicalSbom.canonical(text.getBytes(UTF_8), EPOCH).orElseThrow();
+  private static CanonicalSbom canonicalize(String text) {
+    return CanonicalSbom.canonicalize(text.getBytes(UTF_8), EPOCH).orElseThrow();
   }
 
-  private static String text(String text) {
-    return canonical(text).text();
+  private static String canonicalText(String text) {
+    return canonicalize(text).text();
   }
 
   @Test
-  void twoBuildsOfOneSourceHaveTheSame() {
-    String other =
+  void normalizesSerialTimestampAndBuildFolder() {
+    String otherSbom =
         cycloneDx("00000000-3899-4c2c-9b68-41cf6dbebff0", "2027-01-01T00:00:00Z", "/home/me/src");
-    assertThat(text(ONE)).isEqualTo(text(other));
-    assertThat(canonical(ONE).how())
+    assertThat(canonicalText(SAMPLE_SBOM)).isEqualTo(canonicalText(otherSbom));
+    assertThat(canonicalize(SAMPLE_SBOM).changes())
         .containsExactly(
             "its time", "paths of the build", "its serial number", "order and white space");
   }
 
   @Test
-  void itsReferencesStillFitEachOther() {
-    assertThat(text(ONE))
+  void keepsBomRefsConsistent() {
+    assertThat(canonicalText(SAMPLE_SBOM))
         .contains("\"timestamp\":\"2011-06-29T20:23:37Z\"")
         .contains("\"bom-ref\":\"path+file:.#demo@1.0\"")
         .contains("\"ref\":\"path+file:.#demo@1.0\"")
@@ -86,24 +86,24 @@ final class CanonicalSbomTest {
   }
 
   @Test
-  void otherContentHasAnotherNumber() {
-    String serial = text(ONE).replaceAll(".*\"serialNumber\":\"([^\"]*)\".*\n", "$1");
-    String other =
-        text(ONE.replace("\"b\"", "\"c\"")).replaceAll(".*\"serialNumber\":\"([^\"]*)\".*\n", "$1");
+  void derivesSerialNumberFromContent() {
+    String serial = canonicalText(SAMPLE_SBOM).replaceAll(".*\"serialNumber\":\"([^\"]*)\".*\n", "$1");
+    String otherSerial =
+        canonicalText(SAMPLE_SBOM.replace("\"b\"", "\"c\"")).replaceAll(".*\"serialNumber\":\"([^\"]*)\".*\n", "$1");
     assertThat(serial)
         .matches("urn:uuid:[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}");
-    assertThat(other).isNotEqualTo(serial);
+    assertThat(otherSerial).isNotEqualTo(serial);
   }
 
   @Test
-  void whatIsCanonicalIsNotChanged() {
-    assertThat(canonical(text(ONE)).how()).isEmpty();
-    String odd = ONE.replace("/tmp/pip-x/demo/crates", "/file:///x//file:///");
-    assertThat(text(text(odd))).isEqualTo(text(odd));
+  void isIdempotent() {
+    assertThat(canonicalize(canonicalText(SAMPLE_SBOM)).changes()).isEmpty();
+    String sbomWithNestedUrls = SAMPLE_SBOM.replace("/tmp/pip-x/demo/crates", "/file:///x//file:///");
+    assertThat(canonicalText(canonicalText(sbomWithNestedUrls))).isEqualTo(canonicalText(sbomWithNestedUrls));
   }
 
   @Test
-  void spdxIsMadeCanonicalToo() {
+  void canonicalizesSpdx() {
     String spdx =
         """
         {"spdxVersion": "SPDX-2.3", "SPDXID": "SPDXRef-DOCUMENT",
@@ -111,13 +111,13 @@ final class CanonicalSbomTest {
          "creationInfo": {"created": "2026-11-27T07:06:53Z", "creators": ["Tool: z", "Tool: a"]},
          "packages": [{"name": "b"}, {"name": "a"}]}
         """;
-    String other =
+    String otherSbom =
         spdx.replace("971a9884", "00000000")
             .replace("2026-11-27", "2027-11-27")
             .replace(
                 "{\"name\": \"b\"}, {\"name\": \"a\"}", "{\"name\": \"a\"}, {\"name\": \"b\"}");
-    assertThat(text(spdx))
-        .isEqualTo(text(other))
+    assertThat(canonicalText(spdx))
+        .isEqualTo(canonicalText(otherSbom))
         .contains("\"creators\":[\"Tool: z\",\"Tool: a\"]")
         .contains("\"created\":\"2011-06-29T20:23:37Z\"");
   }
@@ -133,58 +133,58 @@ final class CanonicalSbomTest {
         "{\"bomFormat\": \"CycloneDX\"} {}",
         "{\"bomFormat\": \"CycloneDX\", \"name\": \"\\ud800\"}"
       })
-  void whatIsNoKnownSbomStays(String text) {
-    assertThat(CanonicalSbom.canonical(text.getBytes(UTF_8), EPOCH)).isEqualTo(Optional.empty());
+  void skipsMalformedOrUnknownFormats(String text) {
+    assertThat(CanonicalSbom.canonicalize(text.getBytes(UTF_8), EPOCH)).isEqualTo(Optional.empty());
   }
 
   @Test
-  void whatIsNestedWithoutEndStays() {
-    String deep = "{\"bomFormat\": \"CycloneDX\", \"x\": " + "[".repeat(100_000);
-    assertThat(CanonicalSbom.canonical(deep.getBytes(UTF_8), EPOCH)).isEmpty();
-    assertThat(CanonicalSbom.canonical(new byte[] {(byte) 0xff}, EPOCH)).isEmpty();
+  void skipsDeeplyNestedJsonAndInvalidUtf8() {
+    String deeplyNestedJson = "{\"bomFormat\": \"CycloneDX\", \"x\": " + "[".repeat(100_000);
+    assertThat(CanonicalSbom.canonicalize(deeplyNestedJson.getBytes(UTF_8), EPOCH)).isEmpty();
+    assertThat(CanonicalSbom.canonicalize(new byte[] {(byte) 0xff}, EPOCH)).isEmpty();
   }
 
   @Test
-  void aWheelIsWrittenWithItAndSaysSo(@TempDir Path folder) throws IOException {
-    CanonicalWheel wheel = write(new TestWheelBuilder().file(FILE, ONE).in(folder), folder, "one");
-    CanonicalWheel again = write(wheel.file(), folder, "two");
+  void rewritesSbomInWheelAndReportsChange(@TempDir Path folder) throws IOException {
+    CanonicalWheel wheel = writeCanonical(new TestWheelBuilder().file(SBOM_PATH, SAMPLE_SBOM).writeTo(folder), folder, "one");
+    CanonicalWheel secondPass = writeCanonical(wheel.file(), folder, "two");
 
-    assertThat(again.digest()).isEqualTo(wheel.digest());
-    assertThat(again.changes()).isEmpty();
+    assertThat(secondPass.digest()).isEqualTo(wheel.digest());
+    assertThat(secondPass.changes()).isEmpty();
     assertThat(wheel.changes())
         .contains(
             new CanonicalizationChange(
                 "sbom",
                 "wrote the SBOM "
-                    + FILE
+                    + SBOM_PATH
                     + " canonically: its time, paths of the build, its serial number, order and"
                     + " white space"),
             new CanonicalizationChange("record", "rewrote RECORD: lines sorted, hashes of rewritten files"));
-    try (ValidatedWheel written = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
+    try (ValidatedWheel writtenWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
       ZipMember member =
-          written.members().stream().filter(m -> m.name().equals(FILE)).findFirst().orElseThrow();
-      try (InputStream in = written.read(member)) {
-        assertThat(in.readAllBytes()).isEqualTo(canonical(ONE).content());
+          writtenWheel.members().stream().filter(entry -> entry.name().equals(SBOM_PATH)).findFirst().orElseThrow();
+      try (InputStream in = writtenWheel.read(member)) {
+        assertThat(in.readAllBytes()).isEqualTo(canonicalize(SAMPLE_SBOM).content());
       }
     }
     assertThat(Files.exists(wheel.file())).isTrue();
   }
 
   @Test
-  void aVeryLongOneStays(@TempDir Path folder) throws IOException {
+  void leavesOversizedSbomUnchanged(@TempDir Path folder) throws IOException {
     String text = "{\"bomFormat\":\"CycloneDX\",\"components\":[" + "{},".repeat(400_000) + "{}]}";
-    CanonicalWheel wheel = write(new TestWheelBuilder().file(FILE, text).in(folder), folder, "one");
+    CanonicalWheel wheel = writeCanonical(new TestWheelBuilder().file(SBOM_PATH, text).writeTo(folder), folder, "one");
     assertThat(wheel.changes()).noneMatch(change -> change.id().equals("sbom"));
   }
 
-  private static CanonicalWheel write(Path wheel, Path folder, String out) {
-    try (ValidatedWheel in = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
-      return CanonicalWheel.write(in, folder.resolve(out), EPOCH);
+  private static CanonicalWheel writeCanonical(Path wheel, Path folder, String outputFolder) {
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
+      return CanonicalWheel.write(validatedWheel, folder.resolve(outputFolder), EPOCH);
     }
   }
 
   @Test
-  void namesTheComponentsOfBothFormats(@TempDir Path folder) throws IOException {
+  void readsCycloneDxAndSpdxComponents(@TempDir Path folder) throws IOException {
     Map<String, String> files =
         Map.of(
             "a.json",
@@ -199,12 +199,12 @@ final class CanonicalSbomTest {
         files.entrySet().stream()
             .map(file ->
                 new CanonicalZipWriter.Item(
-                    INFO + "sboms/" + file.getKey(),
+                    DIST_INFO + "sboms/" + file.getKey(),
                     () -> new ByteArrayInputStream(file.getValue().getBytes(UTF_8))))
             .toList(),
         EPOCH);
     assertThat(WheelSbom.read(wheel).components())
-        .map(one -> one.name() + " " + one.version())
+        .map(component -> component.name() + " " + component.version())
         .containsExactlyInAnyOrder("a ", "openssl 4.0.1", "zlib 1.3");
   }
 }

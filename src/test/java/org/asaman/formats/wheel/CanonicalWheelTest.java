@@ -1,7 +1,7 @@
 package org.asaman.formats.wheel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.DIST_INFO;
 import static org.asaman.formats.wheel.TestWheelBuilder.METADATA;
 import static org.asaman.formats.wheel.TestWheelBuilder.WHEEL;
 import static org.asaman.formats.wheel.TestWheelBuilder.recordLine;
@@ -35,38 +35,38 @@ class CanonicalWheelTest {
 
   @TempDir Path folder;
 
-  private CanonicalWheel canonical(Path wheel, String outFolder, long epochSecond) {
-    try (ValidatedWheel in = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
-      return CanonicalWheel.write(in, folder.resolve(outFolder), epochSecond);
+  private CanonicalWheel canonicalize(Path wheel, String outFolder, long epochSecond) {
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
+      return CanonicalWheel.write(validatedWheel, folder.resolve(outFolder), epochSecond);
     }
   }
 
-  private CanonicalWheel canonical(TestWheelBuilder wheel) {
-    return canonical(wheel.in(folder), "out", EPOCH);
+  private CanonicalWheel canonicalize(TestWheelBuilder wheel) {
+    return canonicalize(wheel.writeTo(folder), "out", EPOCH);
   }
 
-  private List<ZipMember> members(CanonicalWheel wheel) {
-    try (ValidatedWheel in = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
-      return in.members();
+  private List<ZipMember> readMembers(CanonicalWheel wheel) {
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
+      return validatedWheel.members();
     }
   }
 
-  /// A wheel with all that a wheel can hold.
-  private static TestWheelBuilder rich() {
+  /// Returns a wheel with a script, entry points, a license, an empty file and unusual file names.
+  private static TestWheelBuilder complexWheel() {
     return new TestWheelBuilder()
         .file("demo/z.py", "z = '" + "z".repeat(5000) + "'\n")
         .file("demo-1.0.data/scripts/tool", "#!python\n".getBytes(UTF_8), 0100755)
         .file("demo/\ud83d\ude00.txt", "a supplementary character")
         .file("demo/\uff5e.txt", "a character above the surrogates")
         .file("demo/a,b \"c\".txt", "quotes")
-        .file(INFO + "licenses/LICENSE", "free\n")
-        .file(INFO + "entry_points.txt", "[console_scripts]\ndemo = demo:main\n")
+        .file(DIST_INFO + "licenses/LICENSE", "free\n")
+        .file(DIST_INFO + "entry_points.txt", "[console_scripts]\ndemo = demo:main\n")
         .file("demo/empty.py", "");
   }
 
   @Test
-  void writesTheSameBytesEverywhere() throws IOException {
-    CanonicalWheel wheel = canonical(new TestWheelBuilder());
+  void matchesGoldenDigest() throws IOException {
+    CanonicalWheel wheel = canonicalize(new TestWheelBuilder());
 
     assertThat(wheel.digest()).isEqualTo(Digest.of(Files.readAllBytes(wheel.file())));
     assertThat(wheel.digest().toString())
@@ -75,23 +75,23 @@ class CanonicalWheelTest {
 
   @ParameterizedTest
   @EnumSource
-  void writesTheSameBytesWithThePathsOfEverySystem(PathStyle style) throws IOException {
-    Path other = style.newFolder();
+  void writesSameBytesWithEveryPathStyle(PathStyle style) throws IOException {
+    Path styledFolder = style.newFolder();
     CanonicalWheel wheel;
-    try (ValidatedWheel in = ValidatedWheel.open(rich().in(other), ArchiveLimits.DEFAULT)) {
-      wheel = CanonicalWheel.write(in, other.resolve("out"), EPOCH);
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(complexWheel().writeTo(styledFolder), ArchiveLimits.DEFAULT)) {
+      wheel = CanonicalWheel.write(validatedWheel, styledFolder.resolve("out"), EPOCH);
     }
 
-    assertThat(wheel.digest()).isEqualTo(canonical(rich()).digest());
+    assertThat(wheel.digest()).isEqualTo(canonicalize(complexWheel()).digest());
     assertThat(Digest.of(Files.readAllBytes(wheel.file()))).isEqualTo(wheel.digest());
-    try (ValidatedWheel in = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
-      assertThat(CanonicalWheel.write(in, other.resolve("out"), EPOCH).changes()).isEmpty();
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
+      assertThat(CanonicalWheel.write(validatedWheel, styledFolder.resolve("out"), EPOCH).changes()).isEmpty();
     }
   }
 
   @Test
-  void sortsFilesAndPutsDistInfoAndThenRecordLast() {
-    assertThat(members(canonical(rich())))
+  void sortsFilesWithDistInfoAndRecordLast() {
+    assertThat(readMembers(canonicalize(complexWheel())))
         .extracting(ZipMember::name)
         .containsExactly(
             "demo-1.0.data/scripts/tool",
@@ -101,126 +101,126 @@ class CanonicalWheelTest {
             "demo/z.py",
             "demo/\uff5e.txt",
             "demo/\ud83d\ude00.txt",
-            INFO + "METADATA",
-            INFO + "WHEEL",
-            INFO + "entry_points.txt",
-            INFO + "licenses/LICENSE",
-            INFO + "RECORD");
+            DIST_INFO + "METADATA",
+            DIST_INFO + "WHEEL",
+            DIST_INFO + "entry_points.txt",
+            DIST_INFO + "licenses/LICENSE",
+            DIST_INFO + "RECORD");
   }
 
   @Test
-  void writesRecordAnewAndSorted() throws IOException {
-    CanonicalWheel wheel = canonical(new TestWheelBuilder().file("demo/a,b.txt", "x"));
+  void regeneratesSortedRecord() throws IOException {
+    CanonicalWheel wheel = canonicalize(new TestWheelBuilder().file("demo/a,b.txt", "x"));
 
-    try (ValidatedWheel in = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
-      assertThat(new String(in.read(in.members().getLast()).readAllBytes(), UTF_8))
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
+      assertThat(new String(validatedWheel.read(validatedWheel.members().getLast()).readAllBytes(), UTF_8))
           .isEqualTo(
-              recordLine(INFO + "METADATA", METADATA)
-                  + INFO
+              recordLine(DIST_INFO + "METADATA", METADATA)
+                  + DIST_INFO
                   + "RECORD,,\n"
-                  + recordLine(INFO + "WHEEL", WHEEL)
+                  + recordLine(DIST_INFO + "WHEEL", WHEEL)
                   + recordLine("demo/__init__.py", "answer = 42\n")
                   + recordLine("\"demo/a,b.txt\"", "x"));
     }
   }
 
   @Test
-  void writesTheSameWhetherFilesWereKeptInMemoryOrNot() {
-    TestWheelBuilder builder = rich().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
+  void writesSameBytesWithAndWithoutContentCache() {
+    TestWheelBuilder builder = complexWheel().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
     for (int i = 0; i < 4; i++) {
-      byte[] content = new byte[3 << 20]; // only two of these are kept
+      byte[] content = new byte[3 << 20]; // Only two of these fit in the cache.
       new Random(i).nextBytes(content);
       Arrays.fill(content, 1000, 2 << 20, (byte) i);
       builder = builder.file("demo/large-" + i, content, 0100644);
     }
-    Path file = builder.in(folder);
-    CanonicalWheel read = canonical(file, "read", EPOCH);
+    Path file = builder.writeTo(folder);
+    CanonicalWheel uncachedResult = canonicalize(file, "read", EPOCH);
 
     try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(file, ArchiveLimits.DEFAULT)) {
-      CanonicalWheel kept = CanonicalWheel.write(wheel, folder.resolve("kept"), EPOCH);
-      assertThat(kept.digest()).isEqualTo(read.digest());
-      assertThat(kept.changes()).isEqualTo(read.changes());
+      CanonicalWheel cachedResult = CanonicalWheel.write(wheel, folder.resolve("kept"), EPOCH);
+      assertThat(cachedResult.digest()).isEqualTo(uncachedResult.digest());
+      assertThat(cachedResult.changes()).isEqualTo(uncachedResult.changes());
       assertThat(wheel.isPure()).isFalse();
     }
   }
 
   @Test
-  void changesNothingTheSecondTime() throws IOException {
-    CanonicalWheel once = canonical(rich().folder("demo"));
-    CanonicalWheel twice = canonical(once.file(), "again", EPOCH);
+  void isIdempotent() throws IOException {
+    CanonicalWheel firstPass = canonicalize(complexWheel().folder("demo"));
+    CanonicalWheel secondPass = canonicalize(firstPass.file(), "again", EPOCH);
 
-    assertThat(twice.changes()).isEmpty();
-    assertThat(twice.digest()).isEqualTo(once.digest());
-    assertThat(Files.mismatch(once.file(), twice.file())).isEqualTo(-1);
+    assertThat(secondPass.changes()).isEmpty();
+    assertThat(secondPass.digest()).isEqualTo(firstPass.digest());
+    assertThat(Files.mismatch(firstPass.file(), secondPass.file())).isEqualTo(-1);
   }
 
   @Test
-  void replacesAWheelInItsOwnFolder() throws IOException {
-    Path wheel = rich().in(folder);
-    CanonicalWheel elsewhere = canonical(wheel, "out", EPOCH);
-    CanonicalWheel inPlace = canonical(wheel, ".", EPOCH);
+  void rewritesWheelInPlace() throws IOException {
+    Path wheel = complexWheel().writeTo(folder);
+    CanonicalWheel copiedWheel = canonicalize(wheel, "out", EPOCH);
+    CanonicalWheel replacedWheel = canonicalize(wheel, ".", EPOCH);
 
-    assertThat(inPlace.digest()).isEqualTo(elsewhere.digest());
-    assertThat(Digest.of(Files.readAllBytes(wheel))).isEqualTo(elsewhere.digest());
+    assertThat(replacedWheel.digest()).isEqualTo(copiedWheel.digest());
+    assertThat(Digest.of(Files.readAllBytes(wheel))).isEqualTo(copiedWheel.digest());
   }
 
   @Test
-  void givesTheSameBytesHoweverTheSameContentWasPacked() throws Exception {
-    Path wheel = rich().in(folder);
-    Path others = folder.resolve("others");
-    assertThat(Python.run(Resources.text("same_content.py"), new byte[0], wheel, others)).isEmpty();
+  void writesSameBytesForRepackedWheels() throws Exception {
+    Path wheel = complexWheel().writeTo(folder);
+    Path variantsFolder = folder.resolve("others");
+    assertThat(ReferencePython.run(WheelTestResources.text("same_content.py"), new byte[0], wheel, variantsFolder)).isEmpty();
 
-    Digest expected = canonical(wheel, "out", EPOCH).digest();
-    try (Stream<Path> ways = Files.list(others)) {
-      List<Path> folders = ways.toList();
+    Digest expected = canonicalize(wheel, "out", EPOCH).digest();
+    try (Stream<Path> listing = Files.list(variantsFolder)) {
+      List<Path> folders = listing.toList();
       assertThat(folders).hasSize(12);
       assertThat(folders)
-          .allSatisfy(way -> {
-            Path other = way.resolve(wheel.getFileName());
-            assertThat(Files.mismatch(wheel, other)).isNotEqualTo(-1);
-            CanonicalWheel canonical = canonical(other, "out", EPOCH);
-            assertThat(canonical.digest()).isEqualTo(expected);
-            assertThat(canonical.changes()).isNotEmpty();
+          .allSatisfy(variant -> {
+            Path repackedWheel = variant.resolve(wheel.getFileName());
+            assertThat(Files.mismatch(wheel, repackedWheel)).isNotEqualTo(-1);
+            CanonicalWheel canonicalWheel = canonicalize(repackedWheel, "out", EPOCH);
+            assertThat(canonicalWheel.digest()).isEqualTo(expected);
+            assertThat(canonicalWheel.changes()).isNotEmpty();
           });
     }
   }
 
   @Test
-  void writesWhatAnIndexTakes() throws Exception {
-    Path plain = canonical(new TestWheelBuilder()).file();
-    Path rich = canonical(rich().folder("demo").in(folder), "rich", EPOCH).file();
+  void satisfiesIndexUploadRules() throws Exception {
+    Path minimalWheel = canonicalize(new TestWheelBuilder()).file();
+    Path complexWheel = canonicalize(complexWheel().folder("demo").writeTo(folder), "rich", EPOCH).file();
 
-    assertThat(Python.run(Resources.text("upload_rules.py"), new byte[0], plain, rich)).isEmpty();
+    assertThat(ReferencePython.run(WheelTestResources.text("upload_rules.py"), new byte[0], minimalWheel, complexWheel)).isEmpty();
   }
 
   @Test
-  void hasAJudgeThatRefusesDataDescriptors() throws Exception {
+  void uploadRulesScriptRejectsDataDescriptors() throws Exception {
     Path wheel = folder.resolve(TestWheelBuilder.FILE_NAME);
     try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(wheel))) {
       out.putNextEntry(new ZipEntry("demo/__init__.py"));
       out.write('x');
     }
-    assertThat(Python.run(Resources.text("upload_rules.py"), new byte[0], wheel))
+    assertThat(ReferencePython.run(WheelTestResources.text("upload_rules.py"), new byte[0], wheel))
         .contains("a data descriptor", "local and central headers differ", "there is no RECORD");
   }
 
   @Test
-  void givesEveryFileTheOneTime() {
-    assertThat(members(canonical(rich())))
+  void setsSameTimestampOnEveryFile() {
+    assertThat(readMembers(canonicalize(complexWheel())))
         .extracting(ZipMember::modifiedTime)
         .containsOnly(LocalDateTime.of(2011, 6, 29, 20, 23, 36));
   }
 
   @Test
-  void knowsNoTimeBefore1980() {
-    CanonicalWheel wheel = canonical(rich().in(folder), "out", 0);
-    assertThat(members(wheel))
+  void clampsTimestampsTo1980() {
+    CanonicalWheel wheel = canonicalize(complexWheel().writeTo(folder), "out", 0);
+    assertThat(readMembers(wheel))
         .extracting(ZipMember::modifiedTime)
         .containsOnly(LocalDateTime.of(1980, 1, 1, 0, 0));
   }
 
   @Test
-  void keepsExecutableFilesExecutable() {
+  void normalizesModesButKeepsExecutableBit() {
     TestWheelBuilder wheel =
         new TestWheelBuilder()
             .file("demo/by-owner", new byte[0], 0100700)
@@ -228,8 +228,8 @@ class CanonicalWheelTest {
             .file("demo/setuid", new byte[0], 0104755)
             .file("demo/writable", new byte[0], 0100666)
             .file("demo/no-mode", new byte[0], 0);
-    assertThat(members(canonical(wheel)).stream().filter(m -> m.name().startsWith("demo/")))
-        .extracting(m -> m.name() + " " + Integer.toOctalString(m.unixMode()))
+    assertThat(readMembers(canonicalize(wheel)).stream().filter(member -> member.name().startsWith("demo/")))
+        .extracting(member -> member.name() + " " + Integer.toOctalString(member.unixMode()))
         .containsExactly(
             "demo/__init__.py 100644",
             "demo/by-others 100755",
@@ -240,20 +240,20 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void leavesOutSignaturesOfTheOldRecord() {
-    CanonicalWheel wheel = canonical(new TestWheelBuilder().file(INFO + "RECORD.jws", "{}"));
+  void dropsRecordSignatures() {
+    CanonicalWheel wheel = canonicalize(new TestWheelBuilder().file(DIST_INFO + "RECORD.jws", "{}"));
 
     assertThat(wheel.changes())
         .contains(
             new CanonicalizationChange(
                 "signatures",
                 "left out 1 signature of the old RECORD: demo-1.0.dist-info/RECORD.jws"));
-    assertThat(members(wheel)).extracting(ZipMember::name).doesNotContain(INFO + "RECORD.jws");
+    assertThat(readMembers(wheel)).extracting(ZipMember::name).doesNotContain(DIST_INFO + "RECORD.jws");
   }
 
   @Test
-  void leavesNothingBesideTheWheel() throws IOException {
-    CanonicalWheel wheel = canonical(rich());
+  void writesOwnerOnlyWheelAndLeavesNoTempFiles() throws IOException {
+    CanonicalWheel wheel = canonicalize(complexWheel());
 
     try (Stream<Path> files = Files.list(wheel.file().getParent())) {
       assertThat(files).containsExactly(wheel.file());
@@ -263,15 +263,15 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void leavesNothingBehindWhenTheWheelCannotBeReadToItsEnd() throws IOException {
-    Path wheel = new TestWheelBuilder().uncompressed().in(folder);
-    try (ValidatedWheel in = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
+  void leavesNoOutputAfterReadFailure() throws IOException {
+    Path wheel = new TestWheelBuilder().uncompressed().writeTo(folder);
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
       byte[] bytes = Files.readAllBytes(wheel);
       Files.write(
           wheel,
           new String(bytes, "ISO-8859-1").replace("answer", "ANSWER").getBytes("ISO-8859-1"));
 
-      assertThatThrownBy(() -> CanonicalWheel.write(in, folder.resolve("out"), EPOCH))
+      assertThatThrownBy(() -> CanonicalWheel.write(validatedWheel, folder.resolve("out"), EPOCH))
           .isInstanceOf(AsamanException.class)
           .hasMessageContaining("does not fit its CRC-32");
     }
@@ -279,11 +279,11 @@ class CanonicalWheelTest {
   }
 
   @Test
-  void saysSoWhenTheFolderCannotBeWritten() throws IOException {
+  void reportsUnwritableOutputFolder() throws IOException {
     Path notAFolder = Files.writeString(folder.resolve("file"), "");
-    Path wheel = new TestWheelBuilder().in(folder);
-    try (ValidatedWheel in = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
-      assertThatThrownBy(() -> CanonicalWheel.write(in, notAFolder, EPOCH))
+    Path wheel = new TestWheelBuilder().writeTo(folder);
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
+      assertThatThrownBy(() -> CanonicalWheel.write(validatedWheel, notAFolder, EPOCH))
           .isInstanceOfSatisfying(
               AsamanException.class,
               e -> assertThat(e.problem()).isInstanceOf(Problem.BadFile.class));

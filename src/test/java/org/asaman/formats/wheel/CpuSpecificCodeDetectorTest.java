@@ -18,46 +18,46 @@ import org.junit.jupiter.api.io.TempDir;
 final class CpuSpecificCodeDetectorTest {
   @TempDir Path folder;
 
-  /// What is found in code that the real compiler makes, with debug information.
-  private Optional<String> compiled(String... switches) throws Exception {
+  /// Compiles a shared library with GCC and debug information, and runs the detector on it.
+  private Optional<String> compileAndDetect(String... flags) throws Exception {
     Path source = folder.resolve("a.c");
     Files.writeString(source, "int f(int x) { return x + 1; }\n");
     List<String> command =
         new ArrayList<>(List.of("/usr/bin/gcc", "-g", "-O2", "-fPIC", "-shared"));
-    command.addAll(List.of(switches));
+    command.addAll(List.of(flags));
     command.addAll(List.of(source.toString(), "-o", folder.resolve("a.so").toString()));
     Needed.require(Files.isExecutable(Path.of("/usr/bin/gcc")), "gcc");
     assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
     try (InputStream in = Files.newInputStream(folder.resolve("a.so"))) {
-      return CpuSpecificCodeDetector.of(in);
+      return CpuSpecificCodeDetector.detect(in);
     }
   }
 
   @Test
-  void codeForTheMachinesOwnProcessorIsSeen() throws Exception {
-    assertThat(compiled("-march=native")).isPresent();
-    assertThat(compiled("-mtune=native")).isPresent();
+  void detectsMarchNativeAndMtuneNative() throws Exception {
+    assertThat(compileAndDetect("-march=native")).isPresent();
+    assertThat(compileAndDetect("-mtune=native")).isPresent();
   }
 
   @Test
-  void codeForAProcessorThatIsNamedIsTheSameEverywhere() throws Exception {
-    assertThat(compiled()).isEmpty();
-    assertThat(compiled("-O3")).isEmpty();
-    assertThat(compiled(System.getProperty("os.arch").equals("amd64") ? "-mavx2" : "-O1"))
+  void ignoresDefaultAndExplicitCpuFlags() throws Exception {
+    assertThat(compileAndDetect()).isEmpty();
+    assertThat(compileAndDetect("-O3")).isEmpty();
+    assertThat(compileAndDetect(System.getProperty("os.arch").equals("amd64") ? "-mavx2" : "-O1"))
         .isEmpty();
   }
 
   @Test
-  void onlyMachineCodeIsLookedAt() throws IOException {
+  void requiresElfHeaderAndGnuProducerString() throws IOException {
     String producer = "GNU C17 12 --param=l1-cache-size=48 -march=znver3\0";
-    assertThat(of("\u007fELF" + producer)).contains("-march=znver3");
-    assertThat(of("\u007fELFGGNU GNU " + producer)).contains("-march=znver3");
-    assertThat(of("\u007fELF" + producer.replace("GNU ", ""))).isEmpty();
-    assertThat(of(producer)).isEmpty();
-    assertThat(of("")).isEmpty();
+    assertThat(detect("\u007fELF" + producer)).contains("-march=znver3");
+    assertThat(detect("\u007fELFGGNU GNU " + producer)).contains("-march=znver3");
+    assertThat(detect("\u007fELF" + producer.replace("GNU ", ""))).isEmpty();
+    assertThat(detect(producer)).isEmpty();
+    assertThat(detect("")).isEmpty();
   }
 
-  private static Optional<String> of(String content) throws IOException {
-    return CpuSpecificCodeDetector.of(new ByteArrayInputStream(content.getBytes(StandardCharsets.ISO_8859_1)));
+  private static Optional<String> detect(String content) throws IOException {
+    return CpuSpecificCodeDetector.detect(new ByteArrayInputStream(content.getBytes(StandardCharsets.ISO_8859_1)));
   }
 }

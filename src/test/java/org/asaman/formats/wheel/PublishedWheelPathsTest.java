@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 
 final class PublishedWheelPathsTest {
   @Test
-  void namesTheLibrariesThatOnlyThePublishedWheelBundles() {
-    PublishedWheelPaths published =
+  void listsLibrariesBundledOnlyInPublishedWheel() {
+    PublishedWheelPaths publishedPaths =
         new PublishedWheelPaths(
             Stream.of(
                     "libbrotlidec-1a2b3c4d.so.1",
@@ -19,12 +19,12 @@ final class PublishedWheelPathsTest {
                 .map("a.libs/"::concat)
                 .toList());
     assertThat(
-            published.librariesNotIn(
+            publishedPaths.librariesNotIn(
                 List.of(
                     "a/libpng.so",
                     "a.libs/libopenblasp-r0-0a0b0c0d.3.34.so",
                     "a.libs/libldap-0a0b0c0d.so.2")))
         .containsExactly("libbrotlidec");
-    assertThat(published.hasLibrary("libopenblas64_p-r0-0a0b0c0d.3.33.so")).isTrue();
+    assertThat(publishedPaths.hasLibrary("libopenblas64_p-r0-0a0b0c0d.3.33.so")).isTrue();
   }
 }

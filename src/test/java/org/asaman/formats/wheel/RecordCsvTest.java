@@ -18,30 +18,30 @@ class RecordCsvTest {
 
   private static List<List<String>> randomRows() {
     Random random = new Random(SEED);
-    return Stream.generate(() -> List.of(text(random), text(random), text(random)))
+    return Stream.generate(() -> List.of(randomField(random), randomField(random), randomField(random)))
         .limit(2000)
         .toList();
   }
 
-  private static String text(Random random) {
+  private static String randomField(Random random) {
     return IntStream.range(0, random.nextInt(8))
         .mapToObj(_ -> String.valueOf(ALPHABET.charAt(random.nextInt(ALPHABET.length()))))
         .collect(Collectors.joining());
   }
 
-  private static String csv(List<List<String>> rows) {
-    return rows.stream().map(RecordCsv::row).collect(Collectors.joining());
+  private static String toCsv(List<List<String>> rows) {
+    return rows.stream().map(RecordCsv::formatRow).collect(Collectors.joining());
   }
 
   @Test
-  void readsBackWhatItWrote() {
+  void roundTripsRandomRows() {
     List<List<String>> rows = randomRows();
-    assertThat(RecordCsv.rows(csv(rows), rows.size())).as("seed %d", SEED).isEqualTo(rows);
+    assertThat(RecordCsv.parse(toCsv(rows), rows.size())).as("seed %d", SEED).isEqualTo(rows);
   }
 
   @Test
-  void writesWhatPythonWrites() throws IOException, InterruptedException {
-    String program =
+  void matchesPythonCsvWriter() throws IOException, InterruptedException {
+    String script =
         """
         import csv, io, sys
         text = sys.stdin.buffer.read().decode()
@@ -49,7 +49,7 @@ class RecordCsvTest {
         csv.writer(out, lineterminator="\\n").writerows(csv.reader(io.StringIO(text, newline="")))
         sys.stdout.buffer.write(out.getvalue().encode())
         """;
-    String text = csv(randomRows());
-    assertThat(Python.run(program, text.getBytes(UTF_8))).as("seed %d", SEED).isEqualTo(text);
+    String text = toCsv(randomRows());
+    assertThat(ReferencePython.run(script, text.getBytes(UTF_8))).as("seed %d", SEED).isEqualTo(text);
   }
 }

@@ -16,29 +16,29 @@ import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.asaman.formats.digest.Digest;
 
-/// Makes wheels, right ones and wrong ones; by another writer of ZIP archives than the program's.
+/// Builds valid and invalid wheels for tests, with a ZIP writer that is independent of asaman's.
 final class TestWheelBuilder {
   static final String FILE_NAME = "demo-1.0-py3-none-any.whl";
-  static final String INFO = "demo-1.0.dist-info/";
+  static final String DIST_INFO = "demo-1.0.dist-info/";
   static final String METADATA = "Metadata-Version: 2.1\nName: demo\nVersion: 1.0\n";
   static final String WHEEL =
       "Wheel-Version: 1.0\nGenerator: test\nRoot-Is-Purelib: true\nTag: py3-none-any\n";
 
-  private static final int REGULAR = 0100644;
-  private static final int LINK = 0120777;
+  private static final int REGULAR_FILE_MODE = 0100644;
+  private static final int SYMLINK_MODE = 0120777;
 
   private record Member(byte[] content, int mode) {}
 
   private final Map<String, Member> members = new LinkedHashMap<>();
   private String fileName = FILE_NAME;
-  private UnaryOperator<String> recordFile = UnaryOperator.identity();
-  private int level = Deflater.DEFAULT_COMPRESSION;
+  private UnaryOperator<String> recordEdit = UnaryOperator.identity();
+  private int compressionLevel = Deflater.DEFAULT_COMPRESSION;
 
-  /// A small wheel that is right.
+  /// Starts with a minimal valid wheel.
   TestWheelBuilder() {
     file("demo/__init__.py", "answer = 42\n");
-    file(INFO + "METADATA", METADATA);
-    file(INFO + "WHEEL", WHEEL);
+    file(DIST_INFO + "METADATA", METADATA);
+    file(DIST_INFO + "WHEEL", WHEEL);
   }
 
   TestWheelBuilder named(String name) {
@@ -47,7 +47,7 @@ final class TestWheelBuilder {
   }
 
   TestWheelBuilder file(String name, String content) {
-    return file(name, content.getBytes(UTF_8), REGULAR);
+    return file(name, content.getBytes(UTF_8), REGULAR_FILE_MODE);
   }
 
   TestWheelBuilder file(String name, byte[] content, int mode) {
@@ -55,8 +55,8 @@ final class TestWheelBuilder {
     return this;
   }
 
-  TestWheelBuilder link(String name, String target) {
-    return file(name, target.getBytes(UTF_8), LINK);
+  TestWheelBuilder symlink(String name, String target) {
+    return file(name, target.getBytes(UTF_8), SYMLINK_MODE);
   }
 
   TestWheelBuilder folder(String name) {
@@ -69,26 +69,26 @@ final class TestWheelBuilder {
   }
 
   TestWheelBuilder uncompressed() {
-    level = Deflater.NO_COMPRESSION;
+    compressionLevel = Deflater.NO_COMPRESSION;
     return this;
   }
 
-  /// Changes the text of RECORD, which would otherwise be right.
+  /// Applies `edit` to the generated, valid RECORD. If the result is empty, no RECORD is added.
   TestWheelBuilder editRecord(UnaryOperator<String> edit) {
-    recordFile = edit;
+    recordEdit = edit;
     return this;
   }
 
-  TestWheelBuilder replaceInRecord(String old, String replacement) {
+  TestWheelBuilder replaceInRecord(String oldText, String replacement) {
     return editRecord(text -> {
-      if (!text.contains(old)) {
-        throw new IllegalArgumentException(old + " is not in RECORD:\n" + text);
+      if (!text.contains(oldText)) {
+        throw new IllegalArgumentException(oldText + " is not in RECORD:\n" + text);
       }
-      return text.replace(old, replacement);
+      return text.replace(oldText, replacement);
     });
   }
 
-  /// A line of RECORD for some content.
+  /// Returns the RECORD line for a file with this content.
   static String recordLine(String path, String content) {
     return recordLine(path, content.getBytes(UTF_8));
   }
@@ -102,12 +102,12 @@ final class TestWheelBuilder {
     return path + ",sha256=" + hash + "," + digest.size() + "\n";
   }
 
-  Path in(Path folder) {
+  Path writeTo(Path folder) {
     Path path = folder.resolve(fileName);
     try (ZipArchiveOutputStream out = new ZipArchiveOutputStream(path)) {
       out.setUseZip64(Zip64Mode.Never);
-      out.setLevel(level);
-      for (Map.Entry<String, Member> member : withRecord().entrySet()) {
+      out.setLevel(compressionLevel);
+      for (Map.Entry<String, Member> member : membersWithRecord().entrySet()) {
         ZipArchiveEntry entry = new ZipArchiveEntry(member.getKey());
         entry.setUnixMode(member.getValue().mode());
         entry.setTime(1_700_000_000_000L);
@@ -121,23 +121,23 @@ final class TestWheelBuilder {
     return path;
   }
 
-  private Map<String, Member> withRecord() {
+  private Map<String, Member> membersWithRecord() {
     StringBuilder lines = new StringBuilder();
     members.forEach((name, member) -> {
       if (!name.endsWith("/") && !name.contains("RECORD.")) {
-        lines.append(recordLine(quoted(name), member.content()));
+        lines.append(recordLine(quoteIfNeeded(name), member.content()));
       }
     });
-    lines.append(INFO).append("RECORD,,\n");
-    Map<String, Member> all = new LinkedHashMap<>(members);
-    String text = recordFile.apply(lines.toString());
+    lines.append(DIST_INFO).append("RECORD,,\n");
+    Map<String, Member> allMembers = new LinkedHashMap<>(members);
+    String text = recordEdit.apply(lines.toString());
     if (!text.isEmpty()) {
-      all.put(INFO + "RECORD", new Member(text.getBytes(UTF_8), REGULAR));
+      allMembers.put(DIST_INFO + "RECORD", new Member(text.getBytes(UTF_8), REGULAR_FILE_MODE));
     }
-    return all;
+    return allMembers;
   }
 
-  private static String quoted(String name) {
+  private static String quoteIfNeeded(String name) {
     return name.contains(",") || name.contains("\"")
         ? '"' + name.replace("\"", "\"\"") + '"'
         : name;

@@ -13,16 +13,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WheelNameTest {
 
-  /// The table was made by `wheel_names.py`, which says how.
+  /// The expected results come from Python's `packaging`. See `wheel_names.py`, which generates
+  /// them.
   @Test
-  void readsNamesAsPackagingDoes() throws IOException {
-    List<String> table = Resources.text("wheel-names.tsv").lines().toList();
-    assertThat(table).hasSizeGreaterThan(300);
-    assertThat(table.stream().map(line -> line.split("\t", -1)[0]).map(WheelNameTest::row))
-        .containsExactlyElementsOf(table);
+  void parsesNamesLikePythonPackaging() throws IOException {
+    List<String> expectedRows = WheelTestResources.text("wheel-names.tsv").lines().toList();
+    assertThat(expectedRows).hasSizeGreaterThan(300);
+    assertThat(expectedRows.stream().map(line -> line.split("\t", -1)[0]).map(WheelNameTest::parseToRow))
+        .containsExactlyElementsOf(expectedRows);
   }
 
-  private static String row(String fileName) {
+  private static String parseToRow(String fileName) {
     try {
       WheelName name = WheelName.parse(fileName);
       return Stream.of(
@@ -49,20 +50,20 @@ class WheelNameTest {
         "\u212afoo-1.0-py3-none-any.whl",
         "_foo-1.0-py3-none-any.whl"
       })
-  void refusesWhatIsNoSafeNameOfAFile(String fileName) {
+  void rejectsUnsafeFileNames(String fileName) {
     assertThatIllegalArgumentException().isThrownBy(() -> WheelName.parse(fileName));
   }
 
   @Test
-  void refusesATagThatStandsForTooManyTags() {
-    String many = "a" + ".a".repeat(99);
+  void rejectsTagSetThatExpandsToTooManyTags() {
+    String tagPart = "a" + ".a".repeat(99);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> WheelTag.parseSet(many + "-" + many + "-" + many))
+        .isThrownBy(() -> WheelTag.parseSet(tagPart + "-" + tagPart + "-" + tagPart))
         .withMessageEndingWith("stands for too many tags");
   }
 
   @Test
-  void comparesBuildNumbersAsNumbers() {
+  void sortsBuildTagsNumerically() {
     assertThat(Stream.of("10", "9b", "1a", "1", "9a").map(BuildTag::parse).sorted())
         .extracting(BuildTag::toString)
         .containsExactly("1", "1a", "9a", "9b", "10");

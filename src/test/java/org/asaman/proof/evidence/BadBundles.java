@@ -80,7 +80,7 @@ final class BadBundles {
                 Rule.VERSION,
                 Optional.empty()),
             new Author(Optional.of(key), "asaman 1.0", TIME));
-    ObjectNode statement = (ObjectNode) JSON.readTree(signed.text());
+    ObjectNode statement = (ObjectNode) JSON.readTree(signed.toJson());
     if (kind == Kind.BUILD) {
       definition(statement).put("buildType", kind.type());
       run(statement).remove("byproducts");
@@ -150,7 +150,7 @@ final class BadBundles {
             "dsseEnvelope": {"payload": "%s", "payloadType": "%s", "signatures": [{"sig": "%s"}]}}
             """
                 .formatted(
-                    key.verifying().id(),
+                    key.verifyingKey().id(),
                     base64(payload),
                     type,
                     base64(key.sign(signedBytes(type, payload)))));
@@ -187,8 +187,8 @@ final class BadBundles {
   }
 
   private void write() throws IOException {
-    Files.writeString(folder.resolve("builder.pem"), key.verifying().pem());
-    Files.writeString(folder.resolve("other.pem"), other.verifying().pem());
+    Files.writeString(folder.resolve("builder.pem"), key.verifyingKey().toPem());
+    Files.writeString(folder.resolve("other.pem"), other.verifyingKey().toPem());
     signed(Kind.BUILD, "good/build", _ -> {});
     signed(Kind.REBUILD, "good/rebuild", _ -> {});
     texts();
@@ -226,19 +226,19 @@ final class BadBundles {
     changed(
         "unknown-field/own-key",
         b ->
-            at(b, "/verificationMaterial/publicKey").put("rawBytes", other.verifying().toString()));
+            at(b, "/verificationMaterial/publicKey").put("rawBytes", other.verifyingKey().toString()));
     changed("unknown-field/in-envelope", b -> envelope(b).put("payload2", "AA=="));
-    changed("unknown-field/key-id", b -> signature(b).put("keyid", key.verifying().id()));
+    changed("unknown-field/key-id", b -> signature(b).put("keyid", key.verifyingKey().id()));
     changed("wrong-key/missing", b -> at(b, "/verificationMaterial/publicKey").remove("hint"));
     changed("wrong-key/no-material", b -> b.remove("verificationMaterial"));
     changed(
         "wrong-key/of-another",
-        b -> at(b, "/verificationMaterial/publicKey").put("hint", other.verifying().id()));
+        b -> at(b, "/verificationMaterial/publicKey").put("hint", other.verifyingKey().id()));
     changed(
         "wrong-key/upper-case",
         b ->
             at(b, "/verificationMaterial/publicKey")
-                .put("hint", key.verifying().id().toUpperCase(java.util.Locale.ROOT)));
+                .put("hint", key.verifyingKey().id().toUpperCase(java.util.Locale.ROOT)));
     changed("payload-type/missing", b -> envelope(b).remove("payloadType"));
     changed("payload-type/text", b -> envelope(b).put("payloadType", "text/plain"));
     changed(
@@ -365,7 +365,7 @@ final class BadBundles {
     signed(
         Kind.BUILD,
         "builder/another",
-        s -> at(s, "/predicate/runDetails/builder").put("id", Author.id(other.verifying())));
+        s -> at(s, "/predicate/runDetails/builder").put("id", Author.id(other.verifyingKey())));
     signed(
         Kind.BUILD,
         "record-alone/older-rules",

@@ -58,8 +58,8 @@ final class WitnessesTest {
 
   @BeforeEach
   void read() {
-    key = SigningKey.verifying(FIXTURES.resolve("builder.pem"), () -> new char[0]);
-    other = SigningKey.verifying(FIXTURES.resolve("other.pem"), () -> new char[0]);
+    key = SigningKey.readVerifyingKey(FIXTURES.resolve("builder.pem"), () -> new char[0]);
+    other = SigningKey.readVerifyingKey(FIXTURES.resolve("other.pem"), () -> new char[0]);
   }
 
   /// Their paths: `KIND/CODE/WHAT.json`.
@@ -104,8 +104,8 @@ final class WitnessesTest {
   void aStrictReaderRefusesOlderRulesUnlessTheWheelMatches() throws IOException {
     for (Result result : List.of(Result.MATCH, Result.REPACKED)) {
       BadBundles old = new BadBundles(folder);
-      write(folder, old.key.verifying(), Kind.REBUILD, old.withoutRules(result));
-      Witnesses reader = witnesses(1, builder("lab", List.of(old.key.verifying()), folder));
+      write(folder, old.key.verifyingKey(), Kind.REBUILD, old.withoutRules(result));
+      Witnesses reader = witnesses(1, builder("lab", List.of(old.key.verifyingKey()), folder));
       Witnesses.Question question = question(Kind.REBUILD, BadBundles.SHA256);
       assertThat(reader.with(false, Strictness.DEFAULT).ask(question).suffice()).isTrue();
       assertThat(reader.with(false, Strictness.NOTES_FAIL).ask(question).suffice())
@@ -116,9 +116,9 @@ final class WitnessesTest {
   @Test
   void aProofOfMachineCodeByOlderRulesCountsAsCompiled() throws IOException {
     BadBundles old = new BadBundles(folder);
-    write(folder, old.key.verifying(), Kind.REBUILD, old.withoutRules(Result.EQUIVALENT));
+    write(folder, old.key.verifyingKey(), Kind.REBUILD, old.withoutRules(Result.EQUIVALENT));
     Witnesses reader =
-        witnesses(1, builder("lab", List.of(old.key.verifying()), folder))
+        witnesses(1, builder("lab", List.of(old.key.verifyingKey()), folder))
             .with(true, Strictness.DEFAULT);
     assertThat(reader.ask(question(Kind.REBUILD, BadBundles.SHA256)).result())
         .isEqualTo(Result.COMPILED);
@@ -126,7 +126,7 @@ final class WitnessesTest {
 
   @Test
   void aHugeFileIsNotRead() throws IOException {
-    byte[] huge = Arrays.copyOf(good(Kind.BUILD), InTotoStatement.LIMIT + 100);
+    byte[] huge = Arrays.copyOf(good(Kind.BUILD), InTotoStatement.MAX_FILE_BYTES + 100);
     assertThat(vote(Kind.BUILD, huge).what()).endsWith("(too-large)");
   }
 
@@ -209,7 +209,7 @@ final class WitnessesTest {
     Path file =
         folder.resolve(
             EvidenceFolder.path(
-                WheelName.parse(BadBundles.WHEEL), kind.word, key.name(), InTotoStatement.SUFFIX));
+                WheelName.parse(BadBundles.WHEEL), kind.word, key.shortId(), InTotoStatement.SUFFIX));
     Files.createDirectories(file.resolveSibling(""));
     Files.write(file, content);
   }

@@ -81,7 +81,7 @@ public final class TestWheels {
   }
 
   private static String hash(byte[] content) {
-    MessageDigest sha256 = Digest.sha256();
+    MessageDigest sha256 = Digest.newSha256();
     return Base64.getUrlEncoder().withoutPadding().encodeToString(sha256.digest(content));
   }
 }

@@ -57,9 +57,9 @@ public final class KeyCommand extends ProgramCommand {
   @Override
   public Integer call() {
     VerifyingKey key =
-        action == Action.NEW ? make() : SigningKey.verifying(file, () -> passphrase(console, file));
+        action == Action.NEW ? make() : SigningKey.readVerifyingKey(file, () -> passphrase(console, file));
     if (pem) {
-      console.lines(key.pem());
+      console.lines(key.toPem());
     } else {
       console.line(key.toString());
     }
@@ -71,12 +71,12 @@ public final class KeyCommand extends ProgramCommand {
     SigningKey key = SigningKey.generate();
     write(file, key, newPassphrase());
     console.note("wrote " + file + "; keep it secret. Others need only this line:");
-    return key.verifying();
+    return key.verifyingKey();
   }
 
   /// Writes a key that only its owner can read.
   static void write(Path file, SigningKey key, char[] passphrase) {
-    byte[] text = key.pem(passphrase).getBytes(StandardCharsets.US_ASCII);
+    byte[] text = key.toPem(passphrase).getBytes(StandardCharsets.US_ASCII);
     try {
       FilePermissions.createPrivateFile(file);
     } catch (FileAlreadyExistsException _) {

@@ -335,7 +335,7 @@ public class VerifyCommand extends ProgramCommand {
         "verify them one by one");
     // Who signs here counts already.
     Optional<TrustConfig> trust =
-        config.trust().map(all -> key.map(own -> all.withoutLocalBuilder(own.verifying())).orElse(all));
+        config.trust().map(all -> key.map(own -> all.withoutLocalBuilder(own.verifyingKey())).orElse(all));
     Projects projects =
         AcceptedFiles.read(
             named,

@@ -81,7 +81,7 @@ public final class CompletedWheels {
   }
 
   private List<Requirement> readRequirements(Digest wheel, Set<String> extras) {
-    return WheelMetadataReader.requirements(store.verifiedPath(wheel)).stream()
+    return WheelMetadataReader.readRequirements(store.verifiedPath(wheel)).stream()
         .filter(requirement -> requirement.appliesTo(markers, extras))
         .toList();
   }

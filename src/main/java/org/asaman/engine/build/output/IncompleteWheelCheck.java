@@ -70,7 +70,7 @@ public final class IncompleteWheelCheck {
     }
     List<String> paths = ZipArchive.listFileNames(store.verifiedPath(wheel.digest())).orElseThrow();
     WheelContents builtContents = WheelContents.of(paths);
-    List<String> missingFiles = builtContents.lacks(WheelContents.of(publishedPaths.paths()));
+    List<String> missingFiles = builtContents.findMissingPaths(WheelContents.of(publishedPaths.paths()));
     if (!missingFiles.isEmpty()) {
       String message =
           "lacks "
@@ -124,7 +124,7 @@ public final class IncompleteWheelCheck {
 
   private String missingFilesHint(BuiltWheel wheel, List<String> missingFiles) {
     String fallbackHint = publishedWheelHint(wheel);
-    if (missingFiles.stream().anyMatch(WheelContents::isExtension)) {
+    if (missingFiles.stream().anyMatch(WheelContents::isExtensionModule)) {
       return "its build probably missed a library, a compiler or a switch; "
           + system.packageNames().missingExtensionHint(wheel.source().settingsLocation())
           + ", or "

@@ -42,7 +42,7 @@ public final class MissingDependencyCheck {
     wheelsByProject.forEach((project, file) ->
         missingByProject.put(
             project,
-            WheelMetadataReader.requirements(file).stream()
+            WheelMetadataReader.readRequirements(file).stream()
                 .filter(requirement -> requirement.appliesTo(markers, Set.of()))
                 .map(requirement -> requirement.name())
                 .filter(name -> !wheelsByProject.containsKey(name))

@@ -154,7 +154,7 @@ public record WheelFolder(
     FileOwnership.requireTrusted(file, requirements);
     LfsPointer.rejectPointer(file);
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
-      wheel.checkRequested(release.name(), release.version());
+      wheel.requireRelease(release.name(), release.version());
       Digest digest = Digest.ofFile(file);
       Optional<BuildRecord> record =
           Optional.of(file)

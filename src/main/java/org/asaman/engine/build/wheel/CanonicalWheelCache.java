@@ -67,7 +67,7 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
       taggedDigest = writeWithTag(untaggedWheel, tag);
       store.putValue(key, taggedDigest);
     }
-    return new BackendResponse.Built(name.with(tag).fileName(), taggedDigest);
+    return new BackendResponse.Built(name.withBuildTag(tag).fileName(), taggedDigest);
   }
 
   private Digest writeWithTag(BackendResponse.Built untaggedWheel, BuildTag tag) {
@@ -97,14 +97,14 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
     try {
       store.materialize(rawWheel.digest(), rawFile);
       try (ValidatedWheel wheel = ValidatedWheel.openToRewrite(rawFile, ArchiveLimits.DEFAULT)) {
-        wheel.checkRequested(source.name(), source.version());
+        wheel.requireRelease(source.name(), source.version());
         CanonicalWheel canonicalWheel =
             CanonicalWheel.write(
                 wheel,
                 folder.resolve("canonical"),
                 epoch,
                 source.config().get(PackageSettings.BUILD_TAG));
-        Map<String, Digest> nativeFiles = wheel.machineCode();
+        Map<String, Digest> nativeFiles = wheel.nativeFiles();
         Set<String> sdistHashes =
             nativeFiles.isEmpty() || source.isFolder()
                 ? Set.of()
@@ -125,7 +125,7 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
             store.putFile(canonicalWheel.file()),
             wheel.isPure(),
             canonicalWheel.changes(),
-            wheel.remarks(),
+            wheel.warnings(),
             List.copyOf(nativeFiles.keySet()),
             copied);
       }

@@ -51,7 +51,7 @@ public final class BuildToolGraph {
   /// Reads a wheel's `Requires-Dist` entries. Invalid legacy specifiers such as `>=3.*`, which uv
   /// accepts, are treated as allowing any version.
   public static List<Requirement> readDependencies(Path wheel) {
-    return WheelMetadataReader.of(wheel).values("Requires-Dist").stream()
+    return WheelMetadataReader.readHeaders(wheel).values("Requires-Dist").stream()
         .flatMap(
             text -> tryParse(text).or(() -> tryParse(NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2"))).stream())
         .toList();

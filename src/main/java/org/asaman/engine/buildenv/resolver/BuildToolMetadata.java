@@ -38,7 +38,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
   /// @throws UvFallbackException if the metadata contradicts the index entry or excludes this
   ///   Python version
   static BuildToolMetadata read(Path wheel, DistributionFile indexEntry, Version pythonVersion) {
-    byte[] content = WheelMetadataReader.content(wheel, MAX_METADATA_BYTES).orElseThrow(UvFallbackException::new);
+    byte[] content = WheelMetadataReader.readMetadata(wheel, MAX_METADATA_BYTES).orElseThrow(UvFallbackException::new);
     MetadataHeaders headers = MetadataHeaders.parse(content);
     WheelName name = WheelName.parse(indexEntry.filename());
     List<String> requirements = headers.values("Requires-Dist");

@@ -48,7 +48,7 @@ final class EnvironmentFileReader implements AutoCloseable {
 
   private static boolean copyIfDigestMatches(InputStream in, Digest expectedDigest, Path target) throws IOException {
     try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
-      if (Digest.copy(in, out).equals(expectedDigest)) {
+      if (Digest.copyAndHash(in, out).equals(expectedDigest)) {
         return true;
       }
     }

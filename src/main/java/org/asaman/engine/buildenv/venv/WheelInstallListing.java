@@ -74,7 +74,7 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
                 member.isSymlink()
                     || member.name().contains(".data/")
                     || member.name().contains("/RECORD."))
-        && MetadataHeaders.parse(wheel.info("METADATA")).values("Requires-Python").stream()
+        && MetadataHeaders.parse(wheel.readDistInfoFile("METADATA")).values("Requires-Python").stream()
             .allMatch(range -> SdistFinder.allowsPython(range, pythonVersion));
   }
 
@@ -82,7 +82,7 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
     Map<String, Digest> scripts = new TreeMap<>();
     boolean inScriptsSection = false;
     for (String line :
-        new String(wheel.info("entry_points.txt"), UTF_8).lines().map(String::strip).toList()) {
+        new String(wheel.readDistInfoFile("entry_points.txt"), UTF_8).lines().map(String::strip).toList()) {
       if (line.startsWith("[")) {
         inScriptsSection = line.matches("\\[\\s*(console|gui)_scripts\\s*].*");
       } else if (inScriptsSection && !line.isEmpty()) {

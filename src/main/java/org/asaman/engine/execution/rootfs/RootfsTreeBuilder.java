@@ -68,7 +68,7 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
     }
     try (OutputStream out =
         extractor.isPresent() ? extractor.get().createFile(path, executable) : OutputStream.nullOutputStream()) {
-      addFile(path, new Node.File(Digest.copy(content, out), executable));
+      addFile(path, new Node.File(Digest.copyAndHash(content, out), executable));
     }
   }
 

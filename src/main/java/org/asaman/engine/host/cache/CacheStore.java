@@ -140,7 +140,7 @@ public final class CacheStore implements AutoCloseable {
   public Digest write(AtomicFile.ContentWriter writer) {
     Path tempFile = tempDirectory.newFilePath();
     try {
-      MessageDigest sha256 = Digest.sha256();
+      MessageDigest sha256 = Digest.newSha256();
       try (OutputStream out = new DigestOutputStream(Files.newOutputStream(tempFile), sha256)) {
         writer.writeTo(out);
       }

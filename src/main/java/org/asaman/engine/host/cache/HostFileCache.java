@@ -123,7 +123,7 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     if (!Files.exists(root)) {
       return Optional.of(Digest.ofUtf8(Files.isSymbolicLink(root) ? "broken link" : "not there"));
     }
-    MessageDigest hasher = Digest.sha256();
+    MessageDigest hasher = Digest.newSha256();
     Instant recentCutoff = Instant.now().minus(FileStatus.TIMESTAMP_GRANULARITY);
     try (Stream<Path> files = Files.walk(root.toRealPath())) {
       for (Path file : files.toList()) {

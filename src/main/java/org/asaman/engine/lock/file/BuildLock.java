@@ -238,7 +238,7 @@ public record BuildLock(
             toolchain.stream().map(PinnedToolchain::packages),
             packages.values().stream().map(entry -> entry.pins().packages()))
         .flatMap(List::stream)
-        .anyMatch(pin -> UpstreamProject.isMeant(name, pin.name()));
+        .anyMatch(pin -> UpstreamProject.matchesPackage(name, pin.name()));
   }
 
   /// Returns true if `other` pins the same inputs for a package, and for the build tools that are

@@ -111,7 +111,7 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, A
                 .orElseGet(() ->
                     entry.requested()
                         && !sharedChanges.contains(pin)
-                        && UpstreamProject.named(name).isPresent());
+                        && UpstreamProject.findByName(name).isPresent());
         changes.add(isBundled ? new Pin(Kind.LIBRARY, pin.name(), pin.before(), pin.after()) : pin);
       }
       changes.addAll(diffValues(Kind.TOOL, toolVersions(oldEntry), toolVersions(entry)));

@@ -34,14 +34,14 @@ public final class BundledLibraries {
     for (Path wheel : wheels) {
       Set<String> names =
           WheelSbom.read(wheel).components().stream()
-              .filter(component -> component.is("conda"))
+              .filter(component -> component.hasPurlType("conda"))
               .map(SbomComponent::name)
               .collect(Collectors.toSet());
       // Skip a wheel that is damaged, or that bundles libraries without an SBOM: its libraries are
       // unknown.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)
-              .filter(files -> files.stream().allMatch(file -> BundledLibrary.at(file).isEmpty()))
+              .filter(files -> files.stream().allMatch(file -> BundledLibrary.fromPath(file).isEmpty()))
               .isPresent()) {
         WheelName.tryParse(String.valueOf(wheel.getFileName()))
             .ifPresent(name -> librariesByWheel.computeIfAbsent(name, _ -> new HashSet<>()).addAll(names));
@@ -62,9 +62,9 @@ public final class BundledLibraries {
 
   /// Returns true if the name refers to a library, as opposed to a tool such as `rust`.
   public boolean isLibrary(ProjectName name) {
-    return UpstreamProject.meantBy(name).isPresent()
+    return UpstreamProject.findByNameOrLibrary(name).isPresent()
         || librariesByWheel.get().values().stream()
             .flatMap(Set::stream)
-            .anyMatch(library -> UpstreamProject.isMeant(name, library));
+            .anyMatch(library -> UpstreamProject.matchesPackage(name, library));
   }
 }

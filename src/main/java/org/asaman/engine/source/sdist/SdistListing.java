@@ -48,7 +48,7 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> symlinks
       files.put(
           path.substring(path.indexOf('/') + 1),
           new Member(
-              Digest.copy(content, OutputStream.nullOutputStream()).hash(),
+              Digest.copyAndHash(content, OutputStream.nullOutputStream()).hash(),
               header.map(metadata -> (int) (metadata.mode() & 0777)),
               header.flatMap(metadata -> parseSeconds(metadata.mtime()))));
     }

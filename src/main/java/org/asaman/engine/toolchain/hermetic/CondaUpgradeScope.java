@@ -56,7 +56,7 @@ public record CondaUpgradeScope(
   /// Returns the build's conda packages that belong to `library`, for the target platform.
   List<CondaPackage> packagesOf(ProjectName library, LockedPackage lockedPackage) {
     return sharedToolchain.with(lockedPackage.pins()).packagesFor(sharedToolchain.spec().platform()).stream()
-        .filter(pin -> UpstreamProject.isMeant(library, pin.name()))
+        .filter(pin -> UpstreamProject.matchesPackage(library, pin.name()))
         .toList();
   }
 }

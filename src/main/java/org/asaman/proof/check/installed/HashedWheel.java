@@ -27,6 +27,6 @@ public record HashedWheel(Path file, SortedMap<String, String> sha256, String en
   }
 
   List<Launcher> launchers(VirtualEnvironment environment) {
-    return Launcher.of(EntryPoints.lines(entryPoints), environment.python());
+    return Launcher.of(EntryPoints.parseLeniently(entryPoints), environment.python());
   }
 }

@@ -149,7 +149,7 @@ record Findings(WheelPair wheels, WheelFacts hosted, Set<String> roots, Set<Mism
       return Rule.SOURCE_FILE;
     }
     if (!wheels.rebuilt.has(path)) {
-      return BundledLibrary.at(path).isPresent() ? Rule.BUNDLED_LIBRARY : Rule.ADDED_FILE;
+      return BundledLibrary.fromPath(path).isPresent() ? Rule.BUNDLED_LIBRARY : Rule.ADDED_FILE;
     }
     if (hosted.machineCode().contains(path)
         || differences.stream().anyMatch(one -> one.kind() == Difference.Kind.ELF)) {

@@ -86,7 +86,7 @@ record RecipeSearch(
     DistributionFile sdist = task.files().sdist();
 
     Optional<Long> canonicalTime =
-        CanonicalWheel.timeOf(wheel.file(), wheel.file().resolveSibling("canonical"));
+        CanonicalWheel.findCanonicalTimestamp(wheel.file(), wheel.file().resolveSibling("canonical"));
     NativeDependencyScanner hints = new NativeDependencyScanner(task.source(), task.judge().store());
     // Of build tools, only the date and the constraints are taken. So the lock of a source can
     // add no tool.

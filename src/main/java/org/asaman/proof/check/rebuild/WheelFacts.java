@@ -70,7 +70,7 @@ record WheelFacts(
             machineCode.add(member.name());
           }
           in.reset();
-          files.put(member.name(), Digest.copy(in, OutputStream.nullOutputStream()).hash());
+          files.put(member.name(), Digest.copyAndHash(in, OutputStream.nullOutputStream()).hash());
         }
       }
       Optional<Generator> generator = Generator.of(text(archive, "WHEEL", MOST_TEXT));
@@ -117,7 +117,7 @@ record WheelFacts(
 
   /// A file of `.dist-info`; empty if there is none.
   private static String text(ZipArchive archive, String name, int most) throws IOException {
-    Optional<ZipMember> member = WheelMetadataReader.member(archive, name);
+    Optional<ZipMember> member = WheelMetadataReader.findDistInfoFile(archive, name);
     if (member.isEmpty()) {
       return "";
     }

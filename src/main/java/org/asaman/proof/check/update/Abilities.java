@@ -45,7 +45,7 @@ record Abilities(Map<Ability, String> all) {
             path);
       }
     }
-    CoreMetadata.parse(wheel.content(info + "METADATA").orElse(new byte[0])).readings().stream()
+    CoreMetadata.parse(wheel.content(info + "METADATA").orElse(new byte[0])).interpretations().stream()
         .flatMap(reading -> reading.requirements().stream())
         .map(Requires::parse)
         .filter(Requires::mayApplyWithoutExtras)
@@ -56,10 +56,10 @@ record Abilities(Map<Ability, String> all) {
                     + target.name()
                     + (target.url().isEmpty() ? "" : " from " + target.url()),
                 info + "METADATA"));
-    EntryPoints.lines(wheel.text(info + "entry_points.txt"))
+    EntryPoints.parseLeniently(wheel.text(info + "entry_points.txt"))
         .forEach(line ->
             add.accept(
-                "has a new entry point: " + EntryPoints.forAnyPython(line).replace("\n", "X"),
+                "has a new entry point: " + EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"),
                 info + "entry_points.txt"));
     for (String path : wheel.paths()) {
       if (DeclaredCode.isMachineCode(wheel, path)) {

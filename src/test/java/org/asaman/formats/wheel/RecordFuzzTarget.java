@@ -1,8 +1,8 @@
 package org.asaman.formats.wheel;
 
-/// Reads a RECORD alone.
-public final class RecordFuzz {
-  private RecordFuzz() {}
+/// The fuzz target for the RECORD parser.
+public final class RecordFuzzTarget {
+  private RecordFuzzTarget() {}
 
   public static void read(byte[] data) {
     var _ = RecordFile.parse(data, 1000);

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 
-/// The files beside the tests.
-final class Resources {
-  private Resources() {}
+/// Reads the test resources of this package.
+final class WheelTestResources {
+  private WheelTestResources() {}
 
   static byte[] bytes(String name) throws IOException {
-    try (InputStream in = Resources.class.getResourceAsStream(name)) {
+    try (InputStream in = WheelTestResources.class.getResourceAsStream(name)) {
       return Objects.requireNonNull(in, name).readAllBytes();
     }
   }

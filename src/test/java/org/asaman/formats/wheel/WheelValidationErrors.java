@@ -8,28 +8,29 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Why a wheel is refused: for each problem `member: what`, or `what` alone for the whole wheel.
-final class Refusals {
-  private Refusals() {}
+/// Validates a wheel and lists its errors, each as `member: message`, or only the message if it
+/// concerns the whole wheel.
+final class WheelValidationErrors {
+  private WheelValidationErrors() {}
 
-  static List<String> of(Path wheel) {
-    AsamanException refused =
+  static List<String> collect(Path wheel) {
+    AsamanException exception =
         catchThrowableOfType(
             AsamanException.class, () -> ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT).close());
-    if (refused == null) {
+    if (exception == null) {
       return List.of();
     }
-    return each(refused.problem()).stream().map(problem -> words(wheel, problem)).toList();
+    return flatten(exception.problem()).stream().map(problem -> format(wheel, problem)).toList();
   }
 
-  private static List<Problem> each(Problem problem) {
+  private static List<Problem> flatten(Problem problem) {
     return problem instanceof Problem.Multiple(List<Problem> problems) ? problems : List.of(problem);
   }
 
-  private static String words(Path wheel, Problem problem) {
-    if (problem instanceof Problem.BadWheel(String name, String member, String what)
+  private static String format(Path wheel, Problem problem) {
+    if (problem instanceof Problem.BadWheel(String name, String member, String message)
         && name.equals(wheel.toString())) {
-      return member.isEmpty() ? what : member + ": " + what;
+      return member.isEmpty() ? message : member + ": " + message;
     }
     throw new AssertionError("not a refusal of " + wheel + ": " + problem);
   }

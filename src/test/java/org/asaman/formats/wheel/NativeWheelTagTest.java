@@ -1,6 +1,6 @@
 package org.asaman.formats.wheel;
 
-import static org.asaman.formats.wheel.TestWheelBuilder.INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.DIST_INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,20 +14,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tags of wheels with machine code: for one Python, for all from one on, without the global lock.
-final class NativeTagTest {
+/// Tests the tags of native wheels: version-specific, abi3 and free-threaded.
+final class NativeWheelTagTest {
   @TempDir Path folder;
 
-  private static String wheelFile(String more) {
-    return "Wheel-Version: 1.0\nGenerator: test\nRoot-Is-Purelib: false\n" + more;
+  private static String wheelMetadata(String extraFields) {
+    return "Wheel-Version: 1.0\nGenerator: test\nRoot-Is-Purelib: false\n" + extraFields;
   }
 
-  private ValidatedWheel open(String tags, String build, String more) {
+  private ValidatedWheel open(String tags, String buildTagPrefix, String extraFields) {
     return ValidatedWheel.open(
         new TestWheelBuilder()
-            .named("demo-1.0-" + build + tags + ".whl")
-            .file(INFO + "WHEEL", wheelFile(more))
-            .in(folder),
+            .named("demo-1.0-" + buildTagPrefix + tags + ".whl")
+            .file(DIST_INFO + "WHEEL", wheelMetadata(extraFields))
+            .writeTo(folder),
         ArchiveLimits.DEFAULT);
   }
 
@@ -40,7 +40,7 @@ final class NativeTagTest {
     "pp310-pypy310_pp73-linux_x86_64",
     "cp310-abi3-musllinux_1_2_x86_64"
   })
-  void aWheelOfEachKindIsTaken(String tag) {
+  void acceptsCommonNativeTags(String tag) {
     try (ValidatedWheel wheel = open(tag, "", "Tag: " + tag + "\n")) {
       assertThat(wheel.isPure()).isFalse();
       assertThat(wheel.name().tags()).extracting(WheelTag::toString).containsExactly(tag);
@@ -48,20 +48,20 @@ final class NativeTagTest {
   }
 
   @Test
-  void theTagOfAFreeThreadedPythonIsNotThatOfAnother() {
+  void rejectsFreeThreadedAbiMismatch() {
     assertThatThrownBy(
             () -> open("cp313-cp313t-linux_x86_64", "", "Tag: cp313-cp313-linux_x86_64\n").close())
         .isInstanceOf(AsamanException.class);
   }
 
   @Test
-  void aBuildTagMustStandInBothPlaces() {
+  void requiresSameBuildTagInFileNameAndMetadata() {
     String tag = "cp39-abi3-linux_x86_64";
     try (ValidatedWheel wheel = open(tag, "1build-", "Build: 1build\nTag: " + tag + "\n")) {
       assertThat(wheel.name().build()).contains(BuildTag.parse("1build"));
     }
-    for (String build : List.of("", "Build: 2build\n")) {
-      assertThatThrownBy(() -> open(tag, "1build-", build + "Tag: " + tag + "\n").close())
+    for (String buildField : List.of("", "Build: 2build\n")) {
+      assertThatThrownBy(() -> open(tag, "1build-", buildField + "Tag: " + tag + "\n").close())
           .isInstanceOf(AsamanException.class);
     }
   }
@@ -77,16 +77,16 @@ final class NativeTagTest {
   }
 
   @Test
-  void aModuleForOnePythonInAWheelForManyIsOdd() {
+  void warnsOfVersionSpecificModuleInAbi3Wheel() {
     Path wheel =
         new TestWheelBuilder()
             .named("demo-1.0-cp39-abi3-linux_x86_64.whl")
-            .file(INFO + "WHEEL", wheelFile("Tag: cp39-abi3-linux_x86_64\n"))
+            .file(DIST_INFO + "WHEEL", wheelMetadata("Tag: cp39-abi3-linux_x86_64\n"))
             .file("demo/a.abi3.so", "x")
             .file("demo/b.cpython-311-x86_64-linux-gnu.so", "x")
-            .in(folder);
-    try (ValidatedWheel opened = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
-      assertThat(opened.remarks())
+            .writeTo(folder);
+    try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel, ArchiveLimits.DEFAULT)) {
+      assertThat(validatedWheel.warnings())
           .containsExactly(
               "is tagged abi3, but contains a module for one Python version only:"
                   + " demo/b.cpython-311-x86_64-linux-gnu.so");
