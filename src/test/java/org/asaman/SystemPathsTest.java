@@ -34,7 +34,7 @@ class SystemPathsTest {
               Map.entry("frontend.BuildActionFactory", "what stands for /proc where there is none"),
               Map.entry("frontend.BuildEnvironmentVariables", "where a build sees its files: in the box"),
               Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
-              Map.entry("toolchain.RootfsInfo", "files of a root"),
+              Map.entry("toolchain.RootfsInfoReader", "files of a root"),
               Map.entry("platform.DistroPackageNames", "tells distributions apart, if it is there"),
               Map.entry("crates.CrateFetcher", "where Cargo sees its files: in the box"),
               Map.entry(
