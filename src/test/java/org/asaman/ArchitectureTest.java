@@ -20,23 +20,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipOutputStream;
 import org.asaman.apps.cli.Main;
-import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.BuildService;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -129,8 +128,7 @@ class ArchitectureTest {
   void planningBuildsNothing() {
     noClasses()
         .that()
-        .resideInAnyPackage(
-            "..engine.toolchain..", "..engine.service.request", "..engine.plan..")
+        .resideInAnyPackage("..engine.toolchain..", "..engine.service.request", "..engine.plan..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(EXECUTION)
@@ -184,8 +182,12 @@ class ArchitectureTest {
 
   @Test
   void noClassGetsTheWiring() {
-    assertThat(CLASSES.get(ROOT + ".engine.service.BuildComponentFactory").getDirectDependenciesToSelf())
-        .allMatch(use -> use.getOriginClass().getName().matches(".*\\.(BuildService|BuildComponentFactory.*)"));
+    assertThat(
+            CLASSES
+                .get(ROOT + ".engine.service.BuildComponentFactory")
+                .getDirectDependenciesToSelf())
+        .allMatch(use ->
+            use.getOriginClass().getName().matches(".*\\.(BuildService|BuildComponentFactory.*)"));
   }
 
   @Test

@@ -32,7 +32,8 @@ class SystemPathsTest {
       new TreeMap<>(
           Map.ofEntries(
               Map.entry("frontend.BuildActionFactory", "what stands for /proc where there is none"),
-              Map.entry("frontend.BuildEnvironmentVariables", "where a build sees its files: in the box"),
+              Map.entry(
+                  "frontend.BuildEnvironmentVariables", "where a build sees its files: in the box"),
               Map.entry("install.EnvironmentInstaller", "uv's PATH on Linux and macOS"),
               Map.entry("toolchain.RootfsInfoReader", "files of a root"),
               Map.entry("platform.DistroPackageNames", "tells distributions apart, if it is there"),
@@ -40,12 +41,15 @@ class SystemPathsTest {
               Map.entry(
                   "http.CaCertificates", "the files of several systems, the first that is there"),
               Map.entry(
-                  "resolver.UvEnvironmentVariables", "where a caller has no PATH, on Linux and macOS"),
+                  "resolver.UvEnvironmentVariables",
+                  "where a caller has no PATH, on Linux and macOS"),
               Map.entry("settings.PipSettings", "where pip has its files on each system"),
               Map.entry(
                   "verify.SeedWheels",
                   "where Debian has the pip for new environments, if it is there"),
-              Map.entry("packagemanager.UvConfigFiles", "where uv has its system settings, if they are there"),
+              Map.entry(
+                  "packagemanager.UvConfigFiles",
+                  "where uv has its system settings, if they are there"),
               Map.entry("process.HardResourceLimit", "tells the limits on Linux, if it is there"),
               Map.entry("project.RealPath", "where links differ for each process, if it is there"),
               Map.entry("platform.Platform", "files of a root"),

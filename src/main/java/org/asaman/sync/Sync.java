@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.output.LastRunCache;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.files.FolderLock;
+import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.build.output.LastRunCache;
-import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.FolderLock;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.sync.build.FetchStep;
@@ -108,7 +108,8 @@ public record Sync(
         WheelHasher hasher = new WheelHasher()) {
       // Read the settings again, as another sync may have changed them while this one waited.
       SyncLog log = new SyncLog(memory, listener, changes, quiet);
-      return FileSnapshot.runWithChildThreads(() -> sync(ProjectLayout.of(layout.input()), hasher, log));
+      return FileSnapshot.runWithChildThreads(
+          () -> sync(ProjectLayout.of(layout.input()), hasher, log));
     }
   }
 
@@ -134,8 +135,8 @@ public record Sync(
     for (SyncTarget target : plan.project().targets()) {
       target.status().stream()
           .flatMap(status -> status.lock().requirements().keySet().stream())
-          .flatMap(
-              tool -> Stream.ofNullable(target.input().installer().nonIndexSources().get(tool.name())))
+          .flatMap(tool ->
+              Stream.ofNullable(target.input().installer().nonIndexSources().get(tool.name())))
           .forEach(source -> source.folder().ifPresent(log.memory()::watch));
     }
   }

@@ -3,10 +3,10 @@ package org.asaman.sync;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.LockUpdater;
 import org.asaman.sync.install.InstallTarget;
@@ -58,7 +58,10 @@ public record SyncPreview(
   }
 
   private static SyncPreview of(
-      SyncPlan plan, Optional<BuildLockDiff> upgrade, BuildService engine, ProgressListener listener) {
+      SyncPlan plan,
+      Optional<BuildLockDiff> upgrade,
+      BuildService engine,
+      ProgressListener listener) {
     SyncProject project = plan.project();
     SyncRequest request = plan.request();
     List<String> tag =

@@ -8,17 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
+import org.asaman.engine.execution.remote.ActionResultFuzzTarget;
 import org.asaman.engine.index.IndexPageFuzzTarget;
 import org.asaman.engine.lock.file.BuildLockReader;
-import org.asaman.engine.execution.remote.ActionResultFuzzTarget;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.archive.ArchiveFuzz;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ConfigReader;
-import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.evidence.InTotoStatement;
-import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.RequirementsFuzz;
@@ -77,7 +77,8 @@ enum Reader {
   INDEX_HTML(data -> IndexPageFuzzTarget.parse("text/html", data)),
   TAR(data -> ArchiveFuzz.tar(data, Folder.PATH)),
   ZIP(data -> ArchiveFuzz.zip(data, Folder.PATH)),
-  WHEEL(data -> ValidatedWheel.open(write("tool-1.0-py3-none-any.whl", data), ArchiveLimits.DEFAULT).close()),
+  WHEEL(data ->
+      ValidatedWheel.open(write("tool-1.0-py3-none-any.whl", data), ArchiveLimits.DEFAULT).close()),
   SERVER_RESULT(data -> Server.RESULTS.read(data));
 
   /// Reads, or throws what the user would be told.
@@ -121,7 +122,10 @@ enum Reader {
   void test(byte[] data) throws InterruptedException {
     try {
       reading.read(data);
-    } catch (AsamanException | IllegalArgumentException | RejectedStatementException | IOException _) {
+    } catch (AsamanException
+        | IllegalArgumentException
+        | RejectedStatementException
+        | IOException _) {
       // Callers tell the user what is wrong.
     }
   }
@@ -132,7 +136,8 @@ enum Reader {
 
   private static void input(String name, byte[] data) throws IOException {
     DependencyFileReader reader =
-        new DependencyFileReader(Map.of(), () -> Map.of("python_version", "3.11"), DependencySelection.BUILD_DEFAULTS);
+        new DependencyFileReader(
+            Map.of(), () -> Map.of("python_version", "3.11"), DependencySelection.BUILD_DEFAULTS);
     var _ = reader.read(write(name, data), new ArrayList<>());
   }
 }

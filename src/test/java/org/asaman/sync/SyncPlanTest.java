@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.lock.file.LockAuthor;
-import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.read.ProjectFinder;
@@ -74,7 +74,8 @@ final class SyncPlanTest {
     ProjectLayout project = ProjectFinder.find(folder);
     BuildRequest build =
         options.apply(
-            BuildRequest.of(project.input(), project.output()).withPackages(project.storedChoice()));
+            BuildRequest.of(project.input(), project.output())
+                .withPackages(project.storedChoice()));
     try (BuildService service = new BuildService(cache, "asaman", Needed.uv(), System.getenv())) {
       return SyncPreview.of(
           SyncRequest.of(

@@ -8,12 +8,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.InstalledPythons;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.plan.InstalledPythons;
+import org.asaman.engine.toolchain.python.Interpreter;
 
 /// What this machine's Pythons say of themselves. Tests share the answers: asking again took a
 /// third of their time.

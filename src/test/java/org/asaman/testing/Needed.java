@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.DefaultIndex;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.PipConfiguration;
 
 /// What tests need of the machine.
 public final class Needed {

@@ -19,7 +19,8 @@ public final class Main {
     System.setProperty("jdk.lang.Process.allowAmbiguousCommands", "false");
     String name = System.getProperty("asaman.program", "asaman");
     try {
-      Map<String, String> environment = OperatingSystem.current().normalizeEnvironment(System.getenv());
+      Map<String, String> environment =
+          OperatingSystem.current().normalizeEnvironment(System.getenv());
       int exitCode =
           new Program(name, new Console(environment, System.out, System.err)).run(arguments(args));
       System.exit(exitCode);

@@ -41,10 +41,10 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.snapshot.FileSnapshot;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -153,8 +153,7 @@ public final class Program implements CurrentProgram {
     for (List<String> line : generates ? List.of(words) : Legacy.translate(words, console)) {
       if (exitCode <= ExitCode.FAILED) {
         exitCode =
-            Math.max(
-                exitCode, FileSnapshot.run(() -> execute(new ArrayList<>(line), generates)));
+            Math.max(exitCode, FileSnapshot.run(() -> execute(new ArrayList<>(line), generates)));
       }
     }
     return exitCode;

@@ -46,7 +46,12 @@ record Advice(Optional<String> rebuild, Set<String> hints, Set<String> rules, bo
     String command =
         group.first().hasInputs(InputsUsed.Kind.PUBLISHED)
             ? "with a compiler installed, run asaman verify "
-                + group.first().artifact().release().map(ShellTokenizer::quote).orElse("NAME==VERSION")
+                + group
+                    .first()
+                    .artifact()
+                    .release()
+                    .map(ShellTokenizer::quote)
+                    .orElse("NAME==VERSION")
                 + ". If that matches, accept the finding."
             : "run asaman verify without --quick.";
     return Optional.of("A rebuild may explain it: " + command).filter(_ -> rebuildMayHelp(group));

@@ -42,11 +42,14 @@ final class CoverageText {
       case NO_LOCK -> "the comparison with a lock (none found)";
       case ACTIVATION_SCRIPT -> ProblemFormatter.pluralize(names.size(), "activation script");
       case WINDOWS_LAUNCHER -> ProblemFormatter.pluralize(names.size(), "launcher") + " in Scripts";
-      case OWN_MACHINE_CODE -> "your own machine code (" + ProblemFormatter.abbreviateList(names, 2) + ")";
+      case OWN_MACHINE_CODE ->
+          "your own machine code (" + ProblemFormatter.abbreviateList(names, 2) + ")";
       case PYTEST_BYTECODE -> files + " of pytest's bytecode";
       case FILE_MANAGER -> files + " of a file manager";
-      case OUTSIDE_PATH -> "what wheels add to the path (" + ProblemFormatter.abbreviateList(names, 3) + ")";
-      case NOT_IMPORTED -> files + " outside the path (" + ProblemFormatter.abbreviateList(names, 2) + ")";
+      case OUTSIDE_PATH ->
+          "what wheels add to the path (" + ProblemFormatter.abbreviateList(names, 3) + ")";
+      case NOT_IMPORTED ->
+          files + " outside the path (" + ProblemFormatter.abbreviateList(names, 2) + ")";
     };
   }
 }

@@ -49,8 +49,8 @@ final class InputsText {
           });
     }
     List<String> lines = new ArrayList<>();
-    counted.forEach(
-        (whose, wheels) -> lines.add("inputs of " + ProblemFormatter.pluralize(wheels, "wheel") + ": " + whose));
+    counted.forEach((whose, wheels) ->
+        lines.add("inputs of " + ProblemFormatter.pluralize(wheels, "wheel") + ": " + whose));
     named.forEach((label, wheels) -> lines.add(label + ": " + String.join(", ", wheels)));
     return lines;
   }

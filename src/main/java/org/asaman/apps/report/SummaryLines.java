@@ -297,11 +297,13 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
       findings.add(List.of(one.getValue().name(), one.getKey().subject()));
       used.add(one.getValue());
     }
-    long patterns = used.stream().filter(one -> one.subject() instanceof AcceptedFinding.Paths).count();
+    long patterns =
+        used.stream().filter(one -> one.subject() instanceof AcceptedFinding.Paths).count();
     long packages = used.stream().map(AcceptedFinding::name).distinct().count();
     if (packages > 0) {
       String what = pluralize(findings.size(), "finding") + " of " + pluralize(packages, "package");
-      String any = patterns == 0 ? "" : ", with " + pluralize(patterns, "pattern") + " for any content";
+      String any =
+          patterns == 0 ? "" : ", with " + pluralize(patterns, "pattern") + " for any content";
       lines.add("accepted in " + AcceptedFindingsFile.FILE_NAME + ": " + what + any);
     }
   }
@@ -332,7 +334,8 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     }
   }
 
-  private void allowed(VerificationResult wheel, ResultLabel word, VerifyConfig.AllowEntry exception) {
+  private void allowed(
+      VerificationResult wheel, ResultLabel word, VerifyConfig.AllowEntry exception) {
     once("allowed: %s: %s (%s)".formatted(wheel.subject(), word, exception.reason()));
   }
 

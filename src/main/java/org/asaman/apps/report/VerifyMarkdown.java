@@ -51,7 +51,8 @@ public final class VerifyMarkdown {
 
     paragraph("### " + code(group.subject()) + ": " + group.word());
     String place =
-        Stream.concat(group.listedAt().map(LineLocation::toString).stream(), Stream.of(group.names()))
+        Stream.concat(
+                group.listedAt().map(LineLocation::toString).stream(), Stream.of(group.names()))
             .filter(part -> !part.isEmpty())
             .map(VerifyMarkdown::code)
             .collect(Collectors.joining(", "));

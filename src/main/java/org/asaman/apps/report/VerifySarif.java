@@ -86,7 +86,10 @@ public final class VerifySarif {
       message(
           notes.addObject(),
           "warning",
-          List.of("left out: " + ProblemFormatter.pluralize(omitted, "result") + "; --json FILE has all"));
+          List.of(
+              "left out: "
+                  + ProblemFormatter.pluralize(omitted, "result")
+                  + "; --json FILE has all"));
     }
     run.putArray("results").addAll(shown.stream().map(Alert::result).toList());
     return ReportJson.text(log);
@@ -190,7 +193,8 @@ public final class VerifySarif {
     listedAt.filter(_ -> place.isEmpty()).ifPresent(origin -> lines.add("listed at " + origin));
     lines.addAll(item.code());
     Advice.rebuildHint(group).ifPresent(lines::add);
-    message(result, "error", lines.stream().map(line -> PrintableText.truncate(line, WIDTH)).toList());
+    message(
+        result, "error", lines.stream().map(line -> PrintableText.truncate(line, WIDTH)).toList());
     ObjectNode location = result.putArray("locations").addObject();
     location
         .putArray("logicalLocations")

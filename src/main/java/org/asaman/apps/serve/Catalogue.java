@@ -157,7 +157,9 @@ final class Catalogue {
                     .map(wheel -> wheel.withHash(file))
                     .orElse(file))
             .toList();
-    IndexProjectListing project = withBuilt(new IndexProjectListing(listed.name(), listed.location(), hashed, listed.status()));
+    IndexProjectListing project =
+        withBuilt(
+            new IndexProjectListing(listed.name(), listed.location(), hashed, listed.status()));
     return new Offer(
         project, known, unproven.objections(project, known), new ConcurrentHashMap<>());
   }
@@ -188,7 +190,8 @@ final class Catalogue {
     return of(name).map(offer -> askForNewest(offer.project(), wanted, priority)).orElse(List.of());
   }
 
-  private List<String> askForNewest(IndexProjectListing project, SpecifierSet wanted, int priority) {
+  private List<String> askForNewest(
+      IndexProjectListing project, SpecifierSet wanted, int priority) {
     List<Version> versions =
         project.files().stream()
             .filter(file -> file.yanked().isEmpty() && file.supportsPython(verifier.python()))

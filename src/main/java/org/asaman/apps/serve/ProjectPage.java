@@ -43,7 +43,8 @@ record ProjectPage(byte[] packed, String tag) {
   }
 
   /// @param yanked why files shall be left alone
-  static ProjectPage of(IndexProjectListing project, Map<DistributionFile, String> yanked, String type) {
+  static ProjectPage of(
+      IndexProjectListing project, Map<DistributionFile, String> yanked, String type) {
     return ofText(type.equals(JSON) ? json(project, yanked) : html(project, yanked));
   }
 
@@ -138,7 +139,8 @@ record ProjectPage(byte[] packed, String tag) {
         project
             .status()
             .map(told ->
-                meta("project-status", told.marker()) + meta("project-status-reason", told.reason()))
+                meta("project-status", told.marker())
+                    + meta("project-status-reason", told.reason()))
             .orElse("");
     return html(
         project.name().value(),
@@ -176,8 +178,7 @@ record ProjectPage(byte[] packed, String tag) {
         + attribute("data-yanked", yanked(file, yanked))
         + attribute("data-core-metadata", file.metadataHash().map(ProjectPage::pair))
         + attribute(
-            "data-provenance",
-            file.provenance().flatMap(IndexClient::publicUrl).map(URI::toString))
+            "data-provenance", file.provenance().flatMap(IndexClient::publicUrl).map(URI::toString))
         + ">"
         + escaped(file.filename())
         + "</a><br>\n";

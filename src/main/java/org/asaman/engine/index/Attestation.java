@@ -66,8 +66,9 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
     return subjects.size() == 1
         && file.sha256()
             .map(subjects.at("/0/digest/sha256").asString("")::equalsIgnoreCase)
-            .orElseGet(
-                () -> sortedNameParts(subjects.at("/0/name").asString("")).equals(sortedNameParts(file.filename())));
+            .orElseGet(() ->
+                sortedNameParts(subjects.at("/0/name").asString(""))
+                    .equals(sortedNameParts(file.filename())));
   }
 
   /// Splits a file name into sorted, lowercase parts for comparison, because signers normalize the
@@ -83,8 +84,10 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining(" "));
     Optional<X509Certificate> certificate =
-        parseCertificate(bundle.at("/attestations/0/verification_material/certificate").asString(""));
-    Optional<String> certifiedRepository = certificate.flatMap(cert -> readExtension(cert, REPOSITORY_OID));
+        parseCertificate(
+            bundle.at("/attestations/0/verification_material/certificate").asString(""));
+    Optional<String> certifiedRepository =
+        certificate.flatMap(cert -> readExtension(cert, REPOSITORY_OID));
     return new Attestation(
         publisher,
         certifiedRepository.or(() ->

@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Hash;
@@ -74,7 +74,9 @@ public record DistributionFile(
   public static DistributionFile of(URI url) {
     String name = Urls.fileName(url);
     return new DistributionFile(
-        isValidFileName(name) ? name : FALLBACK_FILENAME, Urls.withoutFragment(url), parseFragmentHashes(url));
+        isValidFileName(name) ? name : FALLBACK_FILENAME,
+        Urls.withoutFragment(url),
+        parseFragmentHashes(url));
   }
 
   /// Returns the SHA-256 in hex, if the index lists one.
@@ -87,7 +89,9 @@ public record DistributionFile(
 
   /// Returns true unless the file's `requires-python` excludes this Python version.
   public boolean supportsPython(Version python) {
-    return requiresPython.map(specifier -> SdistFinder.allowsPython(specifier, python)).orElse(true);
+    return requiresPython
+        .map(specifier -> SdistFinder.allowsPython(specifier, python))
+        .orElse(true);
   }
 
   /// Returns a copy that advertises no separate METADATA file, so that installers read the metadata
@@ -107,7 +111,15 @@ public record DistributionFile(
 
   public DistributionFile withUrl(URI newUrl) {
     return new DistributionFile(
-        filename, newUrl, hashes, uploadTime, size, requiresPython, yanked, provenance, metadataHash);
+        filename,
+        newUrl,
+        hashes,
+        uploadTime,
+        size,
+        requiresPython,
+        yanked,
+        provenance,
+        metadataHash);
   }
 
   /// Returns true if the index lists one of `allowedHashes` for this file, or if `allowedHashes` is
@@ -130,7 +142,9 @@ public record DistributionFile(
   /// Returns true if a requirement allows this file. Matches by file name if the requirement lists
   /// files, and otherwise by hash.
   public boolean isPermittedBy(RequirementLine requirement) {
-    return requirement.files().isEmpty() ? mayHaveAnyHash(requirement.hashes()) : !requirement.hashesOf(filename).isEmpty();
+    return requirement.files().isEmpty()
+        ? mayHaveAnyHash(requirement.hashes())
+        : !requirement.hashesOf(filename).isEmpty();
   }
 
   private boolean hasHashAlgorithm(String algorithm) {

@@ -58,7 +58,8 @@ public final class FileHasher {
 
   /// Throws unless the file matches one of the expected hashes. An empty list accepts any file.
   public static void verify(String displayName, Path file, List<Hash> expected) {
-    requireAnyMatch(displayName, expected, hashFile(file, expected.stream().map(Hash::algorithm).toList()));
+    requireAnyMatch(
+        displayName, expected, hashFile(file, expected.stream().map(Hash::algorithm).toList()));
   }
 
   static void requireAnyMatch(String displayName, List<Hash> expected, List<Hash> actual) {

@@ -1,15 +1,15 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
@@ -65,7 +65,8 @@ final class FindLinksReader {
         .get()
         .fetchPage(location)
         .map(SimpleApiReader.Listing::files)
-        .orElseThrow(() -> NetworkErrors.requestError(location, "not found", "correct --find-links"));
+        .orElseThrow(
+            () -> NetworkErrors.requestError(location, "not found", "correct --find-links"));
   }
 
   static List<DistributionFile> listFolder(Path folder) {

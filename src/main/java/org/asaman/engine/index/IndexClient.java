@@ -1,12 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,19 +17,26 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.KeyedLocks;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.ResponseBodyStream;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -55,11 +55,13 @@ public final class IndexClient {
   private final FindLinksReader findLinks;
   private final boolean noIndex;
   private volatile ProgressListener downloadListener = _ -> {};
-  private final ConcurrentMap<IndexUrl, FindLinksReader> flatIndexReaders = new ConcurrentHashMap<>();
+  private final ConcurrentMap<IndexUrl, FindLinksReader> flatIndexReaders =
+      new ConcurrentHashMap<>();
   private final Optional<String> offlineLocation;
   private final KeyedLocks<ProjectName> fetchLocks = new KeyedLocks<>();
   private final Map<ProjectName, ReleaseFilter> releaseFilters = new ConcurrentHashMap<>();
-  private final Map<ProjectName, Map<String, String>> conditionalHeaders = new ConcurrentHashMap<>();
+  private final Map<ProjectName, Map<String, String>> conditionalHeaders =
+      new ConcurrentHashMap<>();
   private final ConcurrentMap<ProjectName, Lazy<Optional<IndexProjectListing>>> listingCache;
   private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> laterIndexFiles =
       new ConcurrentHashMap<>();
@@ -80,7 +82,11 @@ public final class IndexClient {
   /// @param location the origin of the cached files for error messages, such as `in bundle.tar`
   public static IndexClient offline(String location) {
     return new IndexClient(
-        IndexOptions.NO_INDEX, IndexConfiguration::of, Map.of(), Backoff.DEFAULT, Optional.of(location));
+        IndexOptions.NO_INDEX,
+        IndexConfiguration::of,
+        Map.of(),
+        Backoff.DEFAULT,
+        Optional.of(location));
   }
 
   /// Returns a client that downloads URLs with pip's network settings, but searches no index.
@@ -103,7 +109,8 @@ public final class IndexClient {
     this.offlineLocation = offlineLocation;
     this.configuration = new Lazy<>(configuration);
     this.transport =
-        new Lazy<>(() -> new IndexTransport(this.configuration.get(), environment, backoff, Map.of()));
+        new Lazy<>(
+            () -> new IndexTransport(this.configuration.get(), environment, backoff, Map.of()));
     this.findLinks = new FindLinksReader(options.findLinks(), transport);
     this.noIndex = options.noIndex();
     this.listingCache = new ConcurrentHashMap<>();
@@ -208,14 +215,17 @@ public final class IndexClient {
   /// page has changed. Returns an empty map unless a single index supplies all of the project's
   /// files.
   public Map<String, String> conditionalHeaders(ProjectName name) {
-    return findSoleIndex(name).map(_ -> conditionalHeaders.getOrDefault(name, Map.of())).orElse(Map.of());
+    return findSoleIndex(name)
+        .map(_ -> conditionalHeaders.getOrDefault(name, Map.of()))
+        .orElse(Map.of());
   }
 
   /// Sends a conditional request with the [#conditionalHeaders] of an earlier run, and returns true
   /// if the page is unchanged. A changed page is cached for this run.
   public boolean isPageUnchanged(ProjectName name, Map<String, String> previousHeaders) {
     Optional<IndexUrl> soleIndex =
-        findSoleIndex(name).filter(_ -> !previousHeaders.isEmpty() && !listingCache.containsKey(name));
+        findSoleIndex(name)
+            .filter(_ -> !previousHeaders.isEmpty() && !listingCache.containsKey(name));
     if (soleIndex.isEmpty()) {
       return false;
     }
@@ -283,9 +293,11 @@ public final class IndexClient {
 
   Digest download(DistributionFile file, List<Hash> expectedHashes, Path target) {
     if (offlineLocation.isPresent()) {
-      throw AsamanException.notFound(file.filename(), offlineLocation.get(), "run asaman bundle again");
+      throw AsamanException.notFound(
+          file.filename(), offlineLocation.get(), "run asaman bundle again");
     }
-    try (ResumableDownload download = new ResumableDownload(file, expectedHashes, target, downloadListener)) {
+    try (ResumableDownload download =
+        new ResumableDownload(file, expectedHashes, target, downloadListener)) {
       transport.get().get(file.url(), download);
       return download.digest();
     }
@@ -303,7 +315,8 @@ public final class IndexClient {
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
-                  : ZipArchive.listFileNames(store.verifiedPath(download(wheel, List.of(), store))));
+                  : ZipArchive.listFileNames(
+                      store.verifiedPath(download(wheel, List.of(), store))));
     }
   }
 
@@ -326,7 +339,8 @@ public final class IndexClient {
     } catch (AsamanException e) {
       return switch (e.problem()) {
         case Problem.IndexFailed _, Problem.NotFound _ -> {
-          DistributionFile relocatedFile = locateFile(project, file).orElseThrow(() -> withNotFoundHint(e));
+          DistributionFile relocatedFile =
+              locateFile(project, file).orElseThrow(() -> withNotFoundHint(e));
           yield download(file.withUrl(relocatedFile.url()), file.hashes(), store);
         }
         default -> throw e;
@@ -351,7 +365,9 @@ public final class IndexClient {
     // Ignore errors here, so that the user sees why the file's original URL failed.
     return ExceptionTranslator.tryFind(() ->
         findMatchingFile(listFindLinksFiles(project), pinnedFile)
-            .or(() -> findProjectOnIndex(project).flatMap(listing -> findMatchingFile(listing.files(), pinnedFile))));
+            .or(() ->
+                findProjectOnIndex(project)
+                    .flatMap(listing -> findMatchingFile(listing.files(), pinnedFile))));
   }
 
   /// Returns the file that shares a hash with `pinnedFile`, or else a file with the same name that
@@ -370,7 +386,8 @@ public final class IndexClient {
 
   /// Returns the publisher in a file's attestation, such as `GitHub psf/requests`.
   public Optional<String> fetchPublisher(DistributionFile file) {
-    return ExceptionTranslator.tryFind(() -> fetchAttestation(file, _ -> {}).map(Attestation::publisher));
+    return ExceptionTranslator.tryFind(
+        () -> fetchAttestation(file, _ -> {}).map(Attestation::publisher));
   }
 
   /// Downloads and parses a file's attestation. Returns empty if the index has none, or if it
@@ -401,7 +418,8 @@ public final class IndexClient {
   ///
   /// @param receiver called when the first bytes arrive. Its stream is closed only if the download
   ///   completes
-  public void streamAndCache(DistributionFile file, Supplier<OutputStream> receiver, CacheStore store) {
+  public void streamAndCache(
+      DistributionFile file, Supplier<OutputStream> receiver, CacheStore store) {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path target = folder.resolve("file");
       transport
@@ -436,7 +454,8 @@ public final class IndexClient {
 
   /// Copies `in` to both `receiver` and `target`. Only the first read throws a retryable
   /// `IOException`. Later errors are unchecked, because the receiver may already have some bytes.
-  private static void tee(InputStream in, long maxBytes, Supplier<OutputStream> receiver, Path target)
+  private static void tee(
+      InputStream in, long maxBytes, Supplier<OutputStream> receiver, Path target)
       throws IOException {
     byte[] buffer = new byte[1 << 16];
     int bytesRead = in.read(buffer);
@@ -505,7 +524,8 @@ public final class IndexClient {
   /// project.
   public boolean hasIndexAt(ProjectName name, String url) {
     String urlWithSlash = url.endsWith("/") ? url : url + "/";
-    return !noIndex && indexesFor(name).stream().anyMatch(index -> index.toString().equals(urlWithSlash));
+    return !noIndex
+        && indexesFor(name).stream().anyMatch(index -> index.toString().equals(urlWithSlash));
   }
 
   /// Returns true if `--find-links` offers a file of this release.
@@ -533,7 +553,9 @@ public final class IndexClient {
       locations.addAll(configuration.get().router().describeRules());
     }
     return offlineLocation.orElse(
-        locations.isEmpty() ? "anywhere, because of --no-index" : "in " + String.join(", ", locations));
+        locations.isEmpty()
+            ? "anywhere, because of --no-index"
+            : "in " + String.join(", ", locations));
   }
 
   /// Returns a project's files from `--find-links` and every index. pip chooses among all of these,
@@ -542,7 +564,11 @@ public final class IndexClient {
     List<DistributionFile> files = new ArrayList<>(listFiles(name));
     findProjectOnIndex(name)
         .ifPresent(firstListing ->
-            files.addAll(laterIndexFiles.computeIfAbsent(name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstListing))).get()));
+            files.addAll(
+                laterIndexFiles
+                    .computeIfAbsent(
+                        name, _ -> new Lazy<>(() -> fetchFromLaterIndexes(firstListing)))
+                    .get()));
     return files;
   }
 
@@ -571,11 +597,13 @@ public final class IndexClient {
                     first.status().or(next::status)));
   }
 
-  private Optional<IndexProjectListing> fetchFirstListing(ProjectName name, List<IndexUrl> indexes) {
+  private Optional<IndexProjectListing> fetchFirstListing(
+      ProjectName name, List<IndexUrl> indexes) {
     for (IndexUrl index : indexes) {
       if (index.flat()) {
         List<DistributionFile> files =
-            flatIndexReaders.computeIfAbsent(index, _ -> new FindLinksReader(List.of(index.url()), transport))
+            flatIndexReaders
+                .computeIfAbsent(index, _ -> new FindLinksReader(List.of(index.url()), transport))
                 .findFiles(name);
         if (files.isEmpty()) {
           continue;
@@ -597,11 +625,13 @@ public final class IndexClient {
         .get()
         .fetchPage(
             pageUrl,
-            new SimpleApiReader(releaseFilters.getOrDefault(name, ReleaseFilter.ALL), requestHeaders),
+            new SimpleApiReader(
+                releaseFilters.getOrDefault(name, ReleaseFilter.ALL), requestHeaders),
             () -> uses403ForMissingProjects(index, name));
   }
 
-  private IndexProjectListing recordListing(IndexUrl index, ProjectName name, SimpleApiReader.Listing listing) {
+  private IndexProjectListing recordListing(
+      IndexUrl index, ProjectName name, SimpleApiReader.Listing listing) {
     conditionalHeaders.put(name, listing.revalidationHeaders());
     return new IndexProjectListing(name, "in " + index, listing.files(), listing.status());
   }

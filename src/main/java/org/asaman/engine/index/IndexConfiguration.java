@@ -1,17 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.auth.CredentialProvider;
-import org.asaman.engine.index.auth.Keyring;
-import org.asaman.engine.index.auth.Netrc;
-import org.asaman.engine.index.auth.UvCredentialStore;
-import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.http.ConnectionSettings;
-import org.asaman.engine.index.http.TrustedHosts;
-import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexAuthPolicy;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRouter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.index.auth.CredentialProvider;
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.auth.Netrc;
+import org.asaman.engine.index.auth.UvCredentialStore;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.http.ConnectionSettings;
+import org.asaman.engine.index.http.TrustedHosts;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.IndexAuthPolicy;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.IndexUrl;
 
 /// The effective index and network settings: pip's configuration, overridden by the user's options.
 ///
@@ -93,7 +93,9 @@ public record IndexConfiguration(
   public IndexConfiguration withCredentialsInUrls(Map<String, String> environment) {
     Netrc netrc = Netrc.load(environment);
     return new IndexConfiguration(
-        indexes.stream().map(index -> new IndexUrl(keyring.addCredentials(netrc.addCredentials(index.url())))).toList(),
+        indexes.stream()
+            .map(index -> new IndexUrl(keyring.addCredentials(netrc.addCredentials(index.url()))))
+            .toList(),
         caCertificates,
         clientCert,
         proxy,
@@ -127,7 +129,8 @@ public record IndexConfiguration(
   /// Returns true if `uv auth login` has stored credentials for one of the indexes.
   public boolean hasUvCredentials(Map<String, String> environment) {
     UvCredentialStore credentialStore = new UvCredentialStore(environment);
-    return indexes.stream().anyMatch(index -> credentialStore.authorization(index.url(), "").isPresent());
+    return indexes.stream()
+        .anyMatch(index -> credentialStore.authorization(index.url(), "").isPresent());
   }
 
   /// Returns true if requests to the URL cannot be intercepted (it is local or uses HTTPS), or if
@@ -143,13 +146,15 @@ public record IndexConfiguration(
   /// the user's credentials.
   public IndexConfiguration withAdditionalIndex(URI url) {
     return withRouting(
-        Stream.concat(Stream.of(url).filter(Urls::isValidHttpUrl).map(IndexUrl::new), indexes.stream())
+        Stream.concat(
+                Stream.of(url).filter(Urls::isValidHttpUrl).map(IndexUrl::new), indexes.stream())
             .toList(),
         router,
         keyring);
   }
 
-  IndexConfiguration withRouting(List<IndexUrl> generalIndexes, IndexRouter newRouter, Keyring newKeyring) {
+  IndexConfiguration withRouting(
+      List<IndexUrl> generalIndexes, IndexRouter newRouter, Keyring newKeyring) {
     return new IndexConfiguration(
         generalIndexes.stream().map(newRouter::addCredentials).distinct().toList(),
         caCertificates,
@@ -178,7 +183,8 @@ public record IndexConfiguration(
 
   public CredentialProvider createCredentialProvider(Map<String, String> environment) {
     Stream<URI> indexUrls =
-        Stream.concat(indexes.stream(), router.indexesMatching(_ -> true).stream()).map(IndexUrl::url);
+        Stream.concat(indexes.stream(), router.indexesMatching(_ -> true).stream())
+            .map(IndexUrl::url);
     return new CredentialProvider(
         Stream.concat(indexUrls, findLinks.stream()).toList(), router, keyring, environment);
   }

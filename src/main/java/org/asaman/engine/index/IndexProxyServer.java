@@ -1,11 +1,11 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.http.Urls;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import tools.jackson.databind.json.JsonMapper;
@@ -24,8 +24,7 @@ public record IndexProxyServer(IndexClient index, CacheStore store) {
   private void handleRequest(String[] segments, HttpExchange exchange) throws IOException {
     if (exchange.getRequestMethod().equals("HEAD")) {
       // Do not advertise range requests, so that the whole wheel is downloaded and verified.
-      exchange.sendResponseHeaders(
-          200, -1);
+      exchange.sendResponseHeaders(200, -1);
       return;
     }
     Optional<IndexProjectListing> listing = index.findProject(ProjectName.of(segments[0]));

@@ -1,15 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.auth.CredentialProvider;
-import org.asaman.engine.index.auth.SignInPageDetector;
-import org.asaman.engine.index.http.HttpConnectionPool;
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.HttpProxy;
-import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.engine.index.http.TrustedHosts;
-import org.asaman.engine.index.http.Urls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -25,6 +15,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.auth.CredentialProvider;
+import org.asaman.engine.index.auth.SignInPageDetector;
+import org.asaman.engine.index.http.HttpConnectionPool;
+import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.ResponseBodyStream;
+import org.asaman.engine.index.http.TrustedHosts;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileSnapshot;
@@ -105,11 +105,14 @@ public final class IndexTransport {
   /// origins after a redirect.
   public <T> T get(URI url, Exchange<T> exchange, Optional<String> authorization) {
     return getWithRetries(
-        url, exchange, requestUrl -> authorization.filter(_ -> Urls.origin(requestUrl).equals(Urls.origin(url))));
+        url,
+        exchange,
+        requestUrl -> authorization.filter(_ -> Urls.origin(requestUrl).equals(Urls.origin(url))));
   }
 
   /// @param authorizer returns the `Authorization` header for the URL and for each redirect target
-  private <T> T getWithRetries(URI url, Exchange<T> exchange, Function<URI, Optional<String>> authorizer) {
+  private <T> T getWithRetries(
+      URI url, Exchange<T> exchange, Function<URI, Optional<String>> authorizer) {
     if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
       throw NetworkErrors.requestError(url, "is not an http, https or file address", "");
     }
@@ -142,7 +145,8 @@ public final class IndexTransport {
   }
 
   /// @param forbiddenIsMissing returns true if status 403 should be treated as "page not found"
-  Optional<SimpleApiReader.Listing> fetchPage(URI url, SimpleApiReader reader, BooleanSupplier forbiddenIsMissing) {
+  Optional<SimpleApiReader.Listing> fetchPage(
+      URI url, SimpleApiReader reader, BooleanSupplier forbiddenIsMissing) {
     if (!configuration.isSecure(url)) {
       throw NetworkErrors.requestError(
           url,
@@ -212,7 +216,8 @@ public final class IndexTransport {
     }
   }
 
-  private <T> T send(URI originalUrl, Exchange<T> exchange, Function<URI, Optional<String>> authorizer)
+  private <T> T send(
+      URI originalUrl, Exchange<T> exchange, Function<URI, Optional<String>> authorizer)
       throws IOException {
     URI url = originalUrl;
     Optional<String> originalAuthorization = Optional.empty();
@@ -222,7 +227,8 @@ public final class IndexTransport {
       Map<String, String> requestHeaders = new HashMap<>(defaultHeaders);
       requestHeaders.putAll(exchange.requestHeaders());
       sentAuthorization.ifPresent(value -> requestHeaders.put("Authorization", value));
-      HttpResponse response = connections.get().get(addToken.apply(url), requestHeaders, exchange.timeLimit());
+      HttpResponse response =
+          connections.get().get(addToken.apply(url), requestHeaders, exchange.timeLimit());
       try (InputStream _ = response.body()) {
         int status = response.status();
         Optional<String> location = response.header("Location");
@@ -230,22 +236,30 @@ public final class IndexTransport {
           url = resolveRedirect(url, location.get());
           continue;
         }
-        boolean isConfiguredIndex = credentials.isConfigured(url) || credentials.isConfigured(originalUrl);
-        boolean isSignInPage = isConfiguredIndex && SignInPageDetector.isSignInPage(response, originalUrl);
-        if (isSignInPage && tryFindNewCredentials(originalUrl, /* authRequired= */ true, authorizer, originalAuthorization)) {
+        boolean isConfiguredIndex =
+            credentials.isConfigured(url) || credentials.isConfigured(originalUrl);
+        boolean isSignInPage =
+            isConfiguredIndex && SignInPageDetector.isSignInPage(response, originalUrl);
+        if (isSignInPage
+            && tryFindNewCredentials(
+                originalUrl, /* authRequired= */ true, authorizer, originalAuthorization)) {
           url = originalUrl;
           continue;
         }
-        if (Set.of(401, 403, 404).contains(status) && tryFindNewCredentials(url, status == 401, authorizer, sentAuthorization)) {
+        if (Set.of(401, 403, 404).contains(status)
+            && tryFindNewCredentials(url, status == 401, authorizer, sentAuthorization)) {
           continue;
         }
         if (isSignInPage) {
-          throw CredentialProvider.authenticationError(originalUrl, "leads to a sign-in page, so the login failed");
+          throw CredentialProvider.authenticationError(
+              originalUrl, "leads to a sign-in page, so the login failed");
         }
         if (!exchange.handlesStatus(status)) {
           if (isConfiguredIndex
               && (status == 401
-                  || (status == 403 && exchange.isIndexPage() && isWholeIndexForbidden(originalUrl)))) {
+                  || (status == 403
+                      && exchange.isIndexPage()
+                      && isWholeIndexForbidden(originalUrl)))) {
             throw CredentialProvider.authenticationError(
                 url,
                 (sentAuthorization.isPresent() ? "refuses the login" : "needs a login")
@@ -258,7 +272,8 @@ public final class IndexTransport {
         return exchange.read(response);
       }
     }
-    throw NetworkErrors.requestError(originalUrl, "redirects more than " + MAX_REDIRECTS + " times", "");
+    throw NetworkErrors.requestError(
+        originalUrl, "redirects more than " + MAX_REDIRECTS + " times", "");
   }
 
   /// Probes the index's root page after a 403, to tell an authentication failure (true) from a
@@ -271,7 +286,9 @@ public final class IndexTransport {
               .get()
               .get(
                   addToken.apply(rootUrl),
-                  authorizationFor(rootUrl).map(value -> Map.of("Authorization", value)).orElse(Map.of()),
+                  authorizationFor(rootUrl)
+                      .map(value -> Map.of("Authorization", value))
+                      .orElse(Map.of()),
                   ResponseBodyStream.TimeLimit.INDEX_PAGE);
       response.body().close();
       return response.status() == 401
@@ -283,7 +300,10 @@ public final class IndexTransport {
   }
 
   private boolean tryFindNewCredentials(
-      URI url, boolean authRequired, Function<URI, Optional<String>> authorizer, Optional<String> sentAuthorization) {
+      URI url,
+      boolean authRequired,
+      Function<URI, Optional<String>> authorizer,
+      Optional<String> sentAuthorization) {
     credentials.loadStoredCredentials(url, authRequired);
     return !authorizer.apply(url).equals(sentAuthorization);
   }

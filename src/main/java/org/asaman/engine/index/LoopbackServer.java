@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.IndexUrl;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -11,10 +10,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SetupException;
 
 /// An HTTP server on the loopback address that routes an external resolver's requests through
 /// asaman's own client. A random path prefix keeps other users of the machine out.
@@ -44,7 +44,8 @@ public final class LoopbackServer implements AutoCloseable {
         secretPrefix,
         exchange -> {
           try {
-            handler.handle(exchange.getRequestURI().getPath().substring(secretPrefix.length()), exchange);
+            handler.handle(
+                exchange.getRequestURI().getPath().substring(secretPrefix.length()), exchange);
           } catch (AsamanException | SetupException e) {
             firstError.updateAndGet(earlierError -> earlierError.or(() -> Optional.of(e)));
             exchange.sendResponseHeaders(424, -1);

@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Comparator;
@@ -9,9 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -101,7 +101,10 @@ public final class PinnedFileCheck {
       if (pin.pinFile().strict() || !indexUnreachable.get()) {
         findLinksFiles = index.listFindLinksFiles(name);
         boolean isInFindLinks = isListedIn(pin, findLinksFiles);
-        indexFiles = isInFindLinks ? List.of() : index.findProjectOnIndex(name).map(IndexProjectListing::files).orElse(List.of());
+        indexFiles =
+            isInFindLinks
+                ? List.of()
+                : index.findProjectOnIndex(name).map(IndexProjectListing::files).orElse(List.of());
         if (isInFindLinks || isListedIn(pin, indexFiles)) {
           store.putValue(cacheKey(pin, index.describeLocations()), pin.digest());
           if (!isInFindLinks) {
@@ -139,12 +142,14 @@ public final class PinnedFileCheck {
   /// @param filename empty to get the earliest upload time of the release
   /// @return empty if the index provides no time, or if the file comes from a bundle or
   ///   `--find-links`
-  public Optional<Instant> findUploadTime(PinFile pinFile, Release release, Optional<String> filename) {
+  public Optional<Instant> findUploadTime(
+      PinFile pinFile, Release release, Optional<String> filename) {
     if (pinFile.kind() == PinFile.Kind.BUNDLE) {
       return Optional.empty();
     }
     Digest key =
-        Digest.ofLines("upload time 1", index.describeLocations(), release.toString(), filename.orElse(""));
+        Digest.ofLines(
+            "upload time 1", index.describeLocations(), release.toString(), filename.orElse(""));
     Optional<String> cachedTime = store.findText(key);
     if (!pinFile.strict() && (cachedTime.isPresent() || indexUnreachable.get())) {
       return cachedTime.filter(text -> !text.equals(NO_UPLOAD_TIME)).map(Instant::parse);
@@ -165,7 +170,9 @@ public final class PinnedFileCheck {
   private Optional<Instant> fetchUploadTime(Release release, Optional<String> filename) {
     Predicate<DistributionFile> matches =
         file ->
-            filename.map(name -> matchesName(file, release, name)).orElseGet(() -> file.belongsTo(release));
+            filename
+                .map(name -> matchesName(file, release, name))
+                .orElseGet(() -> file.belongsTo(release));
     if (index.listFindLinksFiles(release.name()).stream().anyMatch(matches)) {
       return Optional.empty();
     }
@@ -184,7 +191,9 @@ public final class PinnedFileCheck {
   /// an sdist's name differently from the index.
   private static boolean matchesName(DistributionFile file, Release release, String filename) {
     return file.belongsTo(release)
-        && (ArchiveExtensions.isWheel(filename) ? file.filename().equals(filename) : !file.isWheel());
+        && (ArchiveExtensions.isWheel(filename)
+            ? file.filename().equals(filename)
+            : !file.isWheel());
   }
 
   private boolean isListedIn(Pin pin, List<DistributionFile> files) {
@@ -200,7 +209,9 @@ public final class PinnedFileCheck {
         ? index.download(file, List.of(), store).equals(digest)
         : file.sha256()
             .map(digest.hash()::equals)
-            .orElseGet(() -> file.hasAnyHash(FileHasher.hashFile(store.verifiedPath(digest), FileHasher.ALGORITHMS)));
+            .orElseGet(() ->
+                file.hasAnyHash(
+                    FileHasher.hashFile(store.verifiedPath(digest), FileHasher.ALGORITHMS)));
   }
 
   /// Throws unless an unlisted file has the same origin as the project's other files, because a
@@ -208,7 +219,8 @@ public final class PinnedFileCheck {
   /// file from there.
   private void requireSameOriginAsIndex(Pin pin, List<DistributionFile> indexFiles) {
     URI url = IndexClient.urlForLock(pin.url().orElseThrow());
-    boolean hasSameOrigin = indexFiles.stream().anyMatch(file -> origin(file.url()).equals(origin(url)));
+    boolean hasSameOrigin =
+        indexFiles.stream().anyMatch(file -> origin(file.url()).equals(origin(url)));
     if (pin.pinFile().strict()
         ? !hasSameOrigin || !isServedAt(url, pin.digest())
         : !hasSameOrigin && !indexFiles.isEmpty()) {

@@ -1,14 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.auth.Keyring;
-import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.http.HttpProxy;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRouter;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.PipSettings;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,9 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
@@ -36,7 +36,8 @@ public final class PipConfiguration {
   private PipConfiguration(Optional<Interpreter> python, Map<String, String> environment) {
     this.settings = new PipSettings(python.map(Interpreter::prefix), environment);
     this.environment = environment;
-    this.pipCaBundle = python.map(interpreter -> pipDirectory(interpreter).resolve("_vendor/certifi/cacert.pem"));
+    this.pipCaBundle =
+        python.map(interpreter -> pipDirectory(interpreter).resolve("_vendor/certifi/cacert.pem"));
   }
 
   /// Reads the pip configuration of an interpreter. Falls back to the `python3` on PATH if the
@@ -47,20 +48,25 @@ public final class PipConfiguration {
         python
             .filter(interpreter ->
                 FileSnapshot.exists(pipDirectory(interpreter))
-                    || FileSnapshot.exists(interpreter.prefix().resolve(PipSettings.configFileName())))
+                    || FileSnapshot.exists(
+                        interpreter.prefix().resolve(PipSettings.configFileName())))
             .or(() -> findPython("python3", environment, fileCache)),
         environment);
   }
 
   /// Reads the pip configuration of the interpreter with this name or path, which need not exist.
   public static PipConfiguration of(String python, Map<String, String> environment) {
-    return of(findPython(python, environment, HostFileCache.disabled()), environment, HostFileCache.disabled());
+    return of(
+        findPython(python, environment, HostFileCache.disabled()),
+        environment,
+        HostFileCache.disabled());
   }
 
   private static Optional<Interpreter> findPython(
       String python, Map<String, String> environment, HostFileCache fileCache) {
     // A missing interpreter is not an error: pip's user and system configuration files still apply.
-    return ExceptionTranslator.tryGet(() -> Interpreter.probe(python, environment, ExecutionContext.HOST, fileCache));
+    return ExceptionTranslator.tryGet(
+        () -> Interpreter.probe(python, environment, ExecutionContext.HOST, fileCache));
   }
 
   private static Path pipDirectory(Interpreter python) {
@@ -82,7 +88,9 @@ public final class PipConfiguration {
     List<ConfiguredIndex> sources = new ArrayList<>();
     if (!options.noIndex()) {
       for (ConfiguredIndex source :
-          options.configuredIndexes().isEmpty() ? List.of(ConfiguredIndex.FALLBACK) : options.configuredIndexes()) {
+          options.configuredIndexes().isEmpty()
+              ? List.of(ConfiguredIndex.FALLBACK)
+              : options.configuredIndexes()) {
         if (source.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
           defaultIndexes(options, publicIndex).forEach(index -> sources.add(source.withUrl(index)));
         } else if (source.role() == ConfiguredIndex.Role.MAIN && options.index().isPresent()) {
@@ -95,11 +103,14 @@ public final class PipConfiguration {
     IndexRouter router = new IndexRouter(sources);
     IndexConfiguration configuration = toIndexConfiguration(List.of()).withOptions(options);
     List<IndexUrl> generalIndexes =
-        new ArrayList<>(router.indexesMatching(source -> source.role() != ConfiguredIndex.Role.EXPLICIT));
+        new ArrayList<>(
+            router.indexesMatching(source -> source.role() != ConfiguredIndex.Role.EXPLICIT));
     generalIndexes.addAll(configuration.indexes());
     boolean isKeyringDisabled = settings.value("keyring-provider").equals(Optional.of("disabled"));
     return configuration.withRouting(
-        generalIndexes, router, isKeyringDisabled ? Keyring.NONE : new Keyring(environment, router));
+        generalIndexes,
+        router,
+        isKeyringDisabled ? Keyring.NONE : new Keyring(environment, router));
   }
 
   /// Returns the indexes to use in place of the public index: `--index-url` if given, or else pip's
@@ -111,7 +122,8 @@ public final class PipConfiguration {
         .orElseGet(() ->
             Stream.concat(
                     Stream.of(mainIndex(publicIndex)),
-                    settings.valueList("extra-index-url").stream().map(PipConfiguration::parseIndexUrl))
+                    settings.valueList("extra-index-url").stream()
+                        .map(PipConfiguration::parseIndexUrl))
                 .toList());
   }
 
@@ -119,10 +131,12 @@ public final class PipConfiguration {
   /// configuration, an index configured for `pip install` takes precedence.
   private IndexUrl mainIndex(Supplier<IndexUrl> publicIndex) {
     Optional<String> configuredUrl = settings.value("index-url");
-    IndexUrl downloadIndex = configuredUrl.map(PipConfiguration::parseIndexUrl).orElseGet(publicIndex);
+    IndexUrl downloadIndex =
+        configuredUrl.map(PipConfiguration::parseIndexUrl).orElseGet(publicIndex);
     return settings
         .installValue("index-url")
-        .filter(url -> !configuredUrl.equals(Optional.of(url)) && downloadIndex.equals(publicIndex.get()))
+        .filter(url ->
+            !configuredUrl.equals(Optional.of(url)) && downloadIndex.equals(publicIndex.get()))
         .map(PipConfiguration::parseIndexUrl)
         .orElse(downloadIndex);
   }
@@ -131,11 +145,14 @@ public final class PipConfiguration {
   /// because the files there would affect which build tools are chosen.
   IndexConfiguration toIndexConfiguration(List<IndexUrl> indexes) {
     int maxRetries = IndexConfiguration.MAX_RETRIES;
-    ManagerSettingsReader uvSettings = new ManagerSettingsReader(Path.of(""), environment, Map.of());
+    ManagerSettingsReader uvSettings =
+        new ManagerSettingsReader(Path.of(""), environment, Map.of());
     return new IndexConfiguration(
         indexes,
         caCertificates(),
-        settings.path("client-cert").or(() -> uvSettings.environmentVariable("SSL_CLIENT_CERT").map(Path::of)),
+        settings
+            .path("client-cert")
+            .or(() -> uvSettings.environmentVariable("SSL_CLIENT_CERT").map(Path::of)),
         settings.value("proxy").map(HttpProxy::parseUrl),
         Stream.concat(
                 settings.valueList("trusted-host").stream(),
@@ -148,7 +165,8 @@ public final class PipConfiguration {
             .map(seconds ->
                 Duration.ofMillis((long) (1000 * Math.clamp(seconds, 1, MAX_TIMEOUT_SECONDS))))
             .orElse(IndexConfiguration.DEFAULT_TIMEOUT),
-        Math.clamp(settings.number("retries").map(Double::intValue).orElse(maxRetries), 0, maxRetries),
+        Math.clamp(
+            settings.number("retries").map(Double::intValue).orElse(maxRetries), 0, maxRetries),
         /* noIndex= */ false,
         List.of(),
         settings.isEnabled("no-index")

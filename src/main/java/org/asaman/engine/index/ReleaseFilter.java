@@ -29,7 +29,8 @@ record ReleaseFilter(Set<String> releaseNumbers) {
   static ReleaseFilter of(List<Version> versions) {
     return new ReleaseFilter(
         versions.stream()
-            .map(version -> stripTrailingZeros(version.toString().replaceFirst("\\.?[^\\d.].*", "")))
+            .map(
+                version -> stripTrailingZeros(version.toString().replaceFirst("\\.?[^\\d.].*", "")))
             .collect(Collectors.toSet()));
   }
 
@@ -38,7 +39,9 @@ record ReleaseFilter(Set<String> releaseNumbers) {
   boolean skips(String filename, String url) {
     return !releaseNumbers.isEmpty()
         && filenameFromUrl(url).equals(filename)
-        && parseReleaseNumber(filename).filter(number -> !releaseNumbers.contains(number)).isPresent();
+        && parseReleaseNumber(filename)
+            .filter(number -> !releaseNumbers.contains(number))
+            .isPresent();
   }
 
   /// Returns true if one of the files belongs to a requested release. If none does, an error

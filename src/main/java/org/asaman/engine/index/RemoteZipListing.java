@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.ResponseBodyStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -14,6 +12,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.commons.io.IOUtils;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.formats.archive.ZipArchive;
 
 /// Lists the entries of a remote ZIP archive. If the server supports range requests, only the end
@@ -27,9 +27,11 @@ record RemoteZipListing(DistributionFile file, Path sparseCopy, long tailBytes)
   private static final Pattern CONTENT_RANGE_PATTERN = Pattern.compile("bytes (\\d{1,10})-.*");
 
   /// Returns the entry names, or empty if the archive is missing, corrupt or too large.
-  static Optional<List<String>> fetchEntryNames(DistributionFile file, IndexTransport transport, Path sparseCopy) {
+  static Optional<List<String>> fetchEntryNames(
+      DistributionFile file, IndexTransport transport, Path sparseCopy) {
     for (long tailBytes = 64 << 10; tailBytes < MAX_DOWNLOAD_BYTES; tailBytes *= 16) {
-      boolean isPartial = transport.get(file.url(), new RemoteZipListing(file, sparseCopy, tailBytes));
+      boolean isPartial =
+          transport.get(file.url(), new RemoteZipListing(file, sparseCopy, tailBytes));
       Optional<List<String>> names = ZipArchive.listFileNames(sparseCopy);
       if (names.isPresent() || !isPartial) {
         return names;
@@ -43,7 +45,9 @@ record RemoteZipListing(DistributionFile file, Path sparseCopy, long tailBytes)
     // Some servers reject suffix ranges (`bytes=-N`), so use an absolute offset if the size is
     // known.
     String range =
-        file.size().isPresent() ? Math.max(0, file.size().getAsLong() - tailBytes) + "-" : "-" + tailBytes;
+        file.size().isPresent()
+            ? Math.max(0, file.size().getAsLong() - tailBytes) + "-"
+            : "-" + tailBytes;
     return Map.of("Accept-Encoding", "identity", "Range", "bytes=" + range);
   }
 
@@ -64,7 +68,8 @@ record RemoteZipListing(DistributionFile file, Path sparseCopy, long tailBytes)
     Matcher range = CONTENT_RANGE_PATTERN.matcher(response.header("Content-Range").orElse(""));
     long start = response.status() == 206 && range.matches() ? Long.parseLong(range.group(1)) : 0;
     Files.deleteIfExists(sparseCopy);
-    if (response.status() == 206 || (response.status() == 200 && file.size().orElse(0) <= MAX_DOWNLOAD_BYTES)) {
+    if (response.status() == 206
+        || (response.status() == 200 && file.size().orElse(0) <= MAX_DOWNLOAD_BYTES)) {
       try (FileChannel out =
           FileChannel.open(
               sparseCopy,

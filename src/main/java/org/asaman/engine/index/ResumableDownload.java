@@ -1,9 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.engine.index.http.Urls;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -19,6 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.function.IORunnable;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.ResponseBodyStream;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
@@ -58,7 +58,8 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
   private Optional<String> strongEtag = Optional.empty();
   private Optional<Digest> verifiedDigest = Optional.empty();
 
-  public ResumableDownload(DistributionFile file, List<Hash> expectedHashes, Path target, ProgressListener listener) {
+  public ResumableDownload(
+      DistributionFile file, List<Hash> expectedHashes, Path target, ProgressListener listener) {
     this.listener = listener;
     this.file = file;
     this.expectedHashes = expectedHashes;
@@ -67,7 +68,8 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
         new FileHasher(
             Stream.concat(
                     Stream.of(SHA256),
-                    Stream.concat(expectedHashes.stream(), file.hashes().stream()).map(Hash::algorithm))
+                    Stream.concat(expectedHashes.stream(), file.hashes().stream())
+                        .map(Hash::algorithm))
                 .toList());
   }
 
@@ -157,8 +159,13 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
         throw NetworkErrors.requestError(
             response.url(), "sends more than the " + sizeLimit + " bytes that are expected", "");
       }
-      if (totalBytes >= PROGRESS_STEP_BYTES && (bytesWritten == 0 || bytesWritten / PROGRESS_STEP_BYTES < (bytesWritten + count) / PROGRESS_STEP_BYTES)) {
-        listener.onEvent(new ProgressEvent.Download(file.filename(), bytesWritten == 0 ? 0 : bytesWritten + count, totalBytes));
+      if (totalBytes >= PROGRESS_STEP_BYTES
+          && (bytesWritten == 0
+              || bytesWritten / PROGRESS_STEP_BYTES
+                  < (bytesWritten + count) / PROGRESS_STEP_BYTES)) {
+        listener.onEvent(
+            new ProgressEvent.Download(
+                file.filename(), bytesWritten == 0 ? 0 : bytesWritten + count, totalBytes));
       }
       write(buffer, count);
     }
@@ -178,7 +185,8 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
     runDiskOperation(out::close);
     List<Hash> actualHashes = hasher.finish();
     FileHasher.requireAnyMatch(file.filename(), expectedHashes, actualHashes);
-    file.hashes().forEach(hash -> FileHasher.requireAnyMatch(file.filename(), List.of(hash), actualHashes));
+    file.hashes()
+        .forEach(hash -> FileHasher.requireAnyMatch(file.filename(), List.of(hash), actualHashes));
     verifiedDigest =
         actualHashes.stream()
             .filter(hash -> hash.algorithm().equals(SHA256))

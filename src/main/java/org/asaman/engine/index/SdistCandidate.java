@@ -14,7 +14,8 @@ public record SdistCandidate(ProjectName project, Version version, DistributionF
 
   /// Returns the file as a candidate, or empty if it is not an sdist of the project.
   public static Optional<SdistCandidate> of(DistributionFile file, ProjectName project) {
-    return parseVersion(file.filename(), project).map(version -> new SdistCandidate(project, version, file));
+    return parseVersion(file.filename(), project)
+        .map(version -> new SdistCandidate(project, version, file));
   }
 
   /// Parses the version from a file name. Returns empty if the file is not an sdist of the project.

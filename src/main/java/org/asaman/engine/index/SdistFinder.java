@@ -18,8 +18,8 @@ import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Selects the sdist that satisfies a requirement, and downloads it.
@@ -39,7 +39,8 @@ public record SdistFinder(IndexClient index) {
   /// download can tell. The index is not queried if `--find-links` has a match.
   public List<SdistCandidate> findPinned(ProjectName project, Version version, List<Hash> hashes) {
     List<DistributionFile> findLinksFiles = index.listFindLinksFiles(project);
-    List<SdistCandidate> findLinksMatches = filterByHash(findSdists(findLinksFiles, project, version), hashes);
+    List<SdistCandidate> findLinksMatches =
+        filterByHash(findSdists(findLinksFiles, project, version), hashes);
     if (!findLinksMatches.isEmpty()) {
       return findLinksMatches;
     }
@@ -66,7 +67,8 @@ public record SdistFinder(IndexClient index) {
       Version python,
       List<Hash> hashes) {
     IndexProjectListing listing = requireProject(project);
-    List<SdistCandidate> candidates = compatibleSdists(listing, python, file -> file.mayHaveAnyHash(hashes));
+    List<SdistCandidate> candidates =
+        compatibleSdists(listing, python, file -> file.mayHaveAnyHash(hashes));
     return pickBest(candidates, specifier, prereleases)
         .orElseThrow(() -> new AsamanException(explainNoMatch(listing, specifier, candidates)));
   }
@@ -79,7 +81,8 @@ public record SdistFinder(IndexClient index) {
         .findProject(project)
         .flatMap(listing ->
             pickBest(
-                compatibleSdists(listing, python, file -> file.uploadTime().map(cutoff::isAfter).orElse(true)),
+                compatibleSdists(
+                    listing, python, file -> file.uploadTime().map(cutoff::isAfter).orElse(true)),
                 specifier,
                 PrereleaseMode.IF_NEEDED));
   }
@@ -105,7 +108,8 @@ public record SdistFinder(IndexClient index) {
 
   /// Downloads up to [#MAX_DOWNLOADS] candidates in order, and returns the first that matches an
   /// expected hash.
-  public FetchedSdist fetch(List<SdistCandidate> candidates, List<Hash> expectedHashes, CacheStore store) {
+  public FetchedSdist fetch(
+      List<SdistCandidate> candidates, List<Hash> expectedHashes, CacheStore store) {
     int lastIndex = Math.min(candidates.size(), MAX_DOWNLOADS) - 1;
     for (int i = 0; ; i++) {
       SdistCandidate sdist = candidates.get(i);
@@ -124,17 +128,21 @@ public record SdistFinder(IndexClient index) {
         .findProject(project)
         .orElseThrow(() ->
             AsamanException.notFound(
-                project.value(), index.describeLocations(), "check its name and which index is configured"));
+                project.value(),
+                index.describeLocations(),
+                "check its name and which index is configured"));
   }
 
   private static List<SdistCandidate> findSdists(
       List<DistributionFile> files, ProjectName project, Version version) {
-    Stream<SdistCandidate> sdists = files.stream().flatMap(file -> SdistCandidate.of(file, project).stream());
+    Stream<SdistCandidate> sdists =
+        files.stream().flatMap(file -> SdistCandidate.of(file, project).stream());
     return filterByVersion(sdists.toList(), version).sorted(BEST_FIRST).toList();
   }
 
   /// Returns the sdists that match `==version`. As in pip, `1.0` also matches `1.0+local`.
-  private static Stream<SdistCandidate> filterByVersion(List<SdistCandidate> sdists, Version version) {
+  private static Stream<SdistCandidate> filterByVersion(
+      List<SdistCandidate> sdists, Version version) {
     SpecifierSet pin = SpecifierSet.pinnedTo(version);
     return sdists.stream().filter(sdist -> pin.contains(sdist.version()));
   }
@@ -146,13 +154,15 @@ public record SdistFinder(IndexClient index) {
   /// Returns true if a `requires-python` specifier allows the version. As in pip, an invalid
   /// specifier allows every version.
   public static boolean allowsPython(String requiresPython, Version python) {
-    return ExceptionTranslator.tryParse(() -> SpecifierSet.parse(requiresPython).contains(python)).orElse(true);
+    return ExceptionTranslator.tryParse(() -> SpecifierSet.parse(requiresPython).contains(python))
+        .orElse(true);
   }
 
   /// Returns the file names of the wheels that a requirement allows. Queries the index only if the
   /// requirement lists no files.
   public List<String> findWheelNames(RequirementLine line) {
-    if (!line.files().isEmpty() || !(line.target() instanceof RequirementTarget.Named(Requirement requirement))) {
+    if (!line.files().isEmpty()
+        || !(line.target() instanceof RequirementTarget.Named(Requirement requirement))) {
       return Stream.concat(
               line.target().fileName().stream(), line.files().stream().map(LockedFile::name))
           .filter(ArchiveExtensions::isWheel)
@@ -182,7 +192,10 @@ public record SdistFinder(IndexClient index) {
   /// Returns the error for a pinned version without a usable sdist: the version is unknown, it has
   /// only wheels, or none of its `sdists` has an allowed hash.
   private static Problem explainMissingPin(
-      IndexProjectListing listing, Version version, List<SdistCandidate> sdists, List<Hash> allowedHashes) {
+      IndexProjectListing listing,
+      Version version,
+      List<SdistCandidate> sdists,
+      List<Hash> allowedHashes) {
     String subject = listing.name().value() + " " + version;
     List<DistributionFile> wheels =
         listing.files().stream()
@@ -193,7 +206,9 @@ public record SdistFinder(IndexClient index) {
       return wheels.isEmpty()
           ? new Problem.NotFound(subject, listing.location(), "check the version")
           : Problem.NotFound.missingSdist(
-              subject, listing.location(), "it has only wheels; " + onlyBinaryHint(listing.name().value()));
+              subject,
+              listing.location(),
+              "it has only wheels; " + onlyBinaryHint(listing.name().value()));
     }
     List<String> allowedWheels =
         wheels.stream()
@@ -217,9 +232,13 @@ public record SdistFinder(IndexClient index) {
                 + onlyBinaryHint(listing.name().value()));
   }
 
-  private static Problem explainNoMatch(IndexProjectListing listing, SpecifierSet specifier, List<SdistCandidate> candidates) {
+  private static Problem explainNoMatch(
+      IndexProjectListing listing, SpecifierSet specifier, List<SdistCandidate> candidates) {
     Stream<Version> versions =
-        candidates.stream().map(SdistCandidate::version).distinct().sorted(Comparator.reverseOrder());
+        candidates.stream()
+            .map(SdistCandidate::version)
+            .distinct()
+            .sorted(Comparator.reverseOrder());
     return new Problem.NotFound(
         "a source distribution of " + (listing.name().value() + " " + specifier).strip(),
         listing.location(),

@@ -1,8 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.Urls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +20,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.requirements.Hash;
 import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
@@ -43,7 +43,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// The result is empty if the page does not exist.
 ///
 /// Unknown fields are ignored, and entries without a file name or URL are skipped.
-record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditionalHeaders, int maxBytes)
+record SimpleApiReader(
+    ReleaseFilter releaseFilter, Map<String, String> conditionalHeaders, int maxBytes)
     implements IndexTransport.Exchange<Optional<SimpleApiReader.Listing>> {
   /// The files and project status on one index page.
   ///
@@ -89,7 +90,8 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
                 .header(responseHeader)
                 .filter(value -> value.matches("[ -~]{1,200}"))
                 .ifPresent(value -> revalidationHeaders.put(requestHeader, value)));
-    return new Listing(listing.files(), listing.status(), revalidationHeaders, /* notModified= */ false);
+    return new Listing(
+        listing.files(), listing.status(), revalidationHeaders, /* notModified= */ false);
   }
 
   @Override
@@ -138,7 +140,8 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
   }
 
   private static Listing parsePage(
-      URI pageUrl, byte[] body, String mediaType, String contentType, ReleaseFilter releaseFilter) throws IOException {
+      URI pageUrl, byte[] body, String mediaType, String contentType, ReleaseFilter releaseFilter)
+      throws IOException {
     return mediaType.endsWith("json")
         ? parseJson(pageUrl, body, releaseFilter)
         : parseHtml(pageUrl, body, parseCharset(contentType), releaseFilter);
@@ -150,7 +153,8 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
       case "gzip", "x-gzip" -> new GZIPInputStream(response.body());
       case "identity", "" -> response.body();
       default ->
-          throw NetworkErrors.requestError(response.url(), "sends an unknown encoding '" + encoding + "'", "");
+          throw NetworkErrors.requestError(
+              response.url(), "sends an unknown encoding '" + encoding + "'", "");
     };
   }
 
@@ -164,7 +168,8 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
     }
   }
 
-  private static Listing parseHtml(URI pageUrl, byte[] body, @Nullable String charset, ReleaseFilter releaseFilter)
+  private static Listing parseHtml(
+      URI pageUrl, byte[] body, @Nullable String charset, ReleaseFilter releaseFilter)
       throws IOException {
     Document document = Jsoup.parse(new ByteArrayInputStream(body), charset, "");
     Element version = document.selectFirst("meta[name=pypi:repository-version]");
@@ -172,11 +177,13 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
       requireSupportedVersion(version.attr("content"));
     }
     Element base = document.selectFirst("base[href]");
-    URI baseUrl = base == null ? pageUrl : Urls.resolveLink(pageUrl, base.attr("href")).orElse(pageUrl);
+    URI baseUrl =
+        base == null ? pageUrl : Urls.resolveLink(pageUrl, base.attr("href")).orElse(pageUrl);
     return new Listing(
         document.select("a[href]").stream()
-            .filter(
-                link -> !releaseFilter.skips(ReleaseFilter.filenameFromUrl(link.attr("href")), link.attr("href")))
+            .filter(link ->
+                !releaseFilter.skips(
+                    ReleaseFilter.filenameFromUrl(link.attr("href")), link.attr("href")))
             .flatMap(link -> parseHtmlLink(baseUrl, link))
             .toList(),
         parseStatus(
@@ -228,7 +235,9 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
   /// installers follow more kinds of links than asaman does.
   private static void throwIfWheel(String href) {
     String path = href.strip().split("[?#]", 2)[0].replaceAll("[\t\r\n]", "");
-    if (WHEEL_PATH_PATTERN.matcher(Urls.decode(path.replaceAll("%(?!\\p{XDigit}{2})", "%25"))).find()) {
+    if (WHEEL_PATH_PATTERN
+        .matcher(Urls.decode(path.replaceAll("%(?!\\p{XDigit}{2})", "%25")))
+        .find()) {
       throw new IllegalArgumentException("it links to a wheel by an invalid name or address");
     }
   }
@@ -253,7 +262,8 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
         ArrayNode files = page.putArray(name);
         while (parser.nextToken() != JsonToken.END_ARRAY) {
           JsonNode entry = SUBTREE_READER.readTree(parser);
-          if (!releaseFilter.skips(stringField(entry, "filename").orElse(""), stringField(entry, "url").orElse(""))) {
+          if (!releaseFilter.skips(
+              stringField(entry, "filename").orElse(""), stringField(entry, "url").orElse(""))) {
             files.add(entry);
           }
         }
@@ -279,11 +289,14 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
   }
 
   private static Optional<IndexProjectListing.Status> parseStatus(String marker, String reason) {
-    return marker.isEmpty() ? Optional.empty() : Optional.of(new IndexProjectListing.Status(marker, reason));
+    return marker.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new IndexProjectListing.Status(marker, reason));
   }
 
   private static Stream<DistributionFile> parseJsonEntry(URI pageUrl, JsonNode entry) {
-    Optional<String> name = stringField(entry, "filename").filter(DistributionFile::isValidFileName);
+    Optional<String> name =
+        stringField(entry, "filename").filter(DistributionFile::isValidFileName);
     Optional<URI> url = stringField(entry, "url").flatMap(href -> resolveLink(pageUrl, href));
     if (name.isEmpty() || url.isEmpty()) {
       if (entry.has("url")) {
@@ -294,7 +307,8 @@ record SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditio
     }
     if (!Urls.fileName(url.get()).equals(name.get())) {
       // The entry is ambiguous: pip takes the file name from `url`, and uv from `filename`.
-      throw new IllegalArgumentException("it lists " + name.get() + " at " + Urls.redact(url.get()));
+      throw new IllegalArgumentException(
+          "it lists " + name.get() + " at " + Urls.redact(url.get()));
     }
     return Stream.of(
         new DistributionFile(

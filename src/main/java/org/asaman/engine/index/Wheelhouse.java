@@ -1,10 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.IndexOptions;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -14,9 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -61,7 +61,8 @@ public final class Wheelhouse {
   /// A request for a wheel with a known hash.
   ///
   /// @param fileName if empty, the wheel can only be found through a page or folder listing
-  public record WheelRequest(Release release, Hash hash, Optional<String> fileName, long maxBytes) {}
+  public record WheelRequest(
+      Release release, Hash hash, Optional<String> fileName, long maxBytes) {}
 
   public sealed interface FetchResult {}
 
@@ -104,7 +105,9 @@ public final class Wheelhouse {
           IndexConfiguration configuration = networkSettings.get();
           // Do not send stored credentials over an insecure connection.
           return new IndexTransport(
-              configuration.isSecure(baseUrl) ? configuration.withAdditionalIndex(baseUrl) : configuration,
+              configuration.isSecure(baseUrl)
+                  ? configuration.withAdditionalIndex(baseUrl)
+                  : configuration,
               environment,
               Backoff.DEFAULT,
               Map.of(),
@@ -154,7 +157,8 @@ public final class Wheelhouse {
     List<DistributionFile> projectFiles =
         isFileServer
             ? List.of()
-            : projectPages.get(project, () -> fetchPage(resolveUrl(project + "/"), MAX_PROJECT_PAGE_BYTES));
+            : projectPages.get(
+                project, () -> fetchPage(resolveUrl(project + "/"), MAX_PROJECT_PAGE_BYTES));
     if (projectFiles.stream().anyMatch(file -> file.version(project).isPresent())) {
       return fetchFromListing(projectFiles, request);
     }
@@ -181,8 +185,14 @@ public final class Wheelhouse {
   private FetchResult fetchFromListing(List<DistributionFile> files, WheelRequest request) {
     FetchResult result = Miss.ABSENT;
     for (DistributionFile file :
-        files.stream().filter(candidate -> isCandidate(candidate, request)).limit(MAX_CANDIDATES).toList()) {
-      result = file.mayHaveAnyHash(List.of(request.hash())) ? download(file, request) : Miss.HASH_MISMATCH;
+        files.stream()
+            .filter(candidate -> isCandidate(candidate, request))
+            .limit(MAX_CANDIDATES)
+            .toList()) {
+      result =
+          file.mayHaveAnyHash(List.of(request.hash()))
+              ? download(file, request)
+              : Miss.HASH_MISMATCH;
       if (result instanceof Hit) {
         break;
       }
@@ -207,11 +217,14 @@ public final class Wheelhouse {
   }
 
   private List<DistributionFile> listRoot() {
-    Optional<Path> folder = IndexOptions.localPath(baseUrl).filter(path -> !Files.isRegularFile(path));
+    Optional<Path> folder =
+        IndexOptions.localPath(baseUrl).filter(path -> !Files.isRegularFile(path));
     if (folder.filter(path -> !Files.isDirectory(path)).isPresent()) {
       throw NetworkErrors.requestError(baseUrl, "is no folder", "");
     }
-    return folder.map(FindLinksReader::listFolder).orElseGet(() -> fetchPage(baseUrl, SimpleApiReader.MAX_PAGE_BYTES));
+    return folder
+        .map(FindLinksReader::listFolder)
+        .orElseGet(() -> fetchPage(baseUrl, SimpleApiReader.MAX_PAGE_BYTES));
   }
 
   /// Returns the files that a page lists. An unusable response counts as an empty page, because a
@@ -237,8 +250,10 @@ public final class Wheelhouse {
   private FetchResult download(DistributionFile listedFile, WheelRequest request) {
     Path folder = store.createTempFolder("download");
     Path target = folder.resolve("file");
-    DistributionFile file = new DistributionFile(listedFile.filename(), listedFile.url(), List.of());
-    try (ResumableDownload download = new ResumableDownload(file, List.of(request.hash()), target, listener)) {
+    DistributionFile file =
+        new DistributionFile(listedFile.filename(), listedFile.url(), List.of());
+    try (ResumableDownload download =
+        new ResumableDownload(file, List.of(request.hash()), target, listener)) {
       download.maxBytes = Math.min(request.maxBytes(), ResumableDownload.MAX_FILE_BYTES);
       Optional<Miss> miss = tryDownload(file.url(), download, target);
       if (download.lastStatus() == 200 || miss.isEmpty()) {
@@ -265,7 +280,8 @@ public final class Wheelhouse {
             case Problem.NotFound _ -> Miss.ABSENT;
             case Problem.HashMismatch _ ->
                 new Miss(
-                    MissReason.HASH_MISMATCH, LfsPointer.isPointer(target) ? "it has a pointer of Git LFS" : "");
+                    MissReason.HASH_MISMATCH,
+                    LfsPointer.isPointer(target) ? "it has a pointer of Git LFS" : "");
             case Problem.IndexFailed _ when download.isTooLarge() -> Miss.HASH_MISMATCH;
             // Storage buckets respond with 403 for a missing file.
             case Problem.IndexFailed _ when download.lastStatus() == 403 ->
@@ -278,7 +294,8 @@ public final class Wheelhouse {
                         : "over plain HTTP, only a --trusted-host gets a stored login");
             case Problem.IndexFailed _ when e.getCause() instanceof SocketTimeoutException ->
                 throw e;
-            case Problem.IndexFailed failure -> new Miss(MissReason.REQUEST_FAILED, failure.message());
+            case Problem.IndexFailed failure ->
+                new Miss(MissReason.REQUEST_FAILED, failure.message());
             default -> throw e;
           });
     }

@@ -8,28 +8,28 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.repair.RepairTools;
 import org.asaman.engine.build.wheel.BuildToolSelector;
-import org.asaman.engine.build.wheel.SourcePreparer;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
-import org.asaman.engine.source.crates.Crate;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.build.wheel.SourcePreparer;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.PublishedWheelPlan;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.build.repair.RepairTools;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
@@ -99,16 +99,20 @@ public final class BundleCreator {
     wheelDownloader
         .fetchAll(publishedWheels)
         .forEach(wheel -> add("wheels", wheel.filename(), wheel.digest().orElseThrow()));
-    BuildToolWheelProvider wheelProvider = toolSelector.wheelProviderFor(requestedPackages.getFirst());
+    BuildToolWheelProvider wheelProvider =
+        toolSelector.wheelProviderFor(requestedPackages.getFirst());
     for (PinnedBuildRequirement pin : pins) {
-      fetches.add(() -> fetchWithProgress(pin.release().displayName(), () -> addToolWheel(wheelProvider, pin)));
+      fetches.add(() ->
+          fetchWithProgress(pin.release().displayName(), () -> addToolWheel(wheelProvider, pin)));
     }
     listener.onEvent(new ProgressEvent.WorkPlanned(fetches.size()));
-    ValueOrProblem.throwIfAnyFailed(ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
+    ValueOrProblem.throwIfAnyFailed(
+        ParallelTasks.mapIo(fetches, ValueOrProblem.Step::run).stream());
     addToolchain(lock);
     packages.removeIf(packagePlan -> lockEntry(packagePlan).crates().crates().isEmpty());
     ValueOrProblem.throwIfAnyFailed(
-        ParallelTasks.map(settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinSource.pinFile()))
+        ParallelTasks.map(
+            settings.jobs(), packages, packagePlan -> addCrates(packagePlan, pinSource.pinFile()))
             .stream());
     return files;
   }
@@ -135,7 +139,8 @@ public final class BundleCreator {
         listener,
         () -> {
           String path = step.run();
-          listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FETCHED, path));
+          listener.onEvent(
+              new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FETCHED, path));
           return path;
         });
   }
@@ -159,7 +164,11 @@ public final class BundleCreator {
       fetches.add(() ->
           fetchWithProgress(
               packagePlan.sdistRequest().subject(),
-              () -> add("sources", SourceFetcher.safeFileName(source.url()), sourcePreparer.sourceFetcher().fetchExtraSource(source))));
+              () ->
+                  add(
+                      "sources",
+                      SourceFetcher.safeFileName(source.url()),
+                      sourcePreparer.sourceFetcher().fetchExtraSource(source))));
     }
   }
 
@@ -176,7 +185,8 @@ public final class BundleCreator {
         listener,
         () -> {
           Map<Crate, Digest> crates =
-              crateProvider.fetchCrateArchives(sourcePreparer.fetch(packagePlan).with(entry.pins()), entry.crates(), pinFile);
+              crateProvider.fetchCrateArchives(
+                  sourcePreparer.fetch(packagePlan).with(entry.pins()), entry.crates(), pinFile);
           crates.forEach((crate, digest) -> add("crates", crate.fileName(), digest));
           return crates.size();
         });

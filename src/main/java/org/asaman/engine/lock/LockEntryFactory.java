@@ -10,15 +10,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.asaman.engine.build.wheel.SourceToolBuilder;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Hash;
@@ -67,10 +67,12 @@ public record LockEntryFactory(
             .map(tool ->
                 tool.sdist().map(source -> sdistEntry(source, Optional.empty())).stream().toList())
             .orElseGet(() ->
-                listIndexFiles(buildIndex, pin, wheelProvider.fetch(dependent.subject(), pin)).stream()
+                listIndexFiles(buildIndex, pin, wheelProvider.fetch(dependent.subject(), pin))
+                    .stream()
                     .filter(file ->
                         constraints.stream()
-                            .allMatch(constraint -> constraint.allows(pin.release(), file::hasAnyHash)))
+                            .allMatch(
+                                constraint -> constraint.allows(pin.release(), file::hasAnyHash)))
                     .toList()),
         Optional.empty());
   }

@@ -11,35 +11,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
+import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.output.WheelOutputHandler;
+import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
+import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackagePipeline;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.CrateProvider;
-import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
-import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.build.scheduler.PackagePipeline;
-import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
-import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
+import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
@@ -86,13 +86,18 @@ public final class PackagePinner {
   ///
   /// @param entry the lock entry; empty if the backend did not report its build requirements
   /// @param outcome the wheel or the failure; empty if the package was pinned without a build
-  record Result(Optional<LockedPackage> entry, Optional<WheelOutputHandler.PendingOutcome> outcome) {}
+  record Result(
+      Optional<LockedPackage> entry, Optional<WheelOutputHandler.PendingOutcome> outcome) {}
 
   /// Pins the packages concurrently, and returns the results in the order of `plans`. A package
   /// that is already locked is only built.
   ///
   /// @param latestLockedUpload the latest sdist upload time among the packages already in the lock
-  List<Result> pin(List<PackagePlan> plans, RequestedBuilds builds, Optional<Instant> latestLockedUpload, int jobs)
+  List<Result> pin(
+      List<PackagePlan> plans,
+      RequestedBuilds builds,
+      Optional<Instant> latestLockedUpload,
+      int jobs)
       throws InterruptedException {
     PinningSteps steps = new PinningSteps(plans, builds, latestLockedUpload);
     new PackagePipeline(
@@ -127,12 +132,14 @@ public final class PackagePinner {
 
   private final class PinningSteps implements PackagePipeline.Steps {
     private final Map<Integer, LockedPackage> newEntries = new ConcurrentHashMap<>();
-    private final Map<Integer, WheelOutputHandler.PendingOutcome> outcomes = new ConcurrentHashMap<>();
+    private final Map<Integer, WheelOutputHandler.PendingOutcome> outcomes =
+        new ConcurrentHashMap<>();
     private final List<PackagePlan> plans;
     private final RequestedBuilds builds;
     private final Optional<Instant> latestLockedUpload;
 
-    PinningSteps(List<PackagePlan> plans, RequestedBuilds builds, Optional<Instant> latestLockedUpload) {
+    PinningSteps(
+        List<PackagePlan> plans, RequestedBuilds builds, Optional<Instant> latestLockedUpload) {
       this.plans = plans;
       this.builds = builds;
       this.latestLockedUpload = latestLockedUpload;
@@ -173,14 +180,20 @@ public final class PackagePinner {
               OnMissingWheel.BUILD);
       if (builds.includes(plan)) {
         WheelRepairSettings repair = builds.buildPlan().request().settings().repair();
-        outcomes.put(task, builds.output().onBuilt(build(task, source, requirementProvider, repair)));
+        outcomes.put(
+            task, builds.output().onBuilt(build(task, source, requirementProvider, repair)));
       } else {
         addEntry(task, source, builder.frontend().queryRequirements(source, requirementProvider));
-        listener.onEvent(new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.LOCKED, ""));
+        listener.onEvent(
+            new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.LOCKED, ""));
       }
     }
 
-    private BuiltWheel build(int task, SourcePackage source, BuildRequirementProvider requirementProvider, WheelRepairSettings repair)
+    private BuiltWheel build(
+        int task,
+        SourcePackage source,
+        BuildRequirementProvider requirementProvider,
+        WheelRepairSettings repair)
         throws InterruptedException {
       if (plans.get(task).lockedPins().isPresent()) {
         return builder.buildExclusively(source, requirementProvider, repair);
@@ -197,7 +210,10 @@ public final class PackagePinner {
         // A failed build does not report its build requirements. Query the backend separately, so
         // that the lock can still be written.
         if (!failure.problem().isTransient()) {
-          ValueOrProblem.capture(source.subject(), _ -> {}, () -> builder.frontend().queryRequirements(source, requirementProvider))
+          ValueOrProblem.capture(
+                  source.subject(),
+                  _ -> {},
+                  () -> builder.frontend().queryRequirements(source, requirementProvider))
               .value()
               .ifPresent(attempt -> addEntry(task, source, attempt));
         }
@@ -224,14 +240,18 @@ public final class PackagePinner {
     }
   }
 
-  private LockedPackage createEntry(SdistRequest request, SourcePackage source, BuildFrontend.Attempt attempt) {
+  private LockedPackage createEntry(
+      SdistRequest request, SourcePackage source, BuildFrontend.Attempt attempt) {
     ResolvedBuildRequirements resolution = attempt.requirements();
     for (String message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + message);
       // The lock pins the build tools anyway, so warn about the cutoff date only if the user set
       // it.
       listener.onEvent(
-          resolution.cutoff().filter(cutoff -> cutoff.reason() == ResolutionCutoff.Reason.ASKED).isPresent()
+          resolution
+                  .cutoff()
+                  .filter(cutoff -> cutoff.reason() == ResolutionCutoff.Reason.ASKED)
+                  .isPresent()
               ? warning
               : new ProgressEvent.VerboseMessage(warning));
     }

@@ -6,25 +6,25 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.project.ProjectSdistBuilder;
 import org.asaman.engine.build.wheel.LockedBuildTools;
 import org.asaman.engine.build.wheel.SourceToolBuilder;
 import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
-import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.ProjectPlan;
-import org.asaman.engine.build.project.ProjectSdistBuilder;
-import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
@@ -42,18 +42,22 @@ public record ProjectLocker(
     ProgressListener listener) {
   /// The project as a folder and as an sdist, with the dynamic build requirements that its backend
   /// reported for the sdist build and the wheel build.
-  private record BackendRequirements(SourcePackage folder, SourcePackage sdist, List<String> dynamicRequires) {}
+  private record BackendRequirements(
+      SourcePackage folder, SourcePackage sdist, List<String> dynamicRequires) {}
 
   /// Returns the project's build lock, reusing the existing pins if they are still valid.
   public BuildLock lock(ProjectPlan plan) throws InterruptedException {
     Optional<BuildLock> oldLock = plan.lock();
     ProjectSdistBuilder.ProjectSnapshot folder = sdistBuilder.readProject(plan.folder());
-    ResolutionCutoff cutoff = sdistBuilder.settings().asOf().orElse(ResolutionCutoff.today(Instant.now()));
+    ResolutionCutoff cutoff =
+        sdistBuilder.settings().asOf().orElse(ResolutionCutoff.today(Instant.now()));
     if (oldLock.isPresent() && isLockValid(plan, folder, cutoff)) {
       return oldLock.get().withToolchain(target.toolchain());
     }
     BackendRequirements requirements =
-        queryBackend(sdistBuilder.build(ProjectPlan.unlocked(plan.folder(), plan.installer()), folder, cutoff));
+        queryBackend(
+            sdistBuilder.build(
+                ProjectPlan.unlocked(plan.folder(), plan.installer()), folder, cutoff));
 
     List<String> requires = LockedBuildTools.sdistAndWheelRequirements(requirements.sdist());
     ResolvedBuildRequirements tools =
@@ -72,7 +76,8 @@ public record ProjectLocker(
       LockedRequirement newTool = entryFactory.toolEntry(requirements.sdist(), pin);
       lockedTools.put(
           pin.release(),
-          oldLock.map(lock -> lock.requirements().get(pin.release()))
+          oldLock
+              .map(lock -> lock.requirements().get(pin.release()))
               .map(oldTool -> oldTool.merge(newTool))
               .orElse(newTool));
     }
@@ -93,10 +98,12 @@ public record ProjectLocker(
             LockedCrates.NONE,
             requirements.folder().pins(),
             requirements.sdist().installer());
-    return BuildLockAssembler.forProject(target.python(), entry, lockedTools).withToolchain(target.toolchain());
+    return BuildLockAssembler.forProject(target.python(), entry, lockedTools)
+        .withToolchain(target.toolchain());
   }
 
-  private boolean isLockValid(ProjectPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ResolutionCutoff cutoff)
+  private boolean isLockValid(
+      ProjectPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ResolutionCutoff cutoff)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
     // A change of compilers alone does not invalidate the pinned build tools.
@@ -118,7 +125,9 @@ public record ProjectLocker(
 
   private BackendRequirements queryBackend(ProjectSdist projectSdist) throws InterruptedException {
     SourcePackage sdist = sdistBuilder.sourcePreparer().prepare(projectSdist.wheelPlan());
-    BuildFrontend.Attempt wheelAttempt = frontend.queryRequirements(sdist, sdistBuilder.toolSelector().select(projectSdist.wheelPlan(), sdist));
+    BuildFrontend.Attempt wheelAttempt =
+        frontend.queryRequirements(
+            sdist, sdistBuilder.toolSelector().select(projectSdist.wheelPlan(), sdist));
     listener.onEvent(new ProgressEvent.Waiting(sdist.subject()));
     return new BackendRequirements(
         projectSdist.buildResult().source(),

@@ -13,20 +13,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
-import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.PublishedWheelPlan;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -40,14 +40,16 @@ public final class RequirementsLocker {
   private final PackagePinner pinner;
   private final PublishedWheelDownloader wheelDownloader;
 
-  public RequirementsLocker(LockPlan plan, PackagePinner pinner, PublishedWheelDownloader wheelDownloader) {
+  public RequirementsLocker(
+      LockPlan plan, PackagePinner pinner, PublishedWheelDownloader wheelDownloader) {
     this.plan = plan;
     this.pinner = pinner;
     this.wheelDownloader = wheelDownloader;
   }
 
   /// Pins the packages, and builds the requested wheels in the same pass.
-  public TargetBuildResult run(PackagePinner.RequestedBuilds builds, int jobs) throws InterruptedException {
+  public TargetBuildResult run(PackagePinner.RequestedBuilds builds, int jobs)
+      throws InterruptedException {
     for (PackagePlan packagePlan : plan.lockedPackages()) {
       LockedPackage entry = packagePlan.lockedPins().orElseThrow().entry();
       packages.put(entry.release(), entry.withRequested(true));
@@ -80,7 +82,8 @@ public final class RequirementsLocker {
       downloads
           .get(i)
           .problem()
-          .ifPresent(problem -> pendingOutcomes.add(() -> WheelOutputHandler.downloadFailure(wheel, problem)));
+          .ifPresent(problem ->
+              pendingOutcomes.add(() -> WheelOutputHandler.downloadFailure(wheel, problem)));
       if (file.isPresent() && builds.buildPlan().publishedWheels().contains(wheel)) {
         downloadedWheels.add(new PublishedWheelPlan(wheel.line(), file, wheel.lockFile()));
       }
@@ -106,7 +109,8 @@ public final class RequirementsLocker {
     for (LockedPackage entry : entries) {
       PackagePlan sourcePlan =
           plan.lockedPackages().stream()
-              .filter(packagePlan -> packagePlan.lockedPins().orElseThrow().entry().release().equals(entry.release()))
+              .filter(packagePlan ->
+                  packagePlan.lockedPins().orElseThrow().entry().release().equals(entry.release()))
               .findFirst()
               .orElseGet(() -> planToolBuild(entry.release()));
       packages.put(entry.release(), pinner.upgrade(sourcePlan, entry));
@@ -130,7 +134,9 @@ public final class RequirementsLocker {
             jobs);
     results.stream()
         .flatMap(result -> result.entry().stream())
-        .forEach(entry -> packages.merge(entry.release(), entry, (first, second) -> first.requested() ? first : second));
+        .forEach(entry ->
+            packages.merge(
+                entry.release(), entry, (first, second) -> first.requested() ? first : second));
     return results;
   }
 
@@ -138,7 +144,8 @@ public final class RequirementsLocker {
     SortedMap<Release, LockedRequirement> requirements = new TreeMap<>(plan.oldBuildRequirements());
     pinner
         .requirements()
-        .forEach((release, requirement) -> requirements.merge(release, requirement, LockedRequirement::merge));
+        .forEach((release, requirement) ->
+            requirements.merge(release, requirement, LockedRequirement::merge));
     return BuildLockAssembler.assemble(
             plan.unlockedPlan().python(),
             plan.fromSource(),

@@ -2,8 +2,8 @@ package org.asaman.engine.lock;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.formats.problem.AsamanException;
 
 /// The result of locking and building for one Python on one platform.

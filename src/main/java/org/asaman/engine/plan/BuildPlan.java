@@ -8,17 +8,17 @@ import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 
 /// The packages that a run builds or downloads for one Python and platform, decided before the
 /// first build starts.
@@ -59,7 +59,8 @@ public record BuildPlan(
 
   /// Returns true if every package to build is pinned by the build lock of a requirements file.
   public boolean isLocked() {
-    return projects.isEmpty() && packages.stream().allMatch(packagePlan -> packagePlan.lockedPins().isPresent());
+    return projects.isEmpty()
+        && packages.stream().allMatch(packagePlan -> packagePlan.lockedPins().isPresent());
   }
 
   public Interpreter python() {
@@ -138,11 +139,15 @@ public record BuildPlan(
   }
 
   BuildPlan withSystem(TargetSystem newSystem) {
-    return new BuildPlan(request, newSystem, indexOptions, inputs, packages, publishedWheels, projects);
+    return new BuildPlan(
+        request, newSystem, indexOptions, inputs, packages, publishedWheels, projects);
   }
 
   BuildPlan withPackages(
-      List<PackagePlan> newPackages, List<PublishedWheelPlan> newPublishedWheels, List<ProjectPlan> newProjects) {
-    return new BuildPlan(request, system, indexOptions, inputs, newPackages, newPublishedWheels, newProjects);
+      List<PackagePlan> newPackages,
+      List<PublishedWheelPlan> newPublishedWheels,
+      List<ProjectPlan> newProjects) {
+    return new BuildPlan(
+        request, system, indexOptions, inputs, newPackages, newPublishedWheels, newProjects);
   }
 }

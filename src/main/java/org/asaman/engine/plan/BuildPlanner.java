@@ -14,29 +14,29 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.formats.config.Config;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
@@ -48,10 +48,18 @@ import org.asaman.formats.requirements.RequirementsFile;
 
 /// Turns a [BuildRequest] into build plans: chooses the target system, selects the requirements
 /// that apply to its Python, and finds the pins of each package. Planning builds nothing.
-public record BuildPlanner(BuildContext context, InputFileCache inputFiles, TargetSystemFactory systemFactory, ProgressListener listener) {
-  public BuildPlanner(BuildContext context, DependencySelection selection, ProgressListener listener) {
+public record BuildPlanner(
+    BuildContext context,
+    InputFileCache inputFiles,
+    TargetSystemFactory systemFactory,
+    ProgressListener listener) {
+  public BuildPlanner(
+      BuildContext context, DependencySelection selection, ProgressListener listener) {
     this(
-        context, new InputFileCache(context.environment(), selection), new TargetSystemFactory(context, listener), listener);
+        context,
+        new InputFileCache(context.environment(), selection),
+        new TargetSystemFactory(context, listener),
+        listener);
   }
 
   /// Returns a plan for each Python and platform, for the `build`, `bundle` and `stress` commands.
@@ -62,11 +70,14 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
   /// Like [#planBuild], but does not yet match the requirements against their build locks. Such a
   /// draft is enough to detect that nothing has changed since the last run.
   public List<BuildPlan> createDrafts(BuildRequest request) {
-    List<ToolchainRequest> hermeticToolchains = toolchainPlanner(request).selectHermetic(inputFiles.loadBundle(request, context.store()));
+    List<ToolchainRequest> hermeticToolchains =
+        toolchainPlanner(request).selectHermetic(inputFiles.loadBundle(request, context.store()));
     List<TargetSystem> targetSystems =
         hermeticToolchains.isEmpty()
             ? systemFactory.openUnpinned(request)
-            : hermeticToolchains.stream().map(toolchain -> openHermeticSystem(request, toolchain, CachePolicy.USE)).toList();
+            : hermeticToolchains.stream()
+                .map(toolchain -> openHermeticSystem(request, toolchain, CachePolicy.USE))
+                .toList();
     List<BuildPlan> drafts =
         targetSystems.stream().map(system -> withSdists(selectInputs(request, system))).toList();
     drafts.forEach(this::reportOmissions);
@@ -82,7 +93,9 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
         plan.request().sources().stream()
             .map(file ->
                 new PackagePlan(
-                    new SdistRequest.LocalFile(file, installer.config()), new PinSource.None(), installer))
+                    new SdistRequest.LocalFile(file, installer.config()),
+                    new PinSource.None(),
+                    installer))
             .toList(),
         List.of(),
         List.of());
@@ -100,7 +113,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
     List<Problem> problems = new ArrayList<>();
     for (RequirementsInput input : plan.inputs()) {
       try {
-        new PackagePlanner(input, inputFiles.lockOf(input.path()), plan.python(), request, bundleLock)
+        new PackagePlanner(
+                input, inputFiles.lockOf(input.path()), plan.python(), request, bundleLock)
             .plan(packages, publishedWheels, listener);
       } catch (AsamanException e) {
         problems.add(e.problem());
@@ -117,7 +131,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
                     new ProjectPlanner(plan, inputFiles, listener)
                         .planBuild(folder, readInstallerConfig(plan, folder), request.lockedBy()))
                 .toList());
-    return withToolchain(completePlan, ToolchainPlanner.selectForPlan(completePlan), CachePolicy.USE);
+    return withToolchain(
+        completePlan, ToolchainPlanner.selectForPlan(completePlan), CachePolicy.USE);
   }
 
   /// Returns a plan for each target of `asaman lock`. The request must name a single requirements
@@ -127,13 +142,18 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
     List<BuildPlan> plans =
         toolchains.stream().anyMatch(toolchain -> toolchain.spec().isHermetic())
             ? toolchains.stream()
-                .map(toolchain -> selectInputs(request, openHermeticSystem(request, toolchain, updateOptions.cachePolicy())))
+                .map(toolchain ->
+                    selectInputs(
+                        request,
+                        openHermeticSystem(request, toolchain, updateOptions.cachePolicy())))
                 .toList()
             : List.of(
                 withToolchain(
                     planWithoutPackages(request),
                     toolchains.stream().findFirst(),
-                    request.projects().isEmpty() ? updateOptions.cachePolicy() : CachePolicy.REFRESH));
+                    request.projects().isEmpty()
+                        ? updateOptions.cachePolicy()
+                        : CachePolicy.REFRESH));
     return plans.stream().map(plan -> createLockPlan(plan, updateOptions)).toList();
   }
 
@@ -142,10 +162,12 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
     InputFileCache.LazyLock oldLock = inputFiles.locks(request).getFirst();
     if (!request.projects().isEmpty()) {
       Path folder = request.projects().getFirst();
-      return LockPlan.ofProject(plan, folder, readInstallerConfig(plan, folder), oldLock, updateOptions);
+      return LockPlan.ofProject(
+          plan, folder, readInstallerConfig(plan, folder), oldLock, updateOptions);
     }
     reportOmissions(plan);
-    return LockPlan.ofRequirements(plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
+    return LockPlan.ofRequirements(
+        plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
   }
 
   /// Returns the plan of one target for `sync` and `verify wheels`, which plan the individual
@@ -166,7 +188,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
                 openHermeticSystem(request, toolchain.orElseThrow(), CachePolicy.USE),
                 List.of(input))
             : withToolchain(
-                createBasePlan(request, systemFactory.openUnpinned(request).getFirst(), List.of(input)),
+                createBasePlan(
+                    request, systemFactory.openUnpinned(request).getFirst(), List.of(input)),
                 toolchain,
                 CachePolicy.USE);
     reportOmissions(plan);
@@ -188,7 +211,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
         Collections.nCopies(projectLock.isPresent() ? packages.size() : 0, Path.of("."));
     BuildPlan basePlan =
         createBasePlan(
-            request.withOnlyInputs(inputs.stream().map(RequirementsInput::path).toList(), List.of()),
+            request.withOnlyInputs(
+                inputs.stream().map(RequirementsInput::path).toList(), List.of()),
             systemFactory.openUnpinned(request).getFirst(),
             inputs);
     // Set up the toolchain first: a hermetic project's lock can only be checked against its Python
@@ -198,7 +222,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
             ? ToolchainPlanner.selectForPlan(basePlan.withPackages(packages, List.of(), List.of()))
             : projectLock.flatMap(BuildLock::toolchain).map(ToolchainRequest::exactly);
     TargetSystemFactory.rejectInHermeticBuild(
-        request.root().isPresent() && toolchain.filter(candidate -> candidate.spec().isHermetic()).isPresent(),
+        request.root().isPresent()
+            && toolchain.filter(candidate -> candidate.spec().isHermetic()).isPresent(),
         "--root");
     BuildPlan plan = withToolchain(basePlan, toolchain, CachePolicy.USE);
     return plan.withPackages(
@@ -213,7 +238,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
 
   /// Returns a plan for each Python with which `verify` may rebuild published wheels. The plans
   /// have no packages, because the recipe search chooses the build tools later.
-  public List<BuildPlan> planVerification(BuildRequest request, VerificationInterpreters.Scope pythonScope) {
+  public List<BuildPlan> planVerification(
+      BuildRequest request, VerificationInterpreters.Scope pythonScope) {
     return planVerification(request, pythonScope, system -> selectInputs(request, system));
   }
 
@@ -234,7 +260,9 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
         systemFactory.findVerificationPythons(request, pythonScope).stream()
             .map(python -> TargetSystem.of(python, context, request.sandbox()))
             .toList();
-    return targetSystems.stream().map(planFactory.apply(targetSystems.getFirst())::withSystem).toList();
+    return targetSystems.stream()
+        .map(planFactory.apply(targetSystems.getFirst())::withSystem)
+        .toList();
   }
 
   /// Returns a plan with only the request's inputs and indexes, for the host or the `--root` image.
@@ -251,11 +279,15 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
     Map<Path, BuildRequest> locks = new LinkedHashMap<>();
     request.requirements().stream()
         .filter(file -> PipedInput.capturedText(file).isEmpty())
-        .forEach(file -> locks.put(BuildLockFile.pathFor(file), request.withOnlyInputs(List.of(file), List.of())));
+        .forEach(file ->
+            locks.put(
+                BuildLockFile.pathFor(file), request.withOnlyInputs(List.of(file), List.of())));
     request
         .projects()
         .forEach(folder ->
-            locks.put(BuildLockFile.pathForProject(folder), request.withOnlyInputs(List.of(), List.of(folder))));
+            locks.put(
+                BuildLockFile.pathForProject(folder),
+                request.withOnlyInputs(List.of(), List.of(folder))));
     if (locks.size()
         < request.requirements().size() + request.projects().size() + request.sources().size()) {
       listener.warn(
@@ -266,7 +298,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
   }
 
   /// Warns about package settings and `--upgrade` arguments that have no effect on the new lock.
-  public void warnAboutUnusedNames(BuildRequest request, LockUpdateOptions updateOptions, MultiTargetLock lock) {
+  public void warnAboutUnusedNames(
+      BuildRequest request, LockUpdateOptions updateOptions, MultiTargetLock lock) {
     warnAboutUnusedSettings(request, lock);
     updateOptions
         .unusedUpgradeWarnings(lock, inputFiles.locks(request).getFirst().file().path())
@@ -281,12 +314,14 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
       Set<Release> lockedReleases = new HashSet<>();
       lock.locks().forEach(target -> lockedReleases.addAll(target.packages().keySet()));
       lock.locks().forEach(target -> lockedReleases.addAll(target.releases()));
-      Set<ProjectName> lockedNames = lockedReleases.stream().map(Release::name).collect(Collectors.toSet());
+      Set<ProjectName> lockedNames =
+          lockedReleases.stream().map(Release::name).collect(Collectors.toSet());
       // A setting may be for the project itself, or for another group or platform.
       Set<ProjectName> unlockedNames =
           Stream.concat(
                   LocalProjects.readName(file.resolveSibling("")).stream(),
-                  inputFiles.parse(file).allEntries().stream().flatMap(line -> line.project().stream()))
+                  inputFiles.parse(file).allEntries().stream()
+                      .flatMap(line -> line.project().stream()))
               .filter(name -> !lockedNames.contains(name))
               .collect(Collectors.toSet());
       Stream.concat(
@@ -294,7 +329,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
                   .filter(entry ->
                       !unlockedNames.contains(entry.name())
                           && lockedReleases.stream()
-                              .noneMatch(release -> entry.appliesTo(release.name(), release.version())))
+                              .noneMatch(
+                                  release -> entry.appliesTo(release.name(), release.version())))
                   .map(entry -> entry.name().value() + entry.versions()),
               config.onlyBinary().stream()
                   .filter(name -> !unlockedNames.contains(name) && !lockedNames.contains(name))
@@ -323,12 +359,14 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
 
   /// Returns the interpreters that may be used to rebuild a wheel, with the default one first.
   public List<Interpreter> findVerificationPythons(BuildRequest request) {
-    return systemFactory.findVerificationPythons(request.withOnlyInputs(List.of(), List.of()), VerificationInterpreters.Scope.ALL);
+    return systemFactory.findVerificationPythons(
+        request.withOnlyInputs(List.of(), List.of()), VerificationInterpreters.Scope.ALL);
   }
 
   /// Returns the index clients for these inputs, without requiring the target Python.
   public IndexClients indexClients(BuildRequest request, List<RequirementsInput> inputs) {
-    return IndexClients.of(createBasePlan(request, systemFactory.openHost(request), inputs), context, listener);
+    return IndexClients.of(
+        createBasePlan(request, systemFactory.openHost(request), inputs), context, listener);
   }
 
   /// Returns the index clients that hermetic builds of these inputs will use, without waiting for
@@ -336,7 +374,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
   public IndexClients hermeticIndexClients(
       BuildRequest request, List<RequirementsInput> inputs, Map<String, String> markers) {
     return systemFactory.indexClients(
-        createBasePlan(request, systemFactory.openHost(request), inputs, markers), Optional.empty());
+        createBasePlan(request, systemFactory.openHost(request), inputs, markers),
+        Optional.empty());
   }
 
   /// Returns the provider of conda packages that the request's hermetic builds will use.
@@ -346,8 +385,10 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
 
   /// Returns a supplier that resolves the shared conda packages of a new hermetic lock, for the
   /// request's first target. The supplier may be called from any thread.
-  public Supplier<PinnedToolchain> toolchainResolver(BuildRequest request, CondaToolchainProvider condaProvider) {
-    ToolchainRequest toolchain = toolchainPlanner(request).selectForLock(LockUpdateOptions.DEFAULT).getFirst();
+  public Supplier<PinnedToolchain> toolchainResolver(
+      BuildRequest request, CondaToolchainProvider condaProvider) {
+    ToolchainRequest toolchain =
+        toolchainPlanner(request).selectForLock(LockUpdateOptions.DEFAULT).getFirst();
     return () -> toolchain.resolve(condaProvider, CachePolicy.USE);
   }
 
@@ -358,7 +399,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
   /// Downloads the hermetic toolchain and returns its system. Requirements can only be selected
   /// afterwards, because markers are evaluated for the toolchain's Python. The download needs only
   /// the index options of the input files.
-  private TargetSystem openHermeticSystem(BuildRequest request, ToolchainRequest toolchain, CachePolicy cachePolicy) {
+  private TargetSystem openHermeticSystem(
+      BuildRequest request, ToolchainRequest toolchain, CachePolicy cachePolicy) {
     BuildPlan condaClientPlan = planForCondaClient(request);
     if (toolchain.spec().rules() == HermeticBuildRules.FIRST) {
       listener.note(
@@ -374,7 +416,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
 
   private BuildPlan planForCondaClient(BuildRequest request) {
     TargetSystem hostSystem = systemFactory.openForCondaClient(request);
-    List<DependencyFileReader.ParsedFile> parsedFiles = request.requirements().stream().map(inputFiles::parse).toList();
+    List<DependencyFileReader.ParsedFile> parsedFiles =
+        request.requirements().stream().map(inputFiles::parse).toList();
     inputFiles.validate(request);
     IndexOptions indexOptions =
         resolveIndexOptions(
@@ -385,9 +428,11 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
     return BuildPlan.withoutPackages(request, hostSystem, indexOptions, List.of());
   }
 
-  private BuildPlan withToolchain(BuildPlan plan, Optional<ToolchainRequest> toolchain, CachePolicy cachePolicy) {
+  private BuildPlan withToolchain(
+      BuildPlan plan, Optional<ToolchainRequest> toolchain, CachePolicy cachePolicy) {
     return toolchain
-        .map(toolchainRequest -> plan.withSystem(systemFactory.openPinned(plan, toolchainRequest, cachePolicy)))
+        .map(toolchainRequest ->
+            plan.withSystem(systemFactory.openPinned(plan, toolchainRequest, cachePolicy)))
         .orElse(plan);
   }
 
@@ -427,18 +472,23 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
       List<RequirementsFile> requirementsFiles,
       List<RequirementLine> lines) {
     IndexOptions indexOptions =
-        request.index().forSdists(requirementsFiles, ProjectIndexCollector.collect(request, lines, context, markers));
+        request
+            .index()
+            .forSdists(
+                requirementsFiles, ProjectIndexCollector.collect(request, lines, context, markers));
     return request
         .packages()
         .stated()
-        .map(syncSettings -> new OutputFolderGuard(syncSettings.output(), lines).restrict(indexOptions))
+        .map(syncSettings ->
+            new OutputFolderGuard(syncSettings.output(), lines).restrict(indexOptions))
         .orElse(indexOptions);
   }
 
   /// Reads the pip or uv settings of a project folder, and warns about any that asaman ignores.
   private InstallerConfig readInstallerConfig(BuildPlan plan, Path folder) {
     InstallerConfig installer =
-        InstallerConfigReader.readForProject(folder, context.environment(), plan.python().markers());
+        InstallerConfigReader.readForProject(
+            folder, context.environment(), plan.python().markers());
     installer.warnings().forEach(listener::warn);
     return installer;
   }
@@ -454,7 +504,8 @@ public record BuildPlanner(BuildContext context, InputFileCache inputFiles, Targ
     inputs.forEach(input -> input.omissions().notesForBuild(input.path()).forEach(listener::note));
     plan.request().packages().onlyBinary().stream()
         .filter(name ->
-            inputs.stream().allMatch(input -> input.installer().findRequirement(name.name()).isEmpty()))
+            inputs.stream()
+                .allMatch(input -> input.installer().findRequirement(name.name()).isEmpty()))
         .forEach(name -> listener.warn("--only-binary " + name + ": no line has this project"));
   }
 }

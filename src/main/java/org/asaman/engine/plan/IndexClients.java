@@ -4,21 +4,24 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.buildenv.resolver.DefaultIndex;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.python.Interpreter;
 
 /// The index clients from which a run gets sdists and build tools. They read pip's configuration on
 /// first use.
 ///
 /// @param configuration the configuration of `toolIndex`
 public record IndexClients(
-    IndexClient sdistIndex, IndexClient toolIndex, Lazy<IndexConfiguration> configuration, UvRunner uv) {
+    IndexClient sdistIndex,
+    IndexClient toolIndex,
+    Lazy<IndexConfiguration> configuration,
+    UvRunner uv) {
   public static IndexClients of(BuildPlan plan, BuildContext context, ProgressListener listener) {
     return of(plan, hostPython(plan), context, listener);
   }
@@ -30,7 +33,10 @@ public record IndexClients(
   }
 
   static IndexClients of(
-      BuildPlan plan, Optional<Interpreter> python, BuildContext context, ProgressListener listener) {
+      BuildPlan plan,
+      Optional<Interpreter> python,
+      BuildContext context,
+      ProgressListener listener) {
     Function<IndexOptions, IndexClients> clientFactory =
         options -> {
           Lazy<IndexConfiguration> configuration =
@@ -48,17 +54,25 @@ public record IndexClients(
               configuration,
               UvRunner.of(context.uv(), context.store(), configuration, context.environment()));
         };
-    IndexOptions toolIndexOptions = plan.request().index().forBuildRequirements(plan.indexOptions());
+    IndexOptions toolIndexOptions =
+        plan.request().index().forBuildRequirements(plan.indexOptions());
     IndexClients toolClients = clientFactory.apply(toolIndexOptions);
     return toolIndexOptions.equals(plan.indexOptions())
         ? toolClients
-        : new IndexClients(clientFactory.apply(plan.indexOptions()).sdistIndex, toolClients.toolIndex, toolClients.configuration, toolClients.uv);
+        : new IndexClients(
+            clientFactory.apply(plan.indexOptions()).sdistIndex,
+            toolClients.toolIndex,
+            toolClients.configuration,
+            toolClients.uv);
   }
 
   /// Reads pip's configuration, overrides it with the user's options, and reports the pip settings
   /// that are ignored.
   private static IndexConfiguration readConfiguration(
-      Optional<Interpreter> python, IndexOptions options, BuildContext context, ProgressListener listener) {
+      Optional<Interpreter> python,
+      IndexOptions options,
+      BuildContext context,
+      ProgressListener listener) {
     IndexConfiguration configuration =
         PipConfiguration.of(python, context.environment(), context.hostFileCache())
             .resolve(options, new DefaultIndex(context.uv(), context.hostFileCache()));

@@ -10,24 +10,24 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockHeader;
 import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.formats.config.Config;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
@@ -36,8 +36,8 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Caches the requirements files, locks and settings of one run, so that each is parsed once
@@ -82,24 +82,28 @@ public final class InputFileCache {
 
   public LazyLock lockOf(Path requirements) {
     return cachedLock(
-        new PinFile(BuildLockFile.pathFor(requirements), PinFile.Kind.REQUIREMENTS_LOCK), requirements);
+        new PinFile(BuildLockFile.pathFor(requirements), PinFile.Kind.REQUIREMENTS_LOCK),
+        requirements);
   }
 
   LazyLock lockOfProject(Path folder) {
-    return cachedLock(new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK), folder);
+    return cachedLock(
+        new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK), folder);
   }
 
   private LazyLock cachedLock(PinFile pinFile, Path input) {
     return locks.computeIfAbsent(
         pinFile.path(),
         file -> {
-          Lazy<Optional<MultiTargetLock>> content = new Lazy<>(() -> BuildLockFile.read(file, input));
+          Lazy<Optional<MultiTargetLock>> content =
+              new Lazy<>(() -> BuildLockFile.read(file, input));
           return new LazyLock(
               pinFile,
               new Lazy<>(() -> BuildLockFile.readHeader(file, content)),
               content,
-              new Lazy<>(
-                  () -> ExceptionTranslator.tryGet(content).orElseGet(() -> BuildLockFile.readForUpdate(file, input))));
+              new Lazy<>(() ->
+                  ExceptionTranslator.tryGet(content)
+                      .orElseGet(() -> BuildLockFile.readForUpdate(file, input))));
         });
   }
 
@@ -121,7 +125,9 @@ public final class InputFileCache {
   /// Imports the request's offline bundle, if any, into the cache, and returns the bundle's build
   /// lock.
   Optional<BuildLock> loadBundle(BuildRequest request, CacheStore store) {
-    return request.bundle().map(file -> bundleLocks.get(file, () -> OfflineBundle.importIntoCache(file, store)));
+    return request
+        .bundle()
+        .map(file -> bundleLocks.get(file, () -> OfflineBundle.importIntoCache(file, store)));
   }
 
   /// Throws if the requirements files have errors that do not depend on the Python version, so that
@@ -147,7 +153,8 @@ public final class InputFileCache {
   }
 
   public DependencyFileReader.ParsedFile parse(Path file) {
-    return parsedFiles.get(file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
+    return parsedFiles.get(
+        file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
   }
 
   /// Parses a file as part of the project at `root`, and associates it with `config`. Must be
@@ -195,7 +202,8 @@ public final class InputFileCache {
     List<RequirementsInput> inputs = new ArrayList<>();
     for (Path path : paths) {
       try {
-        DependencyFileReader.SelectionResult input = reader.selectWithOmissions(parse(path), problems);
+        DependencyFileReader.SelectionResult input =
+            reader.selectWithOmissions(parse(path), problems);
         RequirementsFile file = input.file();
         List<RequirementLine> lines =
             file.applicableLines(markers).stream()
@@ -253,7 +261,8 @@ public final class InputFileCache {
                           .formatted(sourceFile, stem))
                   + ", or pass --no-hash to trust the index"));
     }
-    lines.forEach(line -> line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
+    lines.forEach(line ->
+        line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
     // Mutually exclusive groups, extras and workspace members may need different versions.
     if (!isLockFile || !(selection.hasAllGroupsOrExtras() || parse(path).hasConflicts())) {
       problems.addAll(findVersionConflicts(lines));
@@ -292,7 +301,8 @@ public final class InputFileCache {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)) {
         RequirementLine earlierLine = firstByName.putIfAbsent(requirement.name(), line);
         if (earlierLine != null
-            && earlierLine.target() instanceof RequirementTarget.Named(Requirement earlierRequirement)
+            && earlierLine.target()
+                instanceof RequirementTarget.Named(Requirement earlierRequirement)
             && earlierRequirement.specifier().pinnedVersion().isPresent()
             && requirement
                 .specifier()
@@ -304,7 +314,11 @@ public final class InputFileCache {
                   line.origin().file(),
                   line.origin().line(),
                   0,
-                  requirement + " contradicts " + earlierRequirement + " in line " + earlierLine.origin().line(),
+                  requirement
+                      + " contradicts "
+                      + earlierRequirement
+                      + " in line "
+                      + earlierLine.origin().line(),
                   "keep one of them"));
         }
       }

@@ -10,17 +10,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
@@ -69,7 +69,9 @@ public record LockPlan(
                     && plan.sdistRequest() instanceof SdistRequest.FromRequirement source
                     && requirementFilter.test(source.line()))
             .toList(),
-        unlockedPlan.publishedWheels().stream().filter(wheel -> requirementFilter.test(wheel.line())).toList(),
+        unlockedPlan.publishedWheels().stream()
+            .filter(wheel -> requirementFilter.test(wheel.line()))
+            .toList(),
         List.of());
   }
 
@@ -105,18 +107,25 @@ public record LockPlan(
   }
 
   static LockPlan ofRequirements(
-      BuildPlan plan, InputFileCache.LazyLock lockFile, LockUpdateOptions updateOptions, boolean fromSource) {
+      BuildPlan plan,
+      InputFileCache.LazyLock lockFile,
+      LockUpdateOptions updateOptions,
+      boolean fromSource) {
     RequirementsInput input = plan.inputs().getFirst();
     Optional<LockStatus> status =
-        (updateOptions.upgradeAll() ? Optional.<MultiTargetLock>empty() : lockFile.contentForUpdate().get())
+        (updateOptions.upgradeAll()
+                ? Optional.<MultiTargetLock>empty()
+                : lockFile.contentForUpdate().get())
             .map(lock ->
                 LockStatus.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
     Optional<BuildLock> oldLock = status.map(LockStatus::lock);
     Optional<LockStatus> reusableStatus =
         status.filter(lockStatus ->
-            !lockStatus.has(LockStatus.Reason.PYTHON) && lockStatus.lock().isValidWith(plan.system().toolchain()));
+            !lockStatus.has(LockStatus.Reason.PYTHON)
+                && lockStatus.lock().isValidWith(plan.system().toolchain()));
     Config config =
-        oldLock.map(input::configWithBinariesOf)
+        oldLock
+            .map(input::configWithBinariesOf)
             .orElse(input.config())
             .withSeedsAndAllowBinary(updateOptions.seeds(), updateOptions.allowBinary());
 
@@ -137,17 +146,22 @@ public record LockPlan(
     List<PublishedWheelPlan> publishedWheels = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> oldEntry =
-          reusableStatus.map(lockStatus -> lockStatus.entries().get(line)).map(entry -> retainedEntries.get(entry.release()));
+          reusableStatus
+              .map(lockStatus -> lockStatus.entries().get(line))
+              .map(entry -> retainedEntries.get(entry.release()));
       if (input.usesPublishedWheel(line, plan.request().packages(), plan.python().target())) {
         boolean isUpgraded = updateOptions.upgrades().contains(line.project().orElseThrow());
         publishedWheels.add(
             new PublishedWheelPlan(
                 line,
-                isUpgraded ? Optional.empty() : reusableStatus.map(lockStatus -> lockStatus.publishedWheels().get(line)),
+                isUpgraded
+                    ? Optional.empty()
+                    : reusableStatus.map(lockStatus -> lockStatus.publishedWheels().get(line)),
                 Optional.of(lockFile.file())));
       } else {
         Optional<PinSource.Locked> pins =
-            oldEntry.map(entry -> new PinSource.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
+            oldEntry.map(
+                entry -> new PinSource.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
         List<PackagePlan> plans = pins.isPresent() ? lockedPackages : unlockedPackages;
         plans.add(PackagePlan.of(line, config, pins, input.installer()));
       }
@@ -159,13 +173,16 @@ public record LockPlan(
         config,
         lockedPackages,
         retainedEntries,
-        oldLock.filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
+        oldLock
+            .filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
             .map(BuildLock::requirements)
             .orElseGet(TreeMap::new),
         updateOptions.cachePolicy(),
         plan.system()
             .toolchain()
             .filter(toolchain -> toolchain.spec().isHermetic() && updateOptions.isUpgrade())
-            .map(toolchain -> new CondaUpgradeScope(updateOptions.upgrades(), updateOptions.bundledLibraries(), toolchain)));
+            .map(toolchain ->
+                new CondaUpgradeScope(
+                    updateOptions.upgrades(), updateOptions.bundledLibraries(), toolchain)));
   }
 }

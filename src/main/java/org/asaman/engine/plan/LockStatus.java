@@ -14,21 +14,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
 import org.asaman.engine.lock.file.LockedSettingsCheck;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.LockOrderSorter;
@@ -93,8 +93,13 @@ public record LockStatus(
 
   /// Compares the build lock of a requirements file with the requirements that apply to `python`.
   public static LockStatus of(
-      MultiTargetLock multiTargetLock, LockedInterpreter python, RequirementsInput input, BuildRequest request) {
-    LockStatus status = comparePythonAndToolchain(multiTargetLock.bestMatch(python.target()), python, request.settings());
+      MultiTargetLock multiTargetLock,
+      LockedInterpreter python,
+      RequirementsInput input,
+      BuildRequest request) {
+    LockStatus status =
+        comparePythonAndToolchain(
+            multiTargetLock.bestMatch(python.target()), python, request.settings());
     LockOptions lockOptions = LockOptions.of(multiTargetLock);
     request
         .packages()
@@ -102,10 +107,14 @@ public record LockStatus(
         .map(PackageSelection.Stated::kind)
         .filter(configuredOptions ->
             request.bundle().isEmpty()
-                && !(configuredOptions.withPythons(configuredOptions.minorVersions()).equals(lockOptions)
-                    && (!lockOptions.hermetic() || lockOptions.targets().equals(multiTargetLock.targets()))))
-        .ifPresent(
-            configuredOptions -> status.addDifference(Reason.CHOICES, "it is for " + lockOptions + "; you chose " + configuredOptions));
+                && !(configuredOptions
+                        .withPythons(configuredOptions.minorVersions())
+                        .equals(lockOptions)
+                    && (!lockOptions.hermetic()
+                        || lockOptions.targets().equals(multiTargetLock.targets()))))
+        .ifPresent(configuredOptions ->
+            status.addDifference(
+                Reason.CHOICES, "it is for " + lockOptions + "; you chose " + configuredOptions));
     if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
       status.compareConfiguredToolchain(input.config());
     }
@@ -120,9 +129,14 @@ public record LockStatus(
 
   /// Compares the build lock of a local project with the current Python and settings.
   public static LockStatus of(ProjectPlan project, Interpreter python, BuildSettings settings) {
-    LockStatus status = comparePythonAndToolchain(project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
+    LockStatus status =
+        comparePythonAndToolchain(
+            project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
     status.compareBuildTools(
-        status.lock.projectEntry(), project.installer(), project.currentInstallerSettings(), settings);
+        status.lock.projectEntry(),
+        project.installer(),
+        project.currentInstallerSettings(),
+        settings);
     return status;
   }
 
@@ -134,7 +148,8 @@ public record LockStatus(
   public boolean isUpToDate(LockedPackage entry) {
     return !has(Reason.PYTHON)
         && (!entry.requested() || entries.containsValue(entry))
-        && differences.stream().noneMatch(difference -> difference.release().equals(Optional.of(entry.release())));
+        && differences.stream()
+            .noneMatch(difference -> difference.release().equals(Optional.of(entry.release())));
   }
 
   List<LockedPackage> upToDateEntries() {
@@ -155,11 +170,13 @@ public record LockStatus(
             .toList());
   }
 
-  private static LockStatus comparePythonAndToolchain(BuildLock lock, LockedInterpreter python, BuildSettings settings) {
+  private static LockStatus comparePythonAndToolchain(
+      BuildLock lock, LockedInterpreter python, BuildSettings settings) {
     LockStatus status =
         new LockStatus(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     if (!lock.isFor(python)) {
-      status.addDifference(Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
+      status.addDifference(
+          Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
     }
     if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
       status.addDifference(Reason.TOOLCHAIN, "it has another toolchain");
@@ -180,7 +197,8 @@ public record LockStatus(
     }
   }
 
-  private void compareRequirements(RequirementsInput input, PackageSelection selection, PythonTarget target) {
+  private void compareRequirements(
+      RequirementsInput input, PackageSelection selection, PythonTarget target) {
     List<LockedPackage> requestedEntries = lock.requestedPackages();
     Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
@@ -189,16 +207,20 @@ public record LockStatus(
             .filter(wheel -> new PublishedWheelCheck(lock, line, wheel).isPlausible())
             .ifPresentOrElse(
                 wheel -> publishedWheels.put(line, wheel),
-                () -> addDifference(Reason.PUBLISHED, "it lacks the published wheel of " + line.target()));
+                () ->
+                    addDifference(
+                        Reason.PUBLISHED, "it lacks the published wheel of " + line.target()));
         continue;
       }
-      List<LockedPackage> candidates = requestedEntries.stream().filter(entry -> entry.matchesName(line)).toList();
+      List<LockedPackage> candidates =
+          requestedEntries.stream().filter(entry -> entry.matchesName(line)).toList();
       candidateEntries.addAll(candidates);
       candidates.stream()
           .filter(entry -> entry.satisfies(line))
           .findFirst()
           .ifPresentOrElse(
-              entry -> entries.put(line, entry), () -> addDifference(Reason.PACKAGES, describeMismatch(candidates, line)));
+              entry -> entries.put(line, entry),
+              () -> addDifference(Reason.PACKAGES, describeMismatch(candidates, line)));
     }
     Set<Release> usedReleases =
         entries.values().stream().map(LockedPackage::release).collect(Collectors.toSet());
@@ -244,7 +266,9 @@ public record LockStatus(
     List<String> currentSettings =
         new LockOrderSorter(entry.settings())
             .applyTo(
-                lock.defaults().mergeWithUserConfig(input.config().forDependency(release, line), entry.installer(), release))
+                lock.defaults()
+                    .mergeWithUserConfig(
+                        input.config().forDependency(release, line), entry.installer(), release))
             .lockLines();
     if (!entry.settings().equals(currentSettings)) {
       addDifference(
@@ -254,7 +278,8 @@ public record LockStatus(
               + " has different settings: "
               + LockedSettingsCheck.describeChanges(entry.settings(), currentSettings));
     }
-    compareBuildTools(entry, input.installer(), input.installer().forPackage(release.name()), settings);
+    compareBuildTools(
+        entry, input.installer(), input.installer().forPackage(release.name()), settings);
     entry.buildRequirements().stream()
         .map(lock::requirement)
         .filter(tool -> tool.binaryOrigin().isPresent())
@@ -275,13 +300,17 @@ public record LockStatus(
   }
 
   private void compareBuildTools(
-      LockedPackage entry, InstallerConfig installer, InstallerSettings currentSettings, BuildSettings settings) {
+      LockedPackage entry,
+      InstallerConfig installer,
+      InstallerSettings currentSettings,
+      BuildSettings settings) {
     if (!entry.installer().isEquivalentTo(currentSettings)) {
       addDifference(
           Reason.INSTALLER_SETTINGS,
           entry,
           "the settings of your installer changed ("
-              + LockedSettingsCheck.describeChanges(entry.installer().lockLines(), currentSettings.lockLines())
+              + LockedSettingsCheck.describeChanges(
+                  entry.installer().lockLines(), currentSettings.lockLines())
               + ")");
     }
     if (settings.asOf().isPresent()
@@ -306,7 +335,9 @@ public record LockStatus(
             addDifference(
                 Reason.TOOL_SOURCE,
                 entry,
-                "its build tool " + tool.displayName() + " is not the one that your project names"));
+                "its build tool "
+                    + tool.displayName()
+                    + " is not the one that your project names"));
   }
 
   /// Returns true if a locked build tool does not come from the location that the project now
@@ -338,7 +369,8 @@ public record LockStatus(
   Stream<String> warnings(Path file) {
     return differences.stream()
         .filter(difference -> difference.reason() == Reason.INSTALLER_SETTINGS)
-        .map(difference -> file + " decides, though " + difference.message() + "; to apply them, run asaman lock")
+        .map(difference ->
+            file + " decides, though " + difference.message() + "; to apply them, run asaman lock")
         .distinct();
   }
 }

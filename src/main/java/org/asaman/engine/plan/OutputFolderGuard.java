@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
@@ -32,7 +32,8 @@ public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) 
                 Stream.of(
                         options.index().stream(),
                         options.extraIndexes().stream(),
-                        options.configuredIndexes().stream().flatMap(source -> source.index().stream()))
+                        options.configuredIndexes().stream()
+                            .flatMap(source -> source.index().stream()))
                     .flatMap(urls -> urls)
                     .map(IndexUrl::url))
             .filter(this::contains)
@@ -70,8 +71,9 @@ public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) 
         .filter(line ->
             line.project().flatMap(distribution::version).filter(line.target()::allows).isPresent()
                 || line.target().fileName().equals(Optional.of(distribution.filename())))
-        .filter(
-            line -> FileHasher.matchesAny(file, line.hashes()) || FileHasher.matchesAny(file, line.wheelHashes()))
+        .filter(line ->
+            FileHasher.matchesAny(file, line.hashes())
+                || FileHasher.matchesAny(file, line.wheelHashes()))
         .findFirst();
   }
 
@@ -83,7 +85,8 @@ public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) 
       case RequirementTarget.Named _ ->
           line.index()
               .flatMap(LockedIndex::address)
-              .filter(indexUrl -> contains(indexUrl, Path.of(line.origin().file()).resolveSibling("")))
+              .filter(
+                  indexUrl -> contains(indexUrl, Path.of(line.origin().file()).resolveSibling("")))
               .isPresent();
       case RequirementTarget.Git _, RequirementTarget.Unbuildable _ -> false;
     };

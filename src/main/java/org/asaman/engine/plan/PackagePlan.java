@@ -3,9 +3,9 @@ package org.asaman.engine.plan;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
@@ -15,8 +15,12 @@ import org.asaman.formats.requirements.RequirementLine;
 
 /// One package to build: where its sdist comes from, and what pins its build environment.
 public record PackagePlan(SdistRequest sdistRequest, PinSource pins, InstallerConfig installer) {
-  public PackagePlan(SdistRequest sdistRequest, Optional<PinSource.Locked> lockedPins, InstallerConfig installer) {
-    this(sdistRequest, lockedPins.map(PinSource.class::cast).orElseGet(PinSource.None::new), installer);
+  public PackagePlan(
+      SdistRequest sdistRequest, Optional<PinSource.Locked> lockedPins, InstallerConfig installer) {
+    this(
+        sdistRequest,
+        lockedPins.map(PinSource.class::cast).orElseGet(PinSource.None::new),
+        installer);
   }
 
   /// Creates the plan for a requirement, with its entry in the build lock if it has one.
@@ -26,7 +30,8 @@ public record PackagePlan(SdistRequest sdistRequest, PinSource pins, InstallerCo
       Optional<PinSource.Locked> lockedPins,
       InstallerConfig installer) {
     SdistRequest sdistRequest =
-        new SdistRequest.FromRequirement(line, config, lockedPins.map(pins -> pins.entry().sdist()));
+        new SdistRequest.FromRequirement(
+            line, config, lockedPins.map(pins -> pins.entry().sdist()));
     return new PackagePlan(sdistRequest, lockedPins, installer);
   }
 

@@ -11,17 +11,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.BuildLockWriter;
 import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.ToolchainOptions;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -42,7 +42,10 @@ record PackagePlanner(
 
   /// Adds a plan for each requirement to `packages` or `publishedWheels`, and reports which build
   /// lock is used.
-  void plan(List<PackagePlan> packages, List<PublishedWheelPlan> publishedWheels, ProgressListener listener) {
+  void plan(
+      List<PackagePlan> packages,
+      List<PublishedWheelPlan> publishedWheels,
+      ProgressListener listener) {
     Path file = BuildLockFile.pathFor(input.path());
     boolean isLockIgnored = !request.settings().isolation();
     Optional<BuildLock> lock = isLockIgnored ? Optional.empty() : selectLock(file);
@@ -59,7 +62,8 @@ record PackagePlanner(
             : request.packages().withOnlyBinaryFrom(lock.stream().toList(), input.lines());
     List<RequirementLine> linesToBuild = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
-      Optional<DistributionFile> wheel = lock.flatMap(buildLock -> buildLock.findPublishedWheel(line));
+      Optional<DistributionFile> wheel =
+          lock.flatMap(buildLock -> buildLock.findPublishedWheel(line));
       if (input.usesPublishedWheel(line, selection, interpreter.target())) {
         publishedWheels.add(new PublishedWheelPlan(line, wheel, Optional.of(pinFile())));
       } else {
@@ -88,12 +92,19 @@ record PackagePlanner(
           "make it with " + lockCommand());
     }
     throwUsageIf(
-        request.settings().asOf().filter(cutoff -> !wasLockedWithCutoff(lock.get(), cutoff)).isPresent(),
+        request
+            .settings()
+            .asOf()
+            .filter(cutoff -> !wasLockedWithCutoff(lock.get(), cutoff))
+            .isPresent(),
         "--exclude-newer has no effect with the lock file " + lockPath,
         "use it with asaman lock");
     LockStatus status =
         LockStatus.of(
-            bundleLock.map(buildLock -> new MultiTargetLock(List.of(buildLock))).or(lockFile.content()).orElseThrow(),
+            bundleLock
+                .map(buildLock -> new MultiTargetLock(List.of(buildLock)))
+                .or(lockFile.content())
+                .orElseThrow(),
             LockedInterpreter.of(interpreter),
             input,
             request.withPackages(selection));
@@ -104,7 +115,9 @@ record PackagePlanner(
     if (!request.packages().isSynced()) {
       listener.note("using the build tools pinned in " + lockPath);
     }
-    lock.get().pythonMismatchWarning(interpreter).ifPresent(message -> listener.warn(lockPath + " " + message));
+    lock.get()
+        .pythonMismatchWarning(interpreter)
+        .ifPresent(message -> listener.warn(lockPath + " " + message));
     status.warnings(lockPath).forEach(listener::warn);
     for (RequirementLine line : linesToBuild) {
       PinSource.Locked pins =
@@ -130,7 +143,8 @@ record PackagePlanner(
       return localLock;
     }
     if (localLock.isPresent()
-        && !BuildLockWriter.renderPortable(localLock.get().restrictTo(bundleLock.get().packages().keySet()))
+        && !BuildLockWriter.renderPortable(
+                localLock.get().restrictTo(bundleLock.get().packages().keySet()))
             .equals(BuildLockWriter.renderPortable(bundleLock.get()))) {
       throw AsamanException.staleLock(pinFile(), "it was made with a different " + file);
     }
@@ -154,7 +168,8 @@ record PackagePlanner(
   private void reportUnusedSettings(Optional<BuildLock> lock, ProgressListener listener) {
     Set<ProjectName> knownNames = new HashSet<>();
     input.file().lines().forEach(line -> line.target().name().ifPresent(knownNames::add));
-    lock.ifPresent(buildLock -> buildLock.packages().keySet().forEach(release -> knownNames.add(release.name())));
+    lock.ifPresent(buildLock ->
+        buildLock.packages().keySet().forEach(release -> knownNames.add(release.name())));
     input.config().entries().stream()
         .map(Config.PackageEntry::name)
         .filter(name -> !knownNames.contains(name))

@@ -3,15 +3,15 @@ package org.asaman.engine.plan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.PinFile;
 
 /// The source of the pins for one package's build tools, compilers and libraries.
@@ -60,5 +60,6 @@ public sealed interface PinSource {
   /// resolved with the same cutoff date.
   ///
   /// @param packagePins the pins that the project's sdist was built with
-  record Project(ProjectPlan plan, ResolutionCutoff cutoff, PackagePins packagePins) implements PinSource {}
+  record Project(ProjectPlan plan, ResolutionCutoff cutoff, PackagePins packagePins)
+      implements PinSource {}
 }

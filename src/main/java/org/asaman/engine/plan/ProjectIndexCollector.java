@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.asaman.engine.buildenv.resolver.DefaultIndex;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.LockedIndexPins;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.request.BuildRequest;
@@ -33,7 +33,9 @@ final class ProjectIndexCollector {
     }
     DefaultIndex defaultIndex = new DefaultIndex(context.uv(), context.hostFileCache());
     List<Path> files = new ArrayList<>();
-    request.requirements().stream().map(DependencyFileReader::withStandardLockName).forEach(files::add);
+    request.requirements().stream()
+        .map(DependencyFileReader::withStandardLockName)
+        .forEach(files::add);
     request.projects().forEach(folder -> files.add(folder.resolve("pyproject.toml")));
     if (files.isEmpty()) {
       files.add(Path.of("pyproject.toml"));
@@ -41,9 +43,13 @@ final class ProjectIndexCollector {
     return LockedIndexPins.apply(
         files.stream()
             .flatMap(file ->
-                PackageManagerSettings.readIndexes(file, context.environment(), markers, defaultIndex).stream())
+                PackageManagerSettings.readIndexes(
+                    file, context.environment(), markers, defaultIndex)
+                    .stream())
             .map(configuredIndex ->
-                isThisServer(configuredIndex, request.index().ownPort()) ? configuredIndex.withoutUrl() : configuredIndex)
+                isThisServer(configuredIndex, request.index().ownPort())
+                    ? configuredIndex.withoutUrl()
+                    : configuredIndex)
             .distinct()
             .toList(),
         lines);

@@ -3,10 +3,10 @@ package org.asaman.engine.plan;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.project.LocalProjects;
@@ -27,7 +27,8 @@ public record ProjectPlan(
   }
 
   /// Plans a project that gets a new lock, which may keep the pins of `oldLock`.
-  static ProjectPlan forLocking(Path folder, InstallerConfig installer, Optional<BuildLock> oldLock) {
+  static ProjectPlan forLocking(
+      Path folder, InstallerConfig installer, Optional<BuildLock> oldLock) {
     return new ProjectPlan(folder, installer, oldLock, Optional.empty(), /* strict= */ false);
   }
 
@@ -38,10 +39,12 @@ public record ProjectPlan(
   /// Returns the pip or uv settings for the project. Locked settings take precedence over the
   /// current ones.
   public InstallerSettings installerSettings() {
-    return lock.map(buildLock -> buildLock.projectEntry().installer()).orElseGet(this::currentInstallerSettings);
+    return lock.map(buildLock -> buildLock.projectEntry().installer())
+        .orElseGet(this::currentInstallerSettings);
   }
 
   public InstallerSettings currentInstallerSettings() {
-    return installer.forPackage(LocalProjects.readName(folder).orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
+    return installer.forPackage(
+        LocalProjects.readName(folder).orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
   }
 }

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 
 /// Plans the build of a local project folder, and checks whether its build lock applies to the run.

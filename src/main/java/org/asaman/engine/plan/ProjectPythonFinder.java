@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.python.PythonRequest;
-import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
@@ -56,9 +56,13 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   /// requests no version.
   ///
   /// @param onHost false inside a root file system, where the active virtual environment is ignored
-  Optional<Interpreter> choose(List<Interpreter> candidates, boolean onHost, ProgressListener listener) {
+  Optional<Interpreter> choose(
+      List<Interpreter> candidates, boolean onHost, ProgressListener listener) {
     List<PythonRequest> requests =
-        inputs.stream().flatMap(input -> readRequests(input, listener).stream()).distinct().toList();
+        inputs.stream()
+            .flatMap(input -> readRequests(input, listener).stream())
+            .distinct()
+            .toList();
     Optional<Interpreter> selectedPython =
         requests.stream()
             .findFirst()
@@ -66,7 +70,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 findActiveVenvPython()
                     .filter(_ -> onHost)
                     .flatMap(executable ->
-                        PythonRequest.fromVirtualEnvironment(executable.resolveSibling("").resolveSibling(""))))
+                        PythonRequest.fromVirtualEnvironment(
+                            executable.resolveSibling("").resolveSibling(""))))
             .map(request -> findBestMatch(request, candidates));
     selectedPython.ifPresent(python ->
         requests.stream()
@@ -171,7 +176,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   private static boolean isInVenv(Path folder) {
     return FileSnapshot.exists(folder.resolveSibling("pyvenv.cfg"))
         || Stream.iterate(
-                folder, ancestor -> ancestor != null && ancestor.getNameCount() > 0, Path::getParent)
+                folder,
+                ancestor -> ancestor != null && ancestor.getNameCount() > 0,
+                Path::getParent)
             .anyMatch(ancestor -> FileSnapshot.exists(ancestor.resolve("pyvenv.cfg")));
   }
 }

@@ -44,11 +44,14 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   public void requireBestMatch(
       PinFile file, Supplier<List<Interpreter>> pythons, Supplier<IndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
-    List<BestWheelSelector> selectors = candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
+    List<BestWheelSelector> selectors =
+        candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
     if (selectors.stream().noneMatch(selector -> selector.isCompatible(wheel))) {
       throw file.invalidPin(
           "the published " + wheel.filename() + " does not fit Python " + lock.target(),
-          lock.hermeticToolchain().isPresent() ? "" : "verify on the kind of system that made this lock");
+          lock.hermeticToolchain().isPresent()
+              ? ""
+              : "verify on the kind of system that made this lock");
     }
     if (line.target() instanceof RequirementTarget.Named && line.files().isEmpty()) {
       requireFilenameMatchesIndex(file, release, index.get());
@@ -69,7 +72,8 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
               file,
               "it takes the published %s, but %s fits better"
                   .formatted(
-                      wheel.filename(), selectors.stream().flatMap(bestFilename).findFirst().orElseThrow()),
+                      wheel.filename(),
+                      selectors.stream().flatMap(bestFilename).findFirst().orElseThrow()),
               release.name().value()));
     }
   }
@@ -99,7 +103,8 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   }
 
   private boolean isAlternative(DistributionFile candidate) {
-    return candidate.isPermittedBy(line) && (!line.files().isEmpty() || candidate.hasAnyHash(line.hashes()));
+    return candidate.isPermittedBy(line)
+        && (!line.files().isEmpty() || candidate.hasAnyHash(line.hashes()));
   }
 
   /// Returns the supported tags of each system that the wheel may have been chosen for. A hermetic
@@ -109,14 +114,20 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
     LockedInterpreter lockedPython = lock.interpreter();
     if (lock.hermeticToolchain().isPresent()) {
       return Stream.of(
-          SupportedTags.ofCPython(lockedPython.name(), lockedPython.platform(), lock.hermeticToolchain().get().glibcVersion()));
+          SupportedTags.ofCPython(
+              lockedPython.name(),
+              lockedPython.platform(),
+              lock.hermeticToolchain().get().glibcVersion()));
     }
     SupportedTags hostTags =
         pythons.get().stream()
             .filter(lock::isFor)
-            .min(Comparator.comparing(python -> python.isFreeThreaded() != lockedPython.freeThreaded()))
+            .min(
+                Comparator.comparing(
+                    python -> python.isFreeThreaded() != lockedPython.freeThreaded()))
             .map(SupportedTags::of)
-            .orElseGet(() -> SupportedTags.of(pythons.get().getFirst()).withPython(lockedPython.name()));
+            .orElseGet(
+                () -> SupportedTags.of(pythons.get().getFirst()).withPython(lockedPython.name()));
     return Stream.concat(Stream.of(hostTags), hostTags.acrossOsReleases());
   }
 }

@@ -1,8 +1,8 @@
 package org.asaman.engine.plan;
 
 import java.util.Optional;
-import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.RequirementLine;

@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
-import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.python.PythonRequest;
-import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Version;
@@ -29,7 +29,10 @@ import org.asaman.formats.snapshot.FileSnapshot;
 /// images.
 ///
 /// @param fileCache provides the digests of the interpreters' files
-record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache, Optional<RootfsExecutionContext> rootfs) {
+record PythonDiscovery(
+    Map<String, String> environment,
+    HostFileCache fileCache,
+    Optional<RootfsExecutionContext> rootfs) {
 
   /// Returns one working interpreter for each minor version.
   List<Interpreter> findOnePerMinor() {
@@ -49,14 +52,19 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache,
           .flatMap(request ->
               findAll().stream()
                   .filter(request::accepts)
-                  .max(Comparator.comparing(interpreter -> Version.parse(interpreter.minorVersion()))))
+                  .max(
+                      Comparator.comparing(
+                          interpreter -> Version.parse(interpreter.minorVersion()))))
           .orElseThrow(() -> e);
     }
   }
 
   private Interpreter probe(String python) {
     return Interpreter.probe(
-        python, environment, rootfs.<ExecutionContext>map(context -> context).orElse(ExecutionContext.HOST), fileCache);
+        python,
+        environment,
+        rootfs.<ExecutionContext>map(context -> context).orElse(ExecutionContext.HOST),
+        fileCache);
   }
 
   static Optional<Interpreter> newestStable(List<Interpreter> pythons) {
@@ -73,16 +81,19 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache,
   List<Interpreter> findAll() {
     // Skip executables that cannot be probed, such as a Python that is too old or a shim without an
     // installed version.
-    return rootfs.map(PythonDiscovery::rootfsExecutables)
+    return rootfs
+        .map(PythonDiscovery::rootfsExecutables)
         .orElseGet(this::hostExecutables)
-        .flatMap(executable -> ExceptionTranslator.tryGet(() -> probe(executable.toString())).stream())
+        .flatMap(
+            executable -> ExceptionTranslator.tryGet(() -> probe(executable.toString())).stream())
         .toList();
   }
 
   private static Stream<Path> rootfsExecutables(RootfsExecutionContext context) {
     RootfsDirectory root = context.rootfs();
     return listMatching(root.resolve("/opt/python"), "cp3*", "")
-        .map(installation -> Path.of("/opt/python", String.valueOf(installation.getFileName()), "bin/python"))
+        .map(installation ->
+            Path.of("/opt/python", String.valueOf(installation.getFileName()), "bin/python"))
         .filter(executable -> Files.isRegularFile(root.resolve(executable.toString())));
   }
 
@@ -103,8 +114,10 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache,
         .flatMap(paths -> paths);
   }
 
-  private static Stream<Path> findWindowsInstalls(Optional<Path> folder, String relativePath, String glob) {
-    return folder.stream().flatMap(base -> listMatching(base.resolve(relativePath), glob, "python.exe"));
+  private static Stream<Path> findWindowsInstalls(
+      Optional<Path> folder, String relativePath, String glob) {
+    return folder.stream()
+        .flatMap(base -> listMatching(base.resolve(relativePath), glob, "python.exe"));
   }
 
   private Stream<Path> findInToolCache(String executable) {
@@ -126,7 +139,8 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache,
     return Stream.of(
             ExecutableSearchPath.of(environment).folders().stream()
                 .filter(folder -> !folder.endsWith("shims"))
-                .flatMap(folder -> listMatching(folder, "python3.{[0-9],[0-9][0-9],[0-9][0-9]t}", "")),
+                .flatMap(
+                    folder -> listMatching(folder, "python3.{[0-9],[0-9][0-9],[0-9][0-9]t}", "")),
             listMatching(pyenv.resolve("versions"), "3.*", "bin/python3"),
             listMatching(
                 folderFromEnv("UV_PYTHON_INSTALL_DIR").orElse(data.resolve("uv/python")),
@@ -145,8 +159,7 @@ record PythonDiscovery(Map<String, String> environment, HostFileCache fileCache,
   /// Resolves `relativePath` against each entry of `folder` that matches `glob`, and returns the
   /// results that are executable or symlinks.
   private static Stream<Path> listMatching(Path folder, String glob, String relativePath) {
-    try (var entries =
-        Files.newDirectoryStream(FileSnapshot.trackListing(folder, glob), glob)) {
+    try (var entries = Files.newDirectoryStream(FileSnapshot.trackListing(folder, glob), glob)) {
       List<Path> paths = new ArrayList<>();
       entries.forEach(path -> paths.add(path.resolve(relativePath)));
       // Keep all symlinks, because an absolute one in a root file system looks broken from the

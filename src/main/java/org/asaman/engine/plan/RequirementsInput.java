@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.formats.config.Config;
 import org.asaman.formats.applock.OmittedPackages;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Version;
 
 /// The requirements that apply to one interpreter, from a requirements file or an application's
@@ -36,12 +36,14 @@ public record RequirementsInput(
     return config.findSyncTable(path).isPresent()
         ? config
         : config.withSeedsAndAllowBinary(
-            lock.binaryTools(BuildToolWheel.Origin.SEED), lock.binaryTools(BuildToolWheel.Origin.ALLOWED));
+            lock.binaryTools(BuildToolWheel.Origin.SEED),
+            lock.binaryTools(BuildToolWheel.Origin.ALLOWED));
   }
 
   /// Returns true if the requirement's published wheel is used instead of a build. Throws if such a
   /// requirement has a patch, which could not be applied.
-  public boolean usesPublishedWheel(RequirementLine line, PackageSelection selection, PythonTarget target) {
+  public boolean usesPublishedWheel(
+      RequirementLine line, PackageSelection selection, PythonTarget target) {
     if (!selection.usesPublishedWheel(line, config, target)) {
       return false;
     }

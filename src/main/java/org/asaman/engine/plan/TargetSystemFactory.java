@@ -17,24 +17,24 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.execution.rootfs.RootfsCache;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.index.registry.CondaChannelClient;
+import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.execution.rootfs.RootfsCache;
-import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.RattlerClient;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -60,7 +60,9 @@ public final class TargetSystemFactory {
     try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
       if (rootfs.isEmpty()) {
         // Probe the compilers concurrently, so that the result is already cached for the builds.
-        Future<?> _ = executor.submit(() -> SystemToolchain.detect(context.environment(), context.hostFileCache()));
+        Future<?> _ =
+            executor.submit(
+                () -> SystemToolchain.detect(context.environment(), context.hostFileCache()));
       }
       return resolveInterpreters(request, rootfs).stream()
           .map(python -> TargetSystem.of(python, context, request.sandbox()))
@@ -71,7 +73,10 @@ public final class TargetSystemFactory {
   /// Like [#openHost], but throws if this machine cannot run a hermetic build.
   TargetSystem openForCondaClient(BuildRequest request) {
     rejectInHermeticBuild(request.root().isPresent(), "--root");
-    throwUsageIf(!Platform.BUILD_HOST.isCurrent(), Platform.UNSUPPORTED_HOST_MESSAGE, Platform.BUILD_IN_CI_HINT);
+    throwUsageIf(
+        !Platform.BUILD_HOST.isCurrent(),
+        Platform.UNSUPPORTED_HOST_MESSAGE,
+        Platform.BUILD_IN_CI_HINT);
     try {
       requireSandbox(request);
     } catch (AsamanException e) {
@@ -92,7 +97,8 @@ public final class TargetSystemFactory {
   TargetSystem openHost(BuildRequest request) {
     return TargetSystem.of(
         hostDiscovery()
-            .resolve(Interpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON)),
+            .resolve(
+                Interpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON)),
         context,
         request.sandbox());
   }
@@ -102,10 +108,12 @@ public final class TargetSystemFactory {
   public Optional<Interpreter> findInstalledPython(String minor, Predicate<Interpreter> filter) {
     ProjectPythonFinder projectFinder = new ProjectPythonFinder(List.of(), context.environment());
     PythonDiscovery discovery =
-        new PythonDiscovery(projectFinder.trustedEnvironment(), context.hostFileCache(), Optional.empty());
+        new PythonDiscovery(
+            projectFinder.trustedEnvironment(), context.hostFileCache(), Optional.empty());
     Predicate<Interpreter> matches = filter.and(python -> python.name().minor().equals(minor));
     for (String executable : List.of(projectFinder.defaultExecutable(), minor)) {
-      Optional<Interpreter> pythonOnPath = ExceptionTranslator.tryGet(() -> discovery.resolve(executable)).filter(matches);
+      Optional<Interpreter> pythonOnPath =
+          ExceptionTranslator.tryGet(() -> discovery.resolve(executable)).filter(matches);
       if (pythonOnPath.isPresent()) {
         return pythonOnPath;
       }
@@ -116,7 +124,8 @@ public final class TargetSystemFactory {
   /// Resolves a toolchain, and returns the plan's system with that toolchain.
   ///
   /// @param cachePolicy controls whether cached conda-forge resolutions are reused
-  TargetSystem openPinned(BuildPlan plan, ToolchainPlanner.ToolchainRequest toolchainRequest, CachePolicy cachePolicy) {
+  TargetSystem openPinned(
+      BuildPlan plan, ToolchainPlanner.ToolchainRequest toolchainRequest, CachePolicy cachePolicy) {
     BuildRequest request = plan.request();
     boolean isHermetic = toolchainRequest.spec().isHermetic();
     rejectInHermeticBuild(isHermetic && request.sandbox() == SandboxKind.NONE, "--sandbox none");
@@ -124,7 +133,8 @@ public final class TargetSystemFactory {
     rejectInHermeticBuild(isHermetic && request.settings().raw(), "--raw");
     PinnedToolchain toolchain = toolchainRequest.resolve(condaProvider(plan), cachePolicy);
     Supplier<TargetSystem> systemSupplier =
-        () -> plan.system().withToolchain(toolchain, condaProvider(plan), context, request.sandbox());
+        () ->
+            plan.system().withToolchain(toolchain, condaProvider(plan), context, request.sandbox());
     return isHermetic ? hermeticSystems.get(toolchain, systemSupplier::get) : systemSupplier.get();
   }
 
@@ -136,7 +146,8 @@ public final class TargetSystemFactory {
   }
 
   static void rejectInHermeticBuild(boolean isOptionSet, String option) {
-    throwUsageIf(isOptionSet, option + " cannot give the bytes of a hermetic build", "leave it out");
+    throwUsageIf(
+        isOptionSet, option + " cannot give the bytes of a hermetic build", "leave it out");
   }
 
   /// Returns the index clients of a plan. Plans with equal index options share cached pages and
@@ -201,12 +212,15 @@ public final class TargetSystemFactory {
         .or(() ->
             Stream.concat(
                     request.requirements().stream()
-                        .map(file -> InstallerConfigReader.readForInput(file, context.environment(), markers)),
+                        .map(file ->
+                            InstallerConfigReader.readForInput(
+                                file, context.environment(), markers)),
                     (request.requirements().isEmpty() && request.projects().isEmpty()
                             ? Stream.of(Path.of(""))
                             : request.projects().stream())
                         .map(folder ->
-                            InstallerConfigReader.readForProject(folder, context.environment(), markers)))
+                            InstallerConfigReader.readForProject(
+                                folder, context.environment(), markers)))
                 .map(installer ->
                     new InstallerSettings(installer.globalSettings())
                         .cooldown()
@@ -217,9 +231,11 @@ public final class TargetSystemFactory {
 
   /// Returns the interpreters that a verification may run, starting with the one that the wheels
   /// target.
-  public List<Interpreter> findVerificationPythons(BuildRequest request, VerificationInterpreters.Scope scope) {
+  public List<Interpreter> findVerificationPythons(
+      BuildRequest request, VerificationInterpreters.Scope scope) {
     VerificationInterpreters interpreters =
-        new VerificationInterpreters(request, context.environment(), context.hostFileCache(), openRootfs(request));
+        new VerificationInterpreters(
+            request, context.environment(), context.hostFileCache(), openRootfs(request));
     return scope == VerificationInterpreters.Scope.ALL
         ? interpreters.findAll(listener)
         : List.of(interpreters.findTarget(listener));
@@ -249,7 +265,8 @@ public final class TargetSystemFactory {
   }
 
   /// Returns the requested interpreters, without duplicates.
-  private List<Interpreter> resolveInterpreters(BuildRequest request, Optional<RootfsExecutionContext> rootfs) {
+  private List<Interpreter> resolveInterpreters(
+      BuildRequest request, Optional<RootfsExecutionContext> rootfs) {
     Map<Path, Interpreter> interpretersByPath = new LinkedHashMap<>();
     for (String python : request.pythonsOrDefault()) {
       Interpreter interpreter = resolveInterpreter(python, rootfs);
@@ -261,11 +278,13 @@ public final class TargetSystemFactory {
   /// Resolves an interpreter by name. In a root file system, `python3` falls back to the newest
   /// stable Python, because manylinux images have no `python3` on `PATH`.
   private Interpreter resolveInterpreter(String python, Optional<RootfsExecutionContext> rootfs) {
-    PythonDiscovery discovery = new PythonDiscovery(context.environment(), context.hostFileCache(), rootfs);
+    PythonDiscovery discovery =
+        new PythonDiscovery(context.environment(), context.hostFileCache(), rootfs);
     try {
       return discovery.resolve(python);
     } catch (AsamanException e) {
-      return rootfs.filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON))
+      return rootfs
+          .filter(_ -> python.equals(BuildRequest.DEFAULT_PYTHON))
           .flatMap(_ -> PythonDiscovery.newestStable(discovery.findOnePerMinor()))
           .orElseThrow(() -> e);
     }
@@ -275,9 +294,11 @@ public final class TargetSystemFactory {
   public List<Interpreter> findInstalledPythons() {
     Map<String, String> trustedEnvironment =
         new ProjectPythonFinder(List.of(), context.environment()).trustedEnvironment();
-    PythonDiscovery discovery = new PythonDiscovery(trustedEnvironment, context.hostFileCache(), Optional.empty());
+    PythonDiscovery discovery =
+        new PythonDiscovery(trustedEnvironment, context.hostFileCache(), Optional.empty());
     List<Interpreter> interpreters = new ArrayList<>(discovery.findAll());
-    ExceptionTranslator.tryGet(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON)).ifPresent(interpreters::add);
+    ExceptionTranslator.tryGet(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON))
+        .ifPresent(interpreters::add);
     return interpreters;
   }
 }

@@ -8,29 +8,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.ToolchainOptions;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 
 /// Decides which conda-forge toolchain a run uses: the one in its build locks, or else the one that
 /// its options request. Downloads nothing.
-record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> locks, PythonDiscovery pythonDiscovery) {
+record ToolchainPlanner(
+    BuildRequest request, List<InputFileCache.LazyLock> locks, PythonDiscovery pythonDiscovery) {
   /// The oldest Python that the wheel repair tools support.
   private static final String MIN_PYTHON = "3.10";
 
@@ -79,7 +80,9 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
             nonHermeticLocks.getFirst(), "has no hermetic pins", "run asaman lock --hermetic");
       }
       return options.hermetic()
-          ? LockOptions.newHermetic(requestedMinorVersions(), options.platforms()).targets().stream()
+          ? LockOptions.newHermetic(requestedMinorVersions(), options.platforms())
+              .targets()
+              .stream()
               .map(target -> ToolchainRequest.of(hermeticSpec(options.spec(), target)))
               .toList()
           : List.of();
@@ -90,11 +93,16 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
             && hermeticLocks.size() < locks.size() + request.sources().size(),
         "only some of what is named has a hermetic lock",
         "add --hermetic, or build the rest in another run");
-    List<String> lockedPythons = lockedToolchains.stream().map(toolchain -> toolchain.spec().python()).distinct().toList();
-    List<String> requestedPythons = request.pythons().isEmpty() ? lockedPythons : requestedMinorVersions();
+    List<String> lockedPythons =
+        lockedToolchains.stream().map(toolchain -> toolchain.spec().python()).distinct().toList();
+    List<String> requestedPythons =
+        request.pythons().isEmpty() ? lockedPythons : requestedMinorVersions();
     String relockHint =
         "run asaman lock "
-            + hermeticLocks.stream().findFirst().map(lock -> lock.file().inputPath() + " ").orElse("");
+            + hermeticLocks.stream()
+                .findFirst()
+                .map(lock -> lock.file().inputPath() + " ")
+                .orElse("");
     for (String python : requestedPythons) {
       throwUsageIf(
           !lockedPythons.contains(python),
@@ -103,15 +111,21 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
               + ", and "
               + python
               + " is asked for",
-          "leave --python out, or " + relockHint + formatRepeatedOption("--python", lockedPythons, requestedPythons));
+          "leave --python out, or "
+              + relockHint
+              + formatRepeatedOption("--python", lockedPythons, requestedPythons));
     }
-    List<Platform> lockedPlatforms = lockedToolchains.stream().map(toolchain -> toolchain.spec().platform()).distinct().toList();
-    List<Platform> platforms = options.platforms().isEmpty() ? lockedPlatforms : options.platforms();
+    List<Platform> lockedPlatforms =
+        lockedToolchains.stream().map(toolchain -> toolchain.spec().platform()).distinct().toList();
+    List<Platform> platforms =
+        options.platforms().isEmpty() ? lockedPlatforms : options.platforms();
     for (Platform platform : platforms) {
       throwUsageIf(
           !lockedPlatforms.contains(platform),
           "the hermetic lock has no pins for " + platform,
-          "leave --platform out, or " + relockHint + formatRepeatedOption("--platform", lockedPlatforms, platforms));
+          "leave --platform out, or "
+              + relockHint
+              + formatRepeatedOption("--platform", lockedPlatforms, platforms));
     }
     throwUsageIf(
         options.spec().isPresent() && !options.isSatisfiedBy(lockedToolchains.stream().findFirst()),
@@ -120,12 +134,14 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
         "run asaman lock " + options.toCommandLine());
     return lockedToolchains.stream()
         .filter(toolchain ->
-            requestedPythons.contains(toolchain.spec().python()) && platforms.contains(toolchain.spec().platform()))
+            requestedPythons.contains(toolchain.spec().python())
+                && platforms.contains(toolchain.spec().platform()))
         .map(ToolchainRequest::exactly)
         .toList();
   }
 
-  private static String formatRepeatedOption(String option, List<?> lockedValues, List<?> requestedValues) {
+  private static String formatRepeatedOption(
+      String option, List<?> lockedValues, List<?> requestedValues) {
     return Stream.concat(lockedValues.stream(), requestedValues.stream())
         .distinct()
         .map(value -> option + " " + value)
@@ -143,7 +159,8 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
     List<Optional<PinnedToolchain>> pinnedToolchains =
         Stream.concat(
                 plan.packages().stream().map(PackagePlan::toolchain),
-                plan.projects().stream().map(project -> project.lock().flatMap(BuildLock::toolchain)))
+                plan.projects().stream()
+                    .map(project -> project.lock().flatMap(BuildLock::toolchain)))
             .filter(toolchain -> toolchain.isPresent() || fallback.isEmpty())
             .distinct()
             .toList();
@@ -169,8 +186,12 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
     if (!lockOptions.hermetic()) {
       return oldLock
           .flatMap(lock -> lock.first().toolchain())
-          .filter(oldToolchain -> !oldToolchain.spec().isHermetic() && options.isSatisfiedBy(Optional.of(oldToolchain)))
-          .map(oldToolchain -> updateOptions.upgradeAll() ? ToolchainRequest.of(oldToolchain.spec()) : ToolchainRequest.exactly(oldToolchain))
+          .filter(oldToolchain ->
+              !oldToolchain.spec().isHermetic() && options.isSatisfiedBy(Optional.of(oldToolchain)))
+          .map(oldToolchain ->
+              updateOptions.upgradeAll()
+                  ? ToolchainRequest.of(oldToolchain.spec())
+                  : ToolchainRequest.exactly(oldToolchain))
           .or(() -> options.spec().map(ToolchainRequest::of))
           .stream()
           .toList();
@@ -182,7 +203,9 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
         (pythons.size() > 1 || !lockOptions.platforms().equals(List.of(Platform.BUILD_HOST)))
             && !rules.hasLockTargets(),
         "a lock with the first build rules holds one Python, on " + Platform.BUILD_HOST,
-        "run asaman lock " + lockFile.file().inputPath() + " --upgrade first, which changes your wheels");
+        "run asaman lock "
+            + lockFile.file().inputPath()
+            + " --upgrade first, which changes your wheels");
     throwUsageIf(
         pythons.size() > MultiTargetLock.MAX_PYTHONS,
         "a lock holds at most " + MultiTargetLock.MAX_PYTHONS + " Pythons",
@@ -192,9 +215,15 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
           Optional<PinnedToolchain> oldToolchain =
               updateOptions.findReusableToolchain(oldLock.map(lock -> lock.bestMatch(target)));
           ToolchainSpec spec =
-              hermeticSpec(options.spec().or(() -> headerSpec).or(() -> oldToolchain.map(PinnedToolchain::spec)), target)
+              hermeticSpec(
+                      options
+                          .spec()
+                          .or(() -> headerSpec)
+                          .or(() -> oldToolchain.map(PinnedToolchain::spec)),
+                      target)
                   .with(rules);
-          return new ToolchainRequest(spec, oldToolchain.filter(toolchain -> toolchain.spec().equals(spec)));
+          return new ToolchainRequest(
+              spec, oldToolchain.filter(toolchain -> toolchain.spec().equals(spec)));
         })
         .toList();
   }
@@ -220,8 +249,13 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
             baseOptions.pythons().stream().filter(PythonName::isValid).toList(),
             requestedPlatforms.isEmpty() ? baseOptions.platforms() : requestedPlatforms,
             hermetic,
-            hermetic && (!baseOptions.hermetic() || updateOptions.upgradeAll()) ? HermeticBuildRules.NEWEST : baseOptions.rules(),
-            updateOptions.buildDeps().map(BuildDepsMode.SOURCE::equals).orElse(baseOptions.fromSource()));
+            hermetic && (!baseOptions.hermetic() || updateOptions.upgradeAll())
+                ? HermeticBuildRules.NEWEST
+                : baseOptions.rules(),
+            updateOptions
+                .buildDeps()
+                .map(BuildDepsMode.SOURCE::equals)
+                .orElse(baseOptions.fromSource()));
     return !hermetic || (request.pythons().isEmpty() && !lockOptions.pythons().isEmpty())
         ? lockOptions
         : lockOptions.withMinorVersions(requestedMinorVersions());
@@ -230,7 +264,8 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
   /// Returns the requested minor versions of Python, which need not be installed.
   private List<String> requestedMinorVersions() {
     return request.pythonsOrDefault().stream()
-        .map(python -> PythonName.parseMinorVersion(python).orElseGet(() -> probeMinorVersion(python)))
+        .map(python ->
+            PythonName.parseMinorVersion(python).orElseGet(() -> probeMinorVersion(python)))
         .distinct()
         .toList();
   }
@@ -244,10 +279,12 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
     return interpreter.name().minor();
   }
 
-  private static ToolchainSpec hermeticSpec(Optional<ToolchainSpec> requestedSpec, PythonTarget target) {
+  private static ToolchainSpec hermeticSpec(
+      Optional<ToolchainSpec> requestedSpec, PythonTarget target) {
     String python = target.python();
     ToolchainSpec compilers = requestedSpec.orElse(ToolchainSpec.DEFAULT);
-    String minVersion = PythonName.of(python).freeThreaded() ? MIN_FREE_THREADED_PYTHON : MIN_PYTHON;
+    String minVersion =
+        PythonName.of(python).freeThreaded() ? MIN_FREE_THREADED_PYTHON : MIN_PYTHON;
     throwUsageIf(
         PythonName.OLDEST_FIRST.compare(python, minVersion) < 0,
         "hermetic builds need Python " + minVersion + " or newer, not " + python,
@@ -256,6 +293,9 @@ record ToolchainPlanner(BuildRequest request, List<InputFileCache.LazyLock> lock
         compilers.versions().containsKey(Component.CLANG),
         "hermetic builds use GCC",
         "leave clang out of --toolchain, or name it in the setting 'libraries' of a package");
-    return compilers.with(Component.PYTHON, python).with(target.platform()).with(HermeticBuildRules.NEWEST);
+    return compilers
+        .with(Component.PYTHON, python)
+        .with(target.platform())
+        .with(HermeticBuildRules.NEWEST);
   }
 }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -54,13 +54,17 @@ public record VerificationInterpreters(
   }
 
   private List<Interpreter> find(Scope scope, ProgressListener listener) {
-    ProjectPythonFinder projectFinder = new ProjectPythonFinder(request.requirements(), environment);
+    ProjectPythonFinder projectFinder =
+        new ProjectPythonFinder(request.requirements(), environment);
     Map<String, String> trustedEnvironment = projectFinder.trustedEnvironment();
     List<Interpreter> interpreters =
         new ArrayList<>(
             request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
                 ? discover(projectFinder, trustedEnvironment, scope, listener)
-                : request.pythons().stream().map(name -> probe(name, trustedEnvironment)).distinct().toList());
+                : request.pythons().stream()
+                    .map(name -> probe(name, trustedEnvironment))
+                    .distinct()
+                    .toList());
     Interpreter compatiblePython = firstCompatible(request.requirements(), interpreters);
     if (!compatiblePython.equals(interpreters.getFirst())) {
       listener.note(
@@ -76,9 +80,14 @@ public record VerificationInterpreters(
   }
 
   private List<Interpreter> discover(
-      ProjectPythonFinder projectFinder, Map<String, String> trustedEnvironment, Scope scope, ProgressListener listener) {
+      ProjectPythonFinder projectFinder,
+      Map<String, String> trustedEnvironment,
+      Scope scope,
+      ProgressListener listener) {
     List<Interpreter> installedPythons =
-        scope == Scope.ALL ? new PythonDiscovery(trustedEnvironment, fileCache, rootfs).findAll() : List.of();
+        scope == Scope.ALL
+            ? new PythonDiscovery(trustedEnvironment, fileCache, rootfs).findAll()
+            : List.of();
     Interpreter defaultPython =
         probeOrNewest(
             rootfs.isPresent() ? BuildRequest.DEFAULT_PYTHON : projectFinder.defaultExecutable(),
@@ -86,20 +95,28 @@ public record VerificationInterpreters(
             installedPythons);
     // An explicit `--python python3` overrides the version that the project's files request.
     ProjectPythonFinder effectiveFinder =
-        request.pythons().isEmpty() ? projectFinder : new ProjectPythonFinder(List.of(), environment);
+        request.pythons().isEmpty()
+            ? projectFinder
+            : new ProjectPythonFinder(List.of(), environment);
     Interpreter targetPython =
         effectiveFinder
             .choose(
-                Stream.concat(Stream.of(defaultPython), installedPythons.stream()).toList(), rootfs.isEmpty(), listener)
+                Stream.concat(Stream.of(defaultPython), installedPythons.stream()).toList(),
+                rootfs.isEmpty(),
+                listener)
             .orElse(defaultPython);
     return Stream.concat(
-            Stream.of(targetPython, defaultPython).distinct(), PythonDiscovery.onePerMinor(installedPythons).stream())
+            Stream.of(targetPython, defaultPython).distinct(),
+            PythonDiscovery.onePerMinor(installedPythons).stream())
         .toList();
   }
 
   /// Probes `executable`, and falls back to the newest stable Python if that fails. For example,
   /// manylinux images have no `python3` on `PATH`.
-  private Interpreter probeOrNewest(String executable, Map<String, String> trustedEnvironment, List<Interpreter> installedPythons) {
+  private Interpreter probeOrNewest(
+      String executable,
+      Map<String, String> trustedEnvironment,
+      List<Interpreter> installedPythons) {
     try {
       return probe(executable, trustedEnvironment);
     } catch (AsamanException e) {

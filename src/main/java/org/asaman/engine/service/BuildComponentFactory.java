@@ -8,73 +8,73 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.ActionRunner;
+import org.asaman.engine.build.frontend.BuildActionFactory;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildToolPinCheck;
+import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.loadtest.CompletedWheels;
+import org.asaman.engine.build.loadtest.LoadTestActionFactory;
+import org.asaman.engine.build.loadtest.WheelLoadTester;
+import org.asaman.engine.build.output.IncompleteWheelCheck;
+import org.asaman.engine.build.output.OutputFolder;
+import org.asaman.engine.build.output.ReusableWheels;
+import org.asaman.engine.build.output.WheelOutputHandler;
+import org.asaman.engine.build.output.WheelWarnings;
+import org.asaman.engine.build.output.YankedReleaseCheck;
+import org.asaman.engine.build.project.BackendSdistBuilder;
+import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.project.ProjectSdistBuilder;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.repair.RepairActionRunner;
+import org.asaman.engine.build.repair.RepairTools;
+import org.asaman.engine.build.repair.WheelRepairer;
+import org.asaman.engine.build.scheduler.BuildRunner;
+import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
+import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.build.wheel.BuildRecordFactory;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CanonicalWheelCache;
 import org.asaman.engine.build.wheel.ExcludeNewerCheck;
 import org.asaman.engine.build.wheel.GitDependencyArchiver;
-import org.asaman.engine.build.wheel.SourcePreparer;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
-import org.asaman.engine.build.wheel.BuildRecordFactory;
+import org.asaman.engine.build.wheel.SourcePreparer;
 import org.asaman.engine.build.wheel.SourceToolBuilder;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.source.crates.CrateVendorer;
-import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
-import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
+import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
+import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.execution.sandbox.Libfaketime;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.build.frontend.ActionRunner;
-import org.asaman.engine.build.frontend.BuildActionFactory;
-import org.asaman.engine.build.frontend.BuildLogs;
-import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.CrateProvider;
-import org.asaman.engine.build.frontend.BuildToolPinCheck;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.PinnedFileCheck;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.build.loadtest.LoadTestActionFactory;
-import org.asaman.engine.build.loadtest.WheelLoadTester;
-import org.asaman.engine.build.loadtest.CompletedWheels;
 import org.asaman.engine.lock.BundleCreator;
 import org.asaman.engine.lock.LockEntryFactory;
-import org.asaman.engine.lock.RequirementsLocker;
 import org.asaman.engine.lock.PackagePinner;
 import org.asaman.engine.lock.ProjectLocker;
+import org.asaman.engine.lock.RequirementsLocker;
 import org.asaman.engine.lock.TargetBuildResult;
-import org.asaman.engine.build.output.ReusableWheels;
-import org.asaman.engine.build.output.OutputFolder;
-import org.asaman.engine.build.output.IncompleteWheelCheck;
-import org.asaman.engine.build.output.WheelOutputHandler;
-import org.asaman.engine.build.output.WheelWarnings;
-import org.asaman.engine.build.output.YankedReleaseCheck;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.IndexClients;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.TargetSystemFactory;
-import org.asaman.engine.build.project.ProjectSdistBuilder;
-import org.asaman.engine.build.project.ProjectSdist;
-import org.asaman.engine.build.project.BackendSdistBuilder;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.rebuild.VariantRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.execution.remote.RemoteCluster;
-import org.asaman.engine.build.repair.RepairActionRunner;
-import org.asaman.engine.build.repair.RepairTools;
-import org.asaman.engine.build.repair.WheelRepairer;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.build.scheduler.BuildRunner;
-import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
-import org.asaman.engine.build.scheduler.WheelHandler;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.crates.CrateVendorer;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -104,8 +104,18 @@ final class BuildComponentFactory {
   private final WheelBuilder wheelBuilder;
   private final BackendSdistBuilder sdistBuilder;
 
-  BuildComponentFactory(BuildContext context, BuildPlan plan, Optional<RemoteCluster> cluster, ProgressListener listener) {
-    this(context, plan, IndexClients.of(plan, context, listener), cluster, CachePolicy.USE, listener);
+  BuildComponentFactory(
+      BuildContext context,
+      BuildPlan plan,
+      Optional<RemoteCluster> cluster,
+      ProgressListener listener) {
+    this(
+        context,
+        plan,
+        IndexClients.of(plan, context, listener),
+        cluster,
+        CachePolicy.USE,
+        listener);
   }
 
   /// Creates the components that all builds of the plan share.
@@ -130,14 +140,16 @@ final class BuildComponentFactory {
     Optional<String> offlineSource = plan.request().offlineSource();
 
     sourceFetcher =
-        new SourceFetcher(store, indexes.sdistIndex(), plan::prereleasePolicy, Version.parse(python.version()));
+        new SourceFetcher(
+            store, indexes.sdistIndex(), plan::prereleasePolicy, Version.parse(python.version()));
     toolDownloader = new BuildToolDownloader(store, indexes.toolIndex(), python);
     PinnedFileCheck sdistPinCheck = new PinnedFileCheck(store, indexes.sdistIndex(), listener);
     PinnedFileCheck toolPinCheck =
         indexes.toolIndex().equals(indexes.sdistIndex())
             ? sdistPinCheck
             : new PinnedFileCheck(store, indexes.toolIndex(), listener);
-    wheelDownloader = new PublishedWheelDownloader(sourceFetcher, sdistPinCheck, plan.python(), listener);
+    wheelDownloader =
+        new PublishedWheelDownloader(sourceFetcher, sdistPinCheck, plan.python(), listener);
 
     BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
     actionRunner = new ActionRunner(system, cluster, sourceFetcher, environmentFactory, listener);
@@ -149,7 +161,9 @@ final class BuildComponentFactory {
             settings.isolation(),
             new Lazy<>(plan::specifiersByProject),
             system.buildStrategy());
-    crateProvider = new CrateProvider(store, this::newCrateVendorer, plan.request().packages().isSynced(), listener);
+    crateProvider =
+        new CrateProvider(
+            store, this::newCrateVendorer, plan.request().packages().isSynced(), listener);
     frontend =
         new BuildFrontend(
             store,
@@ -163,7 +177,8 @@ final class BuildComponentFactory {
             listener);
 
     BuildRequirementResolver resolver =
-        new BuildRequirementResolver(indexes.uv(), indexes.toolIndex(), python, Clock.systemUTC(), cachePolicy);
+        new BuildRequirementResolver(
+            indexes.uv(), indexes.toolIndex(), python, Clock.systemUTC(), cachePolicy);
     sourceToolBuilder =
         new SourceToolBuilder(
             python,
@@ -178,9 +193,23 @@ final class BuildComponentFactory {
     ExcludeNewerCheck excludeNewerCheck =
         new ExcludeNewerCheck(plan.request(), system, toolPinCheck, listener);
     toolSelector =
-        new BuildToolSelector(system, settings, sourceFetcher, toolDownloader, toolPinCheck, sourceToolBuilder, excludeNewerCheck);
+        new BuildToolSelector(
+            system,
+            settings,
+            sourceFetcher,
+            toolDownloader,
+            toolPinCheck,
+            sourceToolBuilder,
+            excludeNewerCheck);
     GitDependencyArchiver gitArchiver =
-        new GitDependencyArchiver(store, sourceFetcher, context.environment(), offlineSource, system, toolSelector, frontend);
+        new GitDependencyArchiver(
+            store,
+            sourceFetcher,
+            context.environment(),
+            offlineSource,
+            system,
+            toolSelector,
+            frontend);
     sourcePreparer =
         new SourcePreparer(
             sourceFetcher,
@@ -193,7 +222,8 @@ final class BuildComponentFactory {
             listener);
     RepairActionRunner repairRunner =
         new RepairActionRunner(store, system, actionFactory, actionRunner, settings.timeout());
-    WheelRepairer repairer = new WheelRepairer(system, newRepairTools(), environmentFactory, repairRunner, listener);
+    WheelRepairer repairer =
+        new WheelRepairer(system, newRepairTools(), environmentFactory, repairRunner, listener);
     wheelBuilder =
         new WheelBuilder(
             context,
@@ -203,7 +233,12 @@ final class BuildComponentFactory {
             logs,
             new CanonicalWheelCache(store, settings.epoch()),
             repairer,
-            new BuildRecordFactory(context, system, settings, actionFactory.variables(), actionRunner::systemToolchain),
+            new BuildRecordFactory(
+                context,
+                system,
+                settings,
+                actionFactory.variables(),
+                actionRunner::systemToolchain),
             system,
             settings.raw(),
             listener);
@@ -220,7 +255,8 @@ final class BuildComponentFactory {
 
     @Override
     public BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException {
-      return wheelBuilder.requireUsableAsTool(newProjectSdistBuilder().buildToolWheel(folder, installer));
+      return wheelBuilder.requireUsableAsTool(
+          newProjectSdistBuilder().buildToolWheel(folder, installer));
     }
   }
 
@@ -247,7 +283,15 @@ final class BuildComponentFactory {
 
   ProjectSdistBuilder newProjectSdistBuilder() {
     return new ProjectSdistBuilder(
-        context, settings, plan.python(), sourceFetcher, sourcePreparer, toolSelector, sdistBuilder, wheelBuilder, listener);
+        context,
+        settings,
+        plan.python(),
+        sourceFetcher,
+        sourcePreparer,
+        toolSelector,
+        sdistBuilder,
+        wheelBuilder,
+        listener);
   }
 
   /// Builds the plan's packages and the wheels of the given projects, with at most `jobs`
@@ -263,12 +307,14 @@ final class BuildComponentFactory {
       indexes.configuration().prefetch();
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
-      return new BuildRunner<>(prefetcher, settings, wheelBuilder, handler, listener, packages).run(jobs);
+      return new BuildRunner<>(prefetcher, settings, wheelBuilder, handler, listener, packages)
+          .run(jobs);
     }
   }
 
   private BuildToolPrefetcher newPrefetcher(int jobs) {
-    return new BuildToolPrefetcher(toolSelector, frontend, cluster.isEmpty() && settings.isolation() && jobs > 1);
+    return new BuildToolPrefetcher(
+        toolSelector, frontend, cluster.isEmpty() && settings.isolation() && jobs > 1);
   }
 
   /// Builds the wheels of a target and passes them to its destination. Also creates a new build
@@ -280,29 +326,41 @@ final class BuildComponentFactory {
       case TargetPlan.ToVerifier verifier -> {
         return new TargetBuildResult(
             Optional.empty(),
-            buildAll(projects, jobs, verifier.handlerFactory().apply(newVariantRebuilder(projects, CachePolicy.USE))));
+            buildAll(
+                projects,
+                jobs,
+                verifier.handlerFactory().apply(newVariantRebuilder(projects, CachePolicy.USE))));
       }
       case TargetPlan.ToOutput destination -> {
         projects = destination.projects();
         outputHandler = newOutputHandler(destination.reusableWheels());
       }
-      case TargetPlan.ToCache cache -> outputHandler = newCacheOutputHandler(cache.existingWheels());
+      case TargetPlan.ToCache cache ->
+          outputHandler = newCacheOutputHandler(cache.existingWheels());
       case TargetPlan.ToLoadTest loadTest -> {
         return new TargetBuildResult(
-            Optional.empty(), newCacheOutputHandler(loadTest.existingWheels()).loadTestShared(loadTest.sharedWheels()));
+            Optional.empty(),
+            newCacheOutputHandler(loadTest.existingWheels())
+                .loadTestShared(loadTest.sharedWheels()));
       }
     }
     return target.lock().isPresent()
-        ? lockAndBuild(target.lock().get(), new PackagePinner.RequestedBuilds(target.buildPlan(), outputHandler), jobs)
+        ? lockAndBuild(
+            target.lock().get(),
+            new PackagePinner.RequestedBuilds(target.buildPlan(), outputHandler),
+            jobs)
         : new TargetBuildResult(
-            Optional.empty(), outputHandler.finish(buildAll(projects, jobs, outputHandler), plan.publishedWheels(), jobs));
+            Optional.empty(),
+            outputHandler.finish(
+                buildAll(projects, jobs, outputHandler), plan.publishedWheels(), jobs));
   }
 
   private WheelOutputHandler newCacheOutputHandler(Map<Release, Path> existingWheels) {
     WheelOutputHandler outputHandler =
-        newOutputHandler(store.createTempFolder("wheels"), new ReusableWheels(), /* locked= */ true);
-    existingWheels.forEach(
-        (release, wheel) -> outputHandler.completedWheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
+        newOutputHandler(
+            store.createTempFolder("wheels"), new ReusableWheels(), /* locked= */ true);
+    existingWheels.forEach((release, wheel) ->
+        outputHandler.completedWheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
     return outputHandler;
   }
 
@@ -310,7 +368,8 @@ final class BuildComponentFactory {
     return newOutputHandler(settings.output(), reusableWheels, plan.isLocked());
   }
 
-  private WheelOutputHandler newOutputHandler(Path folder, ReusableWheels reusableWheels, boolean locked) {
+  private WheelOutputHandler newOutputHandler(
+      Path folder, ReusableWheels reusableWheels, boolean locked) {
     return new WheelOutputHandler(
         store,
         new OutputFolder(folder, settings.layout(), store),
@@ -343,7 +402,11 @@ final class BuildComponentFactory {
         wheelBuilder,
         sdistBuilder,
         projects,
-        new Lazy<>(() -> system.rootfs().map(RootfsExecutionContext::fakeClockUnavailableReason).orElseGet(Libfaketime::unavailableReason)),
+        new Lazy<>(() ->
+            system
+                .rootfs()
+                .map(RootfsExecutionContext::fakeClockUnavailableReason)
+                .orElseGet(Libfaketime::unavailableReason)),
         cachePolicy);
   }
 
@@ -359,18 +422,24 @@ final class BuildComponentFactory {
         sdistBuilder,
         actionRunner::systemToolchain,
         systemFactory,
-        otherPlan -> new BuildComponentFactory(context, otherPlan, cluster, listener).newRecipeRebuilder(systemFactory));
+        otherPlan ->
+            new BuildComponentFactory(context, otherPlan, cluster, listener)
+                .newRecipeRebuilder(systemFactory));
   }
 
-  private TargetBuildResult lockAndBuild(LockPlan lockPlan, PackagePinner.RequestedBuilds builds, int jobs)
+  private TargetBuildResult lockAndBuild(
+      LockPlan lockPlan, PackagePinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
     if (!plan.projects().isEmpty()) {
-      ProjectLocker locker = new ProjectLocker(system, newProjectSdistBuilder(), frontend, newLockEntryFactory(lockPlan), listener);
+      ProjectLocker locker =
+          new ProjectLocker(
+              system, newProjectSdistBuilder(), frontend, newLockEntryFactory(lockPlan), listener);
       return new TargetBuildResult(Optional.of(locker.lock(plan.projects().getFirst())), List.of());
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
       PackagePinner pinner =
-          new PackagePinner(wheelBuilder, prefetcher, newLockEntryFactory(lockPlan), lockPlan, listener);
+          new PackagePinner(
+              wheelBuilder, prefetcher, newLockEntryFactory(lockPlan), lockPlan, listener);
       return new RequirementsLocker(lockPlan, pinner, wheelDownloader).run(builds, jobs);
     }
   }
@@ -386,7 +455,14 @@ final class BuildComponentFactory {
   }
 
   BundleCreator newBundleCreator() {
-    return new BundleCreator(plan, sourcePreparer, toolSelector, wheelDownloader, newRepairTools(), crateProvider, listener);
+    return new BundleCreator(
+        plan,
+        sourcePreparer,
+        toolSelector,
+        wheelDownloader,
+        newRepairTools(),
+        crateProvider,
+        listener);
   }
 
   /// Returns a cache key for the environment that affects build results: the asaman and uv

@@ -14,52 +14,52 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.asaman.engine.lock.bundle.OfflineBundle;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.lock.TargetBuildResult;
-import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BuildLockDiff;
-import org.asaman.engine.lock.file.MultiTargetLock;
-import org.asaman.engine.lock.file.LockedSettingsCheck;
 import org.asaman.engine.build.output.BuildResult;
-import org.asaman.engine.build.output.ReusableWheels;
-import org.asaman.engine.build.output.MissingDependencyCheck;
 import org.asaman.engine.build.output.LastBuildCache;
 import org.asaman.engine.build.output.LastRunCache;
+import org.asaman.engine.build.output.MissingDependencyCheck;
+import org.asaman.engine.build.output.ReusableWheels;
 import org.asaman.engine.build.output.WheelOutputHandler;
+import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.lock.TargetBuildResult;
+import org.asaman.engine.lock.bundle.OfflineBundle;
+import org.asaman.engine.lock.file.BuildLock;
+import org.asaman.engine.lock.file.BuildLockDiff;
+import org.asaman.engine.lock.file.LockedSettingsCheck;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.IndexClients;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.plan.VerificationInterpreters;
-import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.build.project.ProjectSdist;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.rebuild.VariantRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.plan.buildrecord.UserLockFinder;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.build.scheduler.WheelHandler;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.BuildContext;
-import org.asaman.formats.digest.Digest;
+import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -112,13 +112,15 @@ public final class BuildService implements AutoCloseable {
 
   /// Pins and builds the planned packages for one Python on one platform. The commands `sync`,
   /// `lock`, `build` and `verify wheels` all use this method.
-  public TargetBuildResult build(TargetPlan target, BuildPlanner planner) throws InterruptedException {
+  public TargetBuildResult build(TargetPlan target, BuildPlanner planner)
+      throws InterruptedException {
     ProgressListener listener = planner.listener();
     BuildPlan plan = target.lock().map(LockPlan::unlockedPlan).orElse(target.buildPlan());
     boolean mustBuildLocally =
         target.destination() instanceof TargetPlan.ToVerifier
             || (target.lock().isPresent() && !plan.projects().isEmpty());
-    Optional<RemoteServerOptions.Server> server = mustBuildLocally ? Optional.empty() : selectServer(plan);
+    Optional<RemoteServerOptions.Server> server =
+        mustBuildLocally ? Optional.empty() : selectServer(plan);
     if (server.isEmpty() && (target.lock().isEmpty() || !plan.isLocked())) {
       requireSandbox(plan.request());
     }
@@ -132,20 +134,28 @@ public final class BuildService implements AutoCloseable {
         RemoteConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
       TargetBuildResult result =
           new BuildComponentFactory(
-                  context, plan, planner.systemFactory().indexClients(plan), connections.firstCluster(), cachePolicy, listener)
+                  context,
+                  plan,
+                  planner.systemFactory().indexClients(plan),
+                  connections.firstCluster(),
+                  cachePolicy,
+                  listener)
               .build(target, jobs);
       result
           .lock()
           .ifPresent(lock ->
-              new LockedSettingsCheck(store(), target.lock().orElseThrow().file()).markTrusted(lock));
+              new LockedSettingsCheck(store(), target.lock().orElseThrow().file())
+                  .markTrusted(lock));
       return result;
     }
   }
 
   /// Implements `asaman build`: builds the requested packages, and writes the wheels and their
   /// build records to the output folder.
-  public BuildResult run(BuildRequest request, ProgressListener listener) throws InterruptedException {
-    return FileSnapshot.runWithChildThreads(() -> run(newPlanner(request, deduplicateMessages(listener)), request));
+  public BuildResult run(BuildRequest request, ProgressListener listener)
+      throws InterruptedException {
+    return FileSnapshot.runWithChildThreads(
+        () -> run(newPlanner(request, deduplicateMessages(listener)), request));
   }
 
   private BuildResult run(BuildPlanner planner, BuildRequest request) throws InterruptedException {
@@ -167,25 +177,35 @@ public final class BuildService implements AutoCloseable {
     Optional<List<PackageOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildCache::restore);
     if (cachedOutcomes.isPresent()) {
       return new BuildResult(
-          List.of(new BuildResult.InterpreterResult(draftPlans.getFirst().python(), cachedOutcomes.get())), inputs);
+          List.of(
+              new BuildResult.InterpreterResult(
+                  draftPlans.getFirst().python(), cachedOutcomes.get())),
+          inputs);
     }
     // From here on, the last-run cache records notes and warnings, so that a cache hit can replay
     // them.
-    ProgressListener listener = lastBuildCache.<ProgressListener>map(LastBuildCache::runCache).orElse(planner.listener());
-    BuildPlanner recordingPlanner = new BuildPlanner(context, planner.inputFiles(), planner.systemFactory(), listener);
+    ProgressListener listener =
+        lastBuildCache.<ProgressListener>map(LastBuildCache::runCache).orElse(planner.listener());
+    BuildPlanner recordingPlanner =
+        new BuildPlanner(context, planner.inputFiles(), planner.systemFactory(), listener);
     BuildResult result =
         new BuildResult(
-            buildPlans(draftPlans.stream().map(recordingPlanner::completeDraft).toList(), recordingPlanner), inputs);
+            buildPlans(
+                draftPlans.stream().map(recordingPlanner::completeDraft).toList(),
+                recordingPlanner),
+            inputs);
     if (!inputs.isEmpty()
         && result.outcomes().stream().noneMatch(PackageOutcome.Failed.class::isInstance)) {
-      result.interpreterResults().stream().flatMap(MissingDependencyCheck::warnings).forEach(listener::warn);
+      result.interpreterResults().stream()
+          .flatMap(MissingDependencyCheck::warnings)
+          .forEach(listener::warn);
     }
     lastBuildCache.ifPresent(cache -> cache.save(result.outcomes()));
     return result;
   }
 
-  private List<BuildResult.InterpreterResult> buildPlans(List<BuildPlan> plans, BuildPlanner planner)
-      throws InterruptedException {
+  private List<BuildResult.InterpreterResult> buildPlans(
+      List<BuildPlan> plans, BuildPlanner planner) throws InterruptedException {
     ProgressListener listener = planner.listener();
     List<List<ProjectSdist>> sdists = new ArrayList<>();
     for (BuildPlan plan : plans) {
@@ -203,7 +223,9 @@ public final class BuildService implements AutoCloseable {
       }
       TargetPlan target =
           new TargetPlan(
-              plan, Optional.empty(), new TargetPlan.ToOutput(sdists.get(results.size()), reusableWheels));
+              plan,
+              Optional.empty(),
+              new TargetPlan.ToOutput(sdists.get(results.size()), reusableWheels));
       results.add(
           new BuildResult.InterpreterResult(
               plan.python(), build(target, newPlanner(planner.inputFiles(), listener)).outcomes()));
@@ -212,7 +234,8 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Builds the sdists of the plan's project folders. These builds always run locally.
-  private List<ProjectSdist> buildSdists(BuildPlan plan, List<ProjectSdist> existingSdists, ProgressListener listener)
+  private List<ProjectSdist> buildSdists(
+      BuildPlan plan, List<ProjectSdist> existingSdists, ProgressListener listener)
       throws InterruptedException {
     List<ProjectSdist> sdists = new ArrayList<>();
     for (ProjectPlan project : plan.projects()) {
@@ -256,23 +279,29 @@ public final class BuildService implements AutoCloseable {
     if (servers.size() < 2) {
       requireSandbox(request);
     }
-    try (RemoteConnections connections = RemoteConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
+    try (RemoteConnections connections =
+        RemoteConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
       List<ProjectSdist> sdists = buildSdists(plan, List.of(), listener);
       for (PublishedWheelPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
       BuildComponentFactory components =
-          new BuildComponentFactory(context, plan, connections.firstCluster().filter(_ -> servers.size() > 1), listener);
+          new BuildComponentFactory(
+              context, plan, connections.firstCluster().filter(_ -> servers.size() > 1), listener);
       WheelHandler<T> handler =
-          handlerFactory.apply(components.newVariantRebuilder(sdists, cachePolicy), connections.clusters());
+          handlerFactory.apply(
+              components.newVariantRebuilder(sdists, cachePolicy), connections.clusters());
       int jobs = request.settings().jobs();
       if (!writeOutput) {
         return components.buildAll(sdists, jobs, handler);
       }
       WheelOutputHandler outputHandler = components.newOutputHandler(new ReusableWheels());
       List<WheelOutputHandler.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
-      List<T> results = new ArrayList<>(components.buildAll(sdists, jobs, outputHandler.andThen(handler, pendingWheels)));
-      for (PackageOutcome outcome : outputHandler.finish(pendingWheels, plan.publishedWheels(), jobs)) {
+      List<T> results =
+          new ArrayList<>(
+              components.buildAll(sdists, jobs, outputHandler.andThen(handler, pendingWheels)));
+      for (PackageOutcome outcome :
+          outputHandler.finish(pendingWheels, plan.publishedWheels(), jobs)) {
         if (outcome instanceof PackageOutcome.Failed failure) {
           results.add(handler.onFailure(failure));
         }
@@ -284,7 +313,9 @@ public final class BuildService implements AutoCloseable {
   /// Rebuilds the wheels of one [RecordedWheelRebuild.BatchKey] from their build records. The
   /// returned list starts with their results, in the order of `batch`.
   public <T> List<T> rebuild(
-      List<RecordedWheelRebuild> batch, Function<VariantRebuilder, WheelHandler<T>> handlerFactory, ProgressListener listener)
+      List<RecordedWheelRebuild> batch,
+      Function<VariantRebuilder, WheelHandler<T>> handlerFactory,
+      ProgressListener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
     requireSandbox(request);
@@ -295,7 +326,10 @@ public final class BuildService implements AutoCloseable {
                 request,
                 batch.getFirst().inputs(),
                 batch.stream().map(RecordedWheelRebuild::plan).toList(),
-                expectedInputs.lockedPins().filter(_ -> expectedInputs.isLocalProject()).map(PinSource.Locked::lock));
+                expectedInputs
+                    .lockedPins()
+                    .filter(_ -> expectedInputs.isLocalProject())
+                    .map(PinSource.Locked::lock));
     BuildComponentFactory components = newLocalComponents(plan, listener);
     return components.buildAll(
         buildSdists(plan, List.of(), listener),
@@ -308,12 +342,14 @@ public final class BuildService implements AutoCloseable {
 
   /// Implements `asaman lock`: pins the build tools of a requirements file or a project, and writes
   /// the build lock.
-  public LockResult lock(BuildRequest request, LockUpdateOptions updateOptions, ProgressListener progress)
+  public LockResult lock(
+      BuildRequest request, LockUpdateOptions updateOptions, ProgressListener progress)
       throws InterruptedException {
     return lock(newPlanner(request, deduplicateMessages(progress)), request, updateOptions);
   }
 
-  private LockResult lock(BuildPlanner planner, BuildRequest request, LockUpdateOptions updateOptions)
+  private LockResult lock(
+      BuildPlanner planner, BuildRequest request, LockUpdateOptions updateOptions)
       throws InterruptedException {
     InputFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
@@ -332,8 +368,8 @@ public final class BuildService implements AutoCloseable {
   /// archive.
   ///
   /// @return the digests of the files in the archive, by name
-  public SortedMap<String, Digest> bundle(BuildRequest request, Path output, ProgressListener progress)
-      throws InterruptedException {
+  public SortedMap<String, Digest> bundle(
+      BuildRequest request, Path output, ProgressListener progress) throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
     BuildPlan plan = requireSinglePlan(newPlanner(request, listener), request);
     List<PinSource.Locked> entries =
@@ -348,7 +384,8 @@ public final class BuildService implements AutoCloseable {
                     request.requirements().getFirst(),
                     "has no line that applies here and is built from source",
                     ""));
-    SortedMap<String, Digest> files = newLocalComponents(plan, listener).newBundleCreator().fetchAll(lock);
+    SortedMap<String, Digest> files =
+        newLocalComponents(plan, listener).newBundleCreator().fetchAll(lock);
     OfflineBundle.write(output, lock, files, request.settings().epoch(), context.store());
     return files;
   }
@@ -356,7 +393,9 @@ public final class BuildService implements AutoCloseable {
   /// Returns the client for the indexes in which this request looks up sdists.
   public IndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
     return IndexClients.of(
-            newPlanner(request, listener).planWithoutPackages(requireSinglePython(request)), context, listener)
+            newPlanner(request, listener).planWithoutPackages(requireSinglePython(request)),
+            context,
+            listener)
         .sdistIndex();
   }
 
@@ -385,7 +424,10 @@ public final class BuildService implements AutoCloseable {
   /// Prepares to rebuild published wheels with the requested interpreters, or with all installed
   /// ones if none is requested. A build server is used only if the request specifies one.
   public RebuildSession openRebuildSession(
-      BuildRequest request, DependencySelection selection, VerificationInterpreters.Scope pythonScope, ProgressListener listener)
+      BuildRequest request,
+      DependencySelection selection,
+      VerificationInterpreters.Scope pythonScope,
+      ProgressListener listener)
       throws InterruptedException {
     warnAboutUnsafeSetup(request, listener);
     BuildPlanner planner = new BuildPlanner(context, selection, deduplicateMessages(listener));
@@ -404,7 +446,8 @@ public final class BuildService implements AutoCloseable {
     return openRebuildSession(planner, planner.planVerification(request, input, pythonScope));
   }
 
-  private RebuildSession openRebuildSession(BuildPlanner planner, List<BuildPlan> plans) throws InterruptedException {
+  private RebuildSession openRebuildSession(BuildPlanner planner, List<BuildPlan> plans)
+      throws InterruptedException {
     BuildPlan firstPlan = plans.getFirst();
     BuildRequest request = firstPlan.request();
     ProgressListener listener = planner.listener();
@@ -419,7 +462,9 @@ public final class BuildService implements AutoCloseable {
     return new RebuildSession(
         firstPlan.inputs(),
         plans.stream()
-            .map(plan -> new BuildComponentFactory(context, plan, connections.firstCluster(), listener).newRecipeRebuilder(planner.systemFactory()))
+            .map(plan ->
+                new BuildComponentFactory(context, plan, connections.firstCluster(), listener)
+                    .newRecipeRebuilder(planner.systemFactory()))
             .toList(),
         IndexClients.of(firstPlan, context, listener).sdistIndex(),
         connections);
@@ -443,7 +488,8 @@ public final class BuildService implements AutoCloseable {
     // Skip the check in CI, where a job has the machine to itself and folder permissions do not
     // matter.
     if (!cacheChecked.getAndSet(true) && !context.environment().containsKey("CI")) {
-      context.store()
+      context
+          .store()
           .unsafeAncestor()
           .ifPresent(folder ->
               listener.warn(
@@ -532,7 +578,9 @@ public final class BuildService implements AutoCloseable {
     return new UserLockFinder(
         request,
         new TargetSystemFactory(context, listener)
-            .findVerificationPythons(request.withRequirementsAndSettings(List.of(), request.settings()), VerificationInterpreters.Scope.ALL),
+            .findVerificationPythons(
+                request.withRequirementsAndSettings(List.of(), request.settings()),
+                VerificationInterpreters.Scope.ALL),
         context.environment());
   }
 

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.index.PipConfiguration;
-import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteConnectionOptions;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.index.PipConfiguration;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -31,7 +31,10 @@ final class RemoteConnections implements AutoCloseable {
   /// @param cachePolicy whether the servers may return cached results, or must execute each action
   ///   again
   static RemoteConnections open(
-      List<RemoteServerOptions.Server> servers, CachePolicy cachePolicy, BuildContext context, ProgressListener listener)
+      List<RemoteServerOptions.Server> servers,
+      CachePolicy cachePolicy,
+      BuildContext context,
+      ProgressListener listener)
       throws InterruptedException {
     RemoteConnections connections = new RemoteConnections(listener);
     try {
@@ -47,7 +50,8 @@ final class RemoteConnections implements AutoCloseable {
 
   /// Connects to one server. If a cache-only server fails, the run continues without it after a
   /// warning.
-  private void connect(RemoteServerOptions.Server server, CachePolicy cachePolicy, BuildContext context)
+  private void connect(
+      RemoteServerOptions.Server server, CachePolicy cachePolicy, BuildContext context)
       throws InterruptedException {
     try {
       clusters.add(
@@ -70,10 +74,13 @@ final class RemoteConnections implements AutoCloseable {
 
   /// Adds the CA certificates that are used for package indexes, if a TLS server has none
   /// configured.
-  private static RemoteConnectionOptions withDefaultCaCertificates(RemoteConnectionOptions options, Map<String, String> environment) {
+  private static RemoteConnectionOptions withDefaultCaCertificates(
+      RemoteConnectionOptions options, Map<String, String> environment) {
     return options.address().tls() && options.caCertificates().isEmpty()
         ? options.withCaCertificates(
-            PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment).caCertificates().findBundle(environment))
+            PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment)
+                .caCertificates()
+                .findBundle(environment))
         : options;
   }
 

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.asaman.engine.build.output.ReusableWheels;
-import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.rebuild.VariantRebuilder;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.LockPlan;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
@@ -28,7 +28,8 @@ public record TargetPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Destinati
   /// Tests that the wheels can be imported, and writes them to the request's output folder.
   ///
   /// @param projects the sdists of the plan's project folders
-  record ToOutput(List<ProjectSdist> projects, ReusableWheels reusableWheels) implements Destination {}
+  record ToOutput(List<ProjectSdist> projects, ReusableWheels reusableWheels)
+      implements Destination {}
 
   /// Tests that the wheels can be imported, and leaves them in the cache.
   ///
@@ -37,7 +38,8 @@ public record TargetPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Destinati
 
   /// Builds nothing, and only tests that `sharedWheels`, which were built with another Python, can
   /// be imported on this target.
-  public record ToLoadTest(Map<Release, Path> existingWheels, List<Path> sharedWheels) implements Destination {}
+  public record ToLoadTest(Map<Release, Path> existingWheels, List<Path> sharedWheels)
+      implements Destination {}
 
   /// Passes the wheels to a verifier, which may rebuild them. All builds run locally.
   public record ToVerifier(Function<VariantRebuilder, WheelHandler<PackageOutcome>> handlerFactory)
@@ -47,6 +49,7 @@ public record TargetPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Destinati
   /// `shouldBuild`.
   public static TargetPlan forLock(
       LockPlan lock, Predicate<RequirementLine> shouldBuild, Map<Release, Path> existingWheels) {
-    return new TargetPlan(lock.planEarlyBuilds(shouldBuild), Optional.of(lock), new ToCache(existingWheels));
+    return new TargetPlan(
+        lock.planEarlyBuilds(shouldBuild), Optional.of(lock), new ToCache(existingWheels));
   }
 }

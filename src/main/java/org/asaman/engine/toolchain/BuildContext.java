@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.execution.sandbox.SandboxPreflightCheck;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.concurrent.KeyedLocks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 
@@ -40,7 +40,8 @@ public record BuildContext(
 
   /// Runs `task` while holding the mutex for `source`. A concurrent build of the same source waits,
   /// and then finds the result in the cache.
-  public <T> T withSourceLock(Digest source, ValueOrProblem.Step<T> task) throws InterruptedException {
+  public <T> T withSourceLock(Digest source, ValueOrProblem.Step<T> task)
+      throws InterruptedException {
     ReentrantLock lock = sourceLocks.forKey(source);
     lock.lockInterruptibly();
     try {

@@ -3,13 +3,14 @@ package org.asaman.engine.toolchain;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 
 /// A target system that builds inside the container image or other root file system given by
 /// `--root`.
-record ContainerImageSystem(Interpreter python, RootfsExecutionContext image, Supplier<BuildRecord.Root> rootfsInfo)
+record ContainerImageSystem(
+    Interpreter python, RootfsExecutionContext image, Supplier<BuildRecord.Root> rootfsInfo)
     implements TargetSystem {
   @Override
   public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {

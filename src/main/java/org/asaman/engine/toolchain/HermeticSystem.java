@@ -4,25 +4,25 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
+import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
 import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
-import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
@@ -39,15 +39,23 @@ final class HermeticSystem implements TargetSystem {
   private final OnceMap<PackagePins, RootfsExecutionContext> rootfsByPins = new OnceMap<>();
 
   /// Downloads any shared packages that are not cached, and probes their Python interpreter.
-  HermeticSystem(PinnedToolchain sharedToolchain, CondaToolchainProvider conda, BuildContext context, SandboxKind sandbox) {
+  HermeticSystem(
+      PinnedToolchain sharedToolchain,
+      CondaToolchainProvider conda,
+      BuildContext context,
+      SandboxKind sandbox) {
     this.sharedToolchain = sharedToolchain;
     this.conda = conda;
     this.store = context.store();
     this.sharedRootfs =
-        RootfsExecutionContext.createPinned(store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
+        RootfsExecutionContext.createPinned(
+            store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
     this.toolPython =
         Interpreter.probe(
-            "python" + sharedToolchain.spec().python(), context.environment(), sharedRootfs, context.hostFileCache());
+            "python" + sharedToolchain.spec().python(),
+            context.environment(),
+            sharedRootfs,
+            context.hostFileCache());
     this.python = sharedToolchain.spec().buildStrategy().targetInterpreter(toolPython);
     this.pinCheck = new CondaPinCheck(store, conda, python.markers());
   }
@@ -77,13 +85,17 @@ final class HermeticSystem implements TargetSystem {
     SourcePackage source = unpinnedSource.withDefaults(sharedToolchain.spec().defaults());
     return source.with(
         lockedPins.orElseGet(() ->
-            new CondaPinResolver(store, conda, sharedToolchain, index, python.markers(), cachePolicy, listener)
+            new CondaPinResolver(
+                    store, conda, sharedToolchain, index, python.markers(), cachePolicy, listener)
                 .resolve(source)));
   }
 
   @Override
   public Optional<CondaPinUpgrader> pinUpgrader(
-      CondaUpgradeScope scope, LockedPackage entry, SourcePackage source, ProgressListener listener) {
+      CondaUpgradeScope scope,
+      LockedPackage entry,
+      SourcePackage source,
+      ProgressListener listener) {
     return Optional.of(
         new CondaPinUpgrader(store, conda, python.markers(), scope, entry, source, listener));
   }
@@ -116,7 +128,10 @@ final class HermeticSystem implements TargetSystem {
 
   @Override
   public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {
-    return Optional.of(rootfsByPins.get(pins, () -> sharedRootfs.withRootfs(conda.materializeRootfs(sharedToolchain.with(pins)))));
+    return Optional.of(
+        rootfsByPins.get(
+            pins,
+            () -> sharedRootfs.withRootfs(conda.materializeRootfs(sharedToolchain.with(pins)))));
   }
 
   @Override

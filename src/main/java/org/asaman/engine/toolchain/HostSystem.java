@@ -10,16 +10,16 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.python.Interpreter;
 
 /// A target system that builds with the host's own Python, compilers and libraries.
 record HostSystem(
@@ -53,12 +53,15 @@ record HostSystem(
 
   @Override
   public SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
-    return cluster.map(remote -> remote.toolchain(workerRequirements(PackagePins.NONE))).orElseGet(hostToolchain);
+    return cluster
+        .map(remote -> remote.toolchain(workerRequirements(PackagePins.NONE)))
+        .orElseGet(hostToolchain);
   }
 
   @Override
   public LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
-    return LocalExecutor.create(store, sandbox, python.installationPaths(), hostToolchain.get(), environment);
+    return LocalExecutor.create(
+        store, sandbox, python.installationPaths(), hostToolchain.get(), environment);
   }
 
   @Override

@@ -5,26 +5,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
 /// Wraps the host or a container image, replacing its compilers with those pinned by `--toolchain`.
 record PinnedToolchainSystem(
-    TargetSystem base, PinnedToolchain packages, CondaToolchainProvider conda, CondaPinCheck pinCheck)
+    TargetSystem base,
+    PinnedToolchain packages,
+    CondaToolchainProvider conda,
+    CondaPinCheck pinCheck)
     implements TargetSystem {
   @Override
   public Optional<PinnedToolchain> toolchain() {

@@ -23,7 +23,8 @@ record RootfsInfoReader(RootfsDirectory rootfs) {
   private static final Pattern PRETTY_NAME_PATTERN = Pattern.compile("PRETTY_NAME=\"?([^\"]*)\"?");
   private static final long MAX_FILE_BYTES = 64L << 20;
 
-  private static final Pattern DPKG_FIELD_PATTERN = Pattern.compile("(Package|Version|Architecture): (.*)");
+  private static final Pattern DPKG_FIELD_PATTERN =
+      Pattern.compile("(Package|Version|Architecture): (.*)");
 
   /// Matches the Debian packages that affect native code, like those recorded for builds on the
   /// host.
@@ -68,7 +69,8 @@ record RootfsInfoReader(RootfsDirectory rootfs) {
   private Stream<String> readLines(String path) {
     Path file = rootfs.resolve(path);
     try {
-      return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.size(file) < MAX_FILE_BYTES
+      return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+              && Files.size(file) < MAX_FILE_BYTES
           ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines()
           : Stream.empty();
     } catch (IOException _) {

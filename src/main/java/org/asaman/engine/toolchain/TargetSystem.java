@@ -8,33 +8,33 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemLibraries;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
-import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
-import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
+import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
+import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
+import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
@@ -45,22 +45,28 @@ import org.asaman.formats.problem.PinFile;
 ///
 /// The default methods describe a system that pins nothing and uses the same rootfs for every
 /// package.
-public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, PinnedToolchainSystem, HermeticSystem {
+public sealed interface TargetSystem
+    permits HostSystem, ContainerImageSystem, PinnedToolchainSystem, HermeticSystem {
   /// Returns the system that the interpreter belongs to: the host or a container image.
   static TargetSystem of(Interpreter python, BuildContext context, SandboxKind sandbox) {
     return python.context() instanceof RootfsExecutionContext image
-        ? new ContainerImageSystem(python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
+        ? new ContainerImageSystem(
+            python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
         : new HostSystem(
             python,
             sandbox,
             context.environment(),
-            new Lazy<>(() -> SystemToolchain.detect(context.environment(), context.hostFileCache())));
+            new Lazy<>(
+                () -> SystemToolchain.detect(context.environment(), context.hostFileCache())));
   }
 
   /// Returns this system extended with conda-forge packages. If the packages include Python, they
   /// replace this system entirely with a hermetic one.
   default TargetSystem withToolchain(
-      PinnedToolchain packages, CondaToolchainProvider conda, BuildContext context, SandboxKind sandbox) {
+      PinnedToolchain packages,
+      CondaToolchainProvider conda,
+      BuildContext context,
+      SandboxKind sandbox) {
     return packages.spec().isHermetic()
         ? new HermeticSystem(packages, conda, context, sandbox)
         : new PinnedToolchainSystem(
@@ -77,7 +83,9 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
   }
 
   default PlatformBuildStrategy buildStrategy() {
-    return toolchain().map(toolchain -> toolchain.spec().buildStrategy()).orElse(PlatformBuildStrategy.NATIVE);
+    return toolchain()
+        .map(toolchain -> toolchain.spec().buildStrategy())
+        .orElse(PlatformBuildStrategy.NATIVE);
   }
 
   /// Returns the pinned conda-forge packages shared by all builds, if any.
@@ -103,7 +111,10 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
   /// Returns an upgrader for one package's pinned compilers and libraries, or empty if this system
   /// has no per-package pins.
   default Optional<CondaPinUpgrader> pinUpgrader(
-      CondaUpgradeScope scope, LockedPackage entry, SourcePackage source, ProgressListener listener) {
+      CondaUpgradeScope scope,
+      LockedPackage entry,
+      SourcePackage source,
+      ProgressListener listener) {
     return Optional.empty();
   }
 
@@ -180,7 +191,8 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
         rootfs.isPresent()
             ? List.of()
             : Stream.concat(Stream.of(python().binary()), python().libraries().stream()).toList();
-    return new RemoteCluster.WorkerRequirements(python().binary().toString(), python().libraryPath(), files, rootfs);
+    return new RemoteCluster.WorkerRequirements(
+        python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 
   /// Returns true if wheels must bundle their shared libraries, because users' systems lack them.
@@ -198,7 +210,8 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
             source.config().get(PackageSettings.SYSTEM_LIBRARIES).orElse(List.of()).stream()
                 .flatMap(name ->
                     Stream.concat(
-                        Stream.of(name), libraries(source.pins()).listCondaLibraries(name).stream())))
+                        Stream.of(name),
+                        libraries(source.pins()).listCondaLibraries(name).stream())))
         .map(name -> name.replaceFirst("\\.so\\b.*", ""))
         .flatMap(stem -> Stream.of(stem + ".so*", stem + "-[0-9]*.so*"))
         .distinct()
@@ -207,7 +220,8 @@ public sealed interface TargetSystem permits HostSystem, ContainerImageSystem, P
 
   /// Returns the native libraries available to a build with these pins.
   default SystemLibraries libraries(PackagePins pins) {
-    return new SystemLibraries(rootfs(pins).<ExecutionContext>map(rootfs -> rootfs).orElse(ExecutionContext.HOST));
+    return new SystemLibraries(
+        rootfs(pins).<ExecutionContext>map(rootfs -> rootfs).orElse(ExecutionContext.HOST));
   }
 
   /// Returns the description of the rootfs for the build record, if any.

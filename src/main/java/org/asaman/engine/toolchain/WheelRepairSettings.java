@@ -11,7 +11,8 @@ public record WheelRepairSettings(Optional<String> platform, boolean strip) {
   public static final String AUTO = "auto";
 
   /// Leaves the wheel exactly as it was built.
-  public static final WheelRepairSettings NONE = new WheelRepairSettings(Optional.empty(), /* strip= */ false);
+  public static final WheelRepairSettings NONE =
+      new WheelRepairSettings(Optional.empty(), /* strip= */ false);
 
   /// Returns these settings with library bundling enabled, using [#AUTO] if no platform tag was
   /// requested.

@@ -52,8 +52,10 @@ record DependencyEdge(
 
   /// Evaluates a marker, treating conditions on `extra` as true. Poetry and PDM locks list the
   /// dependencies of each extra separately, and those lists take precedence.
-  static boolean evaluateIgnoringExtras(TomlTableReader table, Optional<Marker> marker, Map<String, String> markers) {
+  static boolean evaluateIgnoringExtras(
+      TomlTableReader table, Optional<Marker> marker, Map<String, String> markers) {
     return marker.isEmpty()
-        || RequirementLineFactory.evaluateMarker(table, RequirementLineFactory.ignoreVariable("extra", marker.get()), markers, Map.of());
+        || RequirementLineFactory.evaluateMarker(
+            table, RequirementLineFactory.ignoreVariable("extra", marker.get()), markers, Map.of());
   }
 }

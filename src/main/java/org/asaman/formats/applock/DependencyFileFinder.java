@@ -26,7 +26,8 @@ public final class DependencyFileFinder {
   /// these formats use one file per group.
   public static List<Path> findForAllGroups(Path project) {
     List<Path> defaultFiles = find(project);
-    String fileName = defaultFiles.isEmpty() ? "" : String.valueOf(defaultFiles.getFirst().getFileName());
+    String fileName =
+        defaultFiles.isEmpty() ? "" : String.valueOf(defaultFiles.getFirst().getFileName());
     if (fileName.endsWith(".toml")) {
       return ProjectFiles.glob(project, "pylock{,.*}.toml").stream()
           .filter(file -> !file.toString().endsWith(".toml.build.toml"))
@@ -51,8 +52,7 @@ public final class DependencyFileFinder {
         .or(() ->
             Optional.of(project.resolve("requirements.txt")).filter(FileSnapshot::isRegularFile))
         .or(() ->
-            ProjectFiles.glob(project, "{pylock.*.toml,requirements*.txt}").stream()
-                .findFirst());
+            ProjectFiles.glob(project, "{pylock.*.toml,requirements*.txt}").stream().findFirst());
   }
 
   /// Returns a lock with lower priority than requirements files, such as `pdm.lock`.

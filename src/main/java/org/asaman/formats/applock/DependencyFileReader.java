@@ -18,24 +18,27 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.requirements.RequirementTarget;
 
 /// Reads a project's dependencies from a requirements file or a package manager's lock. The file
 /// name determines the format.
 ///
 /// @param markers supplies the marker environment, and is called only when needed
 public record DependencyFileReader(
-    Map<String, String> environment, Supplier<Map<String, String>> markers, DependencySelection selection) {
+    Map<String, String> environment,
+    Supplier<Map<String, String>> markers,
+    DependencySelection selection) {
   /// The start of the header comment in files that `asaman sync` or `asaman-generate` writes.
   public static final String GENERATED_HEADER = "# Written by asaman";
 
   /// The requirements selected from a dependency file, and the packages that were omitted.
   ///
   /// @param nonIndexPackages the file's packages from git, a URL or a path, whether selected or not
-  public record SelectionResult(RequirementsFile file, OmittedPackages omissions, Set<ProjectName> nonIndexPackages) {}
+  public record SelectionResult(
+      RequirementsFile file, OmittedPackages omissions, Set<ProjectName> nonIndexPackages) {}
 
   /// A dependency file before any groups or extras are selected. Exactly one of `lock` and
   /// `requirements` is present.
@@ -55,7 +58,8 @@ public record DependencyFileReader(
       try {
         return lock.map(contents ->
                 contents.select(
-                    DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras(), () -> Marker.ANY_PLATFORM))
+                    DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras(),
+                    () -> Marker.ANY_PLATFORM))
             .orElseGet(this::allEntries);
       } catch (AsamanException _) {
         return allEntries(); // An error in an unselected group must not fail the command.
@@ -79,7 +83,8 @@ public record DependencyFileReader(
           lock.orElse(null) instanceof UvLock uvLock
               ? uvLock.root().parseEach("supported-markers", Marker::parse)
               : List.of();
-      return supportedMarkers.isEmpty() || supportedMarkers.stream().anyMatch(marker -> marker.evaluate(markers));
+      return supportedMarkers.isEmpty()
+          || supportedMarkers.stream().anyMatch(marker -> marker.evaluate(markers));
     }
 
     /// Returns true for a `uv.lock` with dependency overrides. Its versions may violate the
@@ -107,7 +112,9 @@ public record DependencyFileReader(
     return new ParsedFile(
         file,
         lock,
-        lock.isPresent() ? Optional.empty() : Optional.of(readRequirements(file, baseFolder, problems)),
+        lock.isPresent()
+            ? Optional.empty()
+            : Optional.of(readRequirements(file, baseFolder, problems)),
         problems);
   }
 
@@ -121,7 +128,8 @@ public record DependencyFileReader(
     problems.addAll(parsedFile.problems());
     return parsedFile
         .requirements()
-        .map(requirements -> selection.forInstall() ? requirements.markInvalidLines(markers.get()) : requirements)
+        .map(requirements ->
+            selection.forInstall() ? requirements.markInvalidLines(markers.get()) : requirements)
         .orElseGet(() ->
             new LockSelector(parsedFile.file(), parsedFile.lock().orElseThrow(), markers)
                 .select(selection, problems));
@@ -141,7 +149,8 @@ public record DependencyFileReader(
         (lock.isPresent() ? parsedFile.allEntries() : selectedRequirements.lines())
             .stream()
                 .filter(line ->
-                    !(line.target() instanceof RequirementTarget.Named || line.target() instanceof RequirementTarget.Invalid))
+                    !(line.target() instanceof RequirementTarget.Named
+                        || line.target() instanceof RequirementTarget.Invalid))
                 .flatMap(line -> line.project().stream())
                 .collect(Collectors.toSet());
     if (!problems.isEmpty() || (lock.isEmpty() && !selection.forInstall())) {
@@ -195,21 +204,24 @@ public record DependencyFileReader(
     List<Problem> problems = new ArrayList<>();
     Path projectFolder = ProjectFiles.projectFolderOf(file);
     RequirementsFile requirements =
-        RequirementsReader.forInstallation(projectFolder, new LocalProjects(projectFolder, file)::identify)
+        RequirementsReader.forInstallation(
+                projectFolder, new LocalProjects(projectFolder, file)::identify)
             .read(file, problems);
     AsamanException.throwIfAny(problems);
     Set<Optional<ProjectName>> listedNames =
         requirements.lines().stream().map(RequirementLine::project).collect(Collectors.toSet());
     return Stream.concat(
             requirements.lines().stream(),
-            requirements.constraints().stream().filter(line -> listedNames.contains(line.project())))
+            requirements.constraints().stream()
+                .filter(line -> listedNames.contains(line.project())))
         .toList();
   }
 
   /// Returns true if `asaman sync` or `asaman-generate` wrote the file. Such a verified file lists
   /// built wheels instead of sources.
   public static boolean isGenerated(Path file) {
-    return Files.isReadable(file) && ProjectFiles.readPrefix(file, GENERATED_HEADER.length()).equals(GENERATED_HEADER);
+    return Files.isReadable(file)
+        && ProjectFiles.readPrefix(file, GENERATED_HEADER.length()).equals(GENERATED_HEADER);
   }
 
   private RequirementsFile readRequirements(Path file, Path baseFolder, List<Problem> problems) {
@@ -224,7 +236,10 @@ public record DependencyFileReader(
           "name the file that it was made from");
     }
     return new RequirementsReader(
-            environment, baseFolder, selection.forInstall(), new LocalProjects(baseFolder, file)::identify)
+            environment,
+            baseFolder,
+            selection.forInstall(),
+            new LocalProjects(baseFolder, file)::identify)
         .read(file, problems);
   }
 }

@@ -35,7 +35,8 @@ public record DependencySelection(
     return of(RequirementPurpose.INSTALL, groups, extras);
   }
 
-  private static DependencySelection of(RequirementPurpose purpose, Set<String> groups, Set<String> extras) {
+  private static DependencySelection of(
+      RequirementPurpose purpose, Set<String> groups, Set<String> extras) {
     return new DependencySelection(
         purpose == RequirementPurpose.INSTALL,
         groups,
@@ -58,7 +59,8 @@ public record DependencySelection(
 
   /// Returns a copy that also selects all groups, all extras or both.
   public DependencySelection withAll(boolean addAllGroups, boolean addAllExtras) {
-    return new DependencySelection(forInstall, groups, extras, allGroups || addAllGroups, allExtras || addAllExtras);
+    return new DependencySelection(
+        forInstall, groups, extras, allGroups || addAllGroups, allExtras || addAllExtras);
   }
 
   DependencySelection withInstallPurpose() {
@@ -145,7 +147,8 @@ public record DependencySelection(
   }
 
   /// Throws if a selected group or extra does not exist in the lock.
-  void requireKnownNames(String file, Collection<String> knownGroups, Collection<String> knownExtras) {
+  void requireKnownNames(
+      String file, Collection<String> knownGroups, Collection<String> knownExtras) {
     requireKnownNames(file, "group", groups, knownGroups);
     requireKnownNames(file, "extra", extras, knownExtras);
   }

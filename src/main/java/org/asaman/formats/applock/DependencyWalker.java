@@ -38,7 +38,9 @@ final class DependencyWalker {
     ReachableEntries findReachable(List<DependencyEdge> roots) {
       DependencyWalker walker = new DependencyWalker(this, VersionStrategy.HIGHEST);
       ReachableEntries reachable = walker.walk(roots);
-      return walker.needsBacktracking ? new DependencyWalker(this, VersionStrategy.ALL).walk(roots) : reachable;
+      return walker.needsBacktracking
+          ? new DependencyWalker(this, VersionStrategy.ALL).walk(roots)
+          : reachable;
     }
   }
 
@@ -80,7 +82,8 @@ final class DependencyWalker {
             .add(
                 RequirementLineFactory.create(
                     edge.table(),
-                    new RequirementTarget.Invalid(Optional.of(edge.name()), Optional.empty(), e.problem()),
+                    new RequirementTarget.Invalid(
+                        Optional.of(edge.name()), Optional.empty(), e.problem()),
                     List.of()));
       }
     }
@@ -102,12 +105,17 @@ final class DependencyWalker {
               edge.name() + " is needed, and the lock has no such package",
               "lock the project again");
     }
-    boolean followAllVersions = strategy == VersionStrategy.ALL || graph.markers().equals(Marker.ANY_PLATFORM);
-    for (TomlTableReader entry : followAllVersions || lockedEntries.size() < 2 ? lockedEntries : narrowCandidates(edge, lockedEntries, pickHighest)) {
+    boolean followAllVersions =
+        strategy == VersionStrategy.ALL || graph.markers().equals(Marker.ANY_PLATFORM);
+    for (TomlTableReader entry :
+        followAllVersions || lockedEntries.size() < 2
+            ? lockedEntries
+            : narrowCandidates(edge, lockedEntries, pickHighest)) {
       reachable.entries().add(entry);
       for (String extra : extras) {
         if (visited.add(new Visit(entry, extra))) {
-          reachable.runRecordingError(entry, () -> pendingEdges.addAll(graph.edges().apply(entry, extra)));
+          reachable.runRecordingError(
+              entry, () -> pendingEdges.addAll(graph.edges().apply(entry, extra)));
         }
       }
     }
@@ -116,7 +124,8 @@ final class DependencyWalker {
   /// Narrows a package's candidate versions to those that the edge allows. If several remain and
   /// `pickHighest` is false, defers the edge and returns none, as other dependents may narrow them
   /// further.
-  private List<TomlTableReader> narrowCandidates(DependencyEdge edge, List<TomlTableReader> lockedEntries, boolean pickHighest) {
+  private List<TomlTableReader> narrowCandidates(
+      DependencyEdge edge, List<TomlTableReader> lockedEntries, boolean pickHighest) {
     List<TomlTableReader> remainingEntries =
         candidates.getOrDefault(edge.name(), lockedEntries).stream()
             .filter(entry -> edge.versionConstraint().test(version(entry)) && supportsPython(entry))
@@ -124,7 +133,9 @@ final class DependencyWalker {
     needsBacktracking |= remainingEntries.isEmpty();
     if (pickHighest) {
       Optional<Version> highestVersion =
-          remainingEntries.stream().map(entry -> version(entry).withoutLocal()).max(Comparator.naturalOrder());
+          remainingEntries.stream()
+              .map(entry -> version(entry).withoutLocal())
+              .max(Comparator.naturalOrder());
       remainingEntries =
           remainingEntries.stream()
               .filter(entry -> highestVersion.equals(Optional.of(version(entry).withoutLocal())))

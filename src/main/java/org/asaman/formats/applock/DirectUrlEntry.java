@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;
@@ -16,7 +17,6 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// A lock entry that comes from git, a URL or a path instead of an index. One reader serves all
@@ -28,7 +28,9 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
     }
     Optional<Version> version = RequirementLineFactory.versionIfValid(entry);
     Optional<String> gitUrl =
-        findFirstString("git").or(() -> findFirstString("url").filter(_ -> findStrings("type").anyMatch("git"::equals)));
+        findFirstString("git")
+            .or(() ->
+                findFirstString("url").filter(_ -> findStrings("type").anyMatch("git"::equals)));
     Optional<RequirementTarget> buildableTarget =
         purpose == RequirementPurpose.INSTALL
             ? Optional.empty()
@@ -43,12 +45,15 @@ record DirectUrlEntry(TomlTableReader entry, ProjectName name, Optional<Marker> 
                             name,
                             version,
                             marker,
-                            gitSource.withRevision(findFirstString("reference", "requested-revision", "ref"))));
+                            gitSource.withRevision(
+                                findFirstString("reference", "requested-revision", "ref"))));
     return buildableTarget
         .map(target -> RequirementLineFactory.create(entry, target, hashes()))
         .orElseGet(() ->
             RequirementLineFactory.create(
-                entry, new RequirementTarget.NonIndexDependency(name, version, marker, directSource()), List.of()));
+                entry,
+                new RequirementTarget.NonIndexDependency(name, version, marker, directSource()),
+                List.of()));
   }
 
   private boolean isFolder() {

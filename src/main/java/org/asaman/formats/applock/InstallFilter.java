@@ -26,15 +26,20 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// @param excludedGroups normalized group names
 /// @param members the workspace members to install; empty for all
 public record InstallFilter(
-    Optional<DependencySelection> selectionOverride, Set<String> excludedGroups, boolean noInstallProject, Set<ProjectName> members) {
+    Optional<DependencySelection> selectionOverride,
+    Set<String> excludedGroups,
+    boolean noInstallProject,
+    Set<ProjectName> members) {
   public static final InstallFilter ALL =
       new InstallFilter(Optional.empty(), Set.of(), /* noInstallProject= */ false, Set.of());
   public static final InstallFilter WITHOUT_DEV =
       of(/* noDev= */ true, /* noInstallProject= */ false, Set.of());
 
   /// Creates the filter for `--no-dev`, `--no-install-project` and `--package`.
-  public static InstallFilter of(boolean noDev, boolean noInstallProject, Set<ProjectName> members) {
-    return new InstallFilter(Optional.empty(), noDev ? Set.of("dev") : Set.of(), noInstallProject, members);
+  public static InstallFilter of(
+      boolean noDev, boolean noInstallProject, Set<ProjectName> members) {
+    return new InstallFilter(
+        Optional.empty(), noDev ? Set.of("dev") : Set.of(), noInstallProject, members);
   }
 
   public InstallFilter withSelection(DependencySelection selection) {
@@ -49,17 +54,23 @@ public record InstallFilter(
   /// that contains `workingFolder`, as uv does. At the workspace root, all members stay selected
   /// unless they conflict.
   public InstallFilter resolveMembers(DependencyFileReader.ParsedFile input, Path workingFolder) {
-    Map<ProjectName, Path> memberFolders = asUvLock(input).map(UvLock::memberFolders).orElse(Map.of());
+    Map<ProjectName, Path> memberFolders =
+        asUvLock(input).map(UvLock::memberFolders).orElse(Map.of());
     String memberNames =
         memberFolders.keySet().stream().map(ProjectName::value).collect(Collectors.joining(", "));
     for (ProjectName member : members) {
       throwUsageIf(
           !memberFolders.containsKey(member),
           input.file() + " has no workspace member " + member,
-          memberFolders.isEmpty() ? "--package is for uv.lock; leave it out" : "name one of " + memberNames);
+          memberFolders.isEmpty()
+              ? "--package is for uv.lock; leave it out"
+              : "name one of " + memberNames);
     }
-    Optional<ProjectName> currentMember = findEnclosingMember(memberFolders, RealPath.of(workingFolder));
-    boolean atRoot = currentMember.equals(findEnclosingMember(memberFolders, RealPath.of(input.file().resolveSibling(""))));
+    Optional<ProjectName> currentMember =
+        findEnclosingMember(memberFolders, RealPath.of(workingFolder));
+    boolean atRoot =
+        currentMember.equals(
+            findEnclosingMember(memberFolders, RealPath.of(input.file().resolveSibling(""))));
     if (!members.isEmpty() || (atRoot && !input.hasConflictingMembers())) {
       return this;
     }
@@ -67,16 +78,21 @@ public record InstallFilter(
         currentMember.isEmpty(),
         "the members of " + input.file() + " cannot be installed together",
         "add --package with one of " + memberNames);
-    return new InstallFilter(selectionOverride, excludedGroups, noInstallProject, Set.of(currentMember.orElseThrow()));
+    return new InstallFilter(
+        selectionOverride, excludedGroups, noInstallProject, Set.of(currentMember.orElseThrow()));
   }
 
   /// Returns the requirements to install, including the user's own projects.
   public List<RequirementLine> selectRequirements(
-      DependencyFileReader.ParsedFile input, DependencySelection buildSelection, Map<String, String> markers) {
+      DependencyFileReader.ParsedFile input,
+      DependencySelection buildSelection,
+      Map<String, String> markers) {
     List<RequirementLine> requirements =
         input
             .lock()
-            .map(lock -> restrictToMembers(lock).select(effectiveSelection(input, buildSelection), () -> markers))
+            .map(lock ->
+                restrictToMembers(lock)
+                    .select(effectiveSelection(input, buildSelection), () -> markers))
             .orElseGet(input::allEntries);
     return requirements.stream().filter(requirement -> requirement.appliesTo(markers)).toList();
   }
@@ -85,19 +101,24 @@ public record InstallFilter(
   ///
   /// @param installedRequirements the result of [#selectRequirements]
   public Predicate<RequirementLine> toPredicate(List<RequirementLine> installedRequirements) {
-    Function<RequirementLine, List<?>> toKey = requirement -> List.of(requirement.origin(), requirement.project());
-    Set<List<?>> installedKeys = installedRequirements.stream().map(toKey).collect(Collectors.toSet());
-    return requirement -> !canExcludeDependencies() || installedKeys.contains(toKey.apply(requirement));
+    Function<RequirementLine, List<?>> toKey =
+        requirement -> List.of(requirement.origin(), requirement.project());
+    Set<List<?>> installedKeys =
+        installedRequirements.stream().map(toKey).collect(Collectors.toSet());
+    return requirement ->
+        !canExcludeDependencies() || installedKeys.contains(toKey.apply(requirement));
   }
 
   /// Returns true if `--no-install-project` excludes the requirement. If exactly one workspace
   /// member is selected, the option refers to that member.
   public boolean isExcludedProject(RequirementLine requirement, Path root) {
-    if (!noInstallProject || !(requirement.target() instanceof RequirementTarget.WorkspaceProject ownProject)) {
+    if (!noInstallProject
+        || !(requirement.target() instanceof RequirementTarget.WorkspaceProject ownProject)) {
       return false;
     }
     return members.isEmpty()
-        ? ownProject.folder()
+        ? ownProject
+            .folder()
             .filter(folder -> RealPath.of(folder.path()).equals(RealPath.of(root)))
             .isPresent()
         : ownProject.name().map(Set::of).equals(Optional.of(members));
@@ -125,8 +146,12 @@ public record InstallFilter(
   }
 
   /// Returns the groups and extras to install, out of those that `buildSelection` builds.
-  public DependencySelection effectiveSelection(DependencyFileReader.ParsedFile input, DependencySelection buildSelection) {
-    DependencySelection selection = selectionOverride.map(explicitSelection -> withDefaultGroups(explicitSelection, input, buildSelection)).orElse(buildSelection);
+  public DependencySelection effectiveSelection(
+      DependencyFileReader.ParsedFile input, DependencySelection buildSelection) {
+    DependencySelection selection =
+        selectionOverride
+            .map(explicitSelection -> withDefaultGroups(explicitSelection, input, buildSelection))
+            .orElse(buildSelection);
     if (input.lock().isEmpty()) {
       return selection;
     }
@@ -134,7 +159,8 @@ public record InstallFilter(
     if (lock instanceof UvLock uvLock && uvLock.isMemberSubset()) {
       selection =
           DependencySelection.toBuild(
-              selection.filterGroups(uvLock.optionalGroups()), selection.filterExtras(uvLock.optionalExtras()));
+              selection.filterGroups(uvLock.optionalGroups()),
+              selection.filterExtras(uvLock.optionalExtras()));
     }
     if (excludedGroups.isEmpty()) {
       return selection;
@@ -151,30 +177,41 @@ public record InstallFilter(
   /// Adds the default groups if the selection names a group, because uv's `--group` extends the
   /// defaults instead of replacing them.
   private static DependencySelection withDefaultGroups(
-      DependencySelection explicitSelection, DependencyFileReader.ParsedFile input, DependencySelection buildSelection) {
+      DependencySelection explicitSelection,
+      DependencyFileReader.ParsedFile input,
+      DependencySelection buildSelection) {
     return explicitSelection.groups().isEmpty()
         ? explicitSelection
-        : explicitSelection.union(DependencySelection.toBuild(buildSelection.filterGroups(defaultGroups(input)), Set.of()));
+        : explicitSelection.union(
+            DependencySelection.toBuild(
+                buildSelection.filterGroups(defaultGroups(input)), Set.of()));
   }
 
   /// Throws if the project declares a conflict between the extras or groups to install.
-  public void requireNoConflict(DependencyFileReader.ParsedFile input, DependencySelection buildSelection) {
+  public void requireNoConflict(
+      DependencyFileReader.ParsedFile input, DependencySelection buildSelection) {
     List<String> conflictingOptions =
         asUvLock(input)
-            .map(lock -> ((UvLock) restrictToMembers(lock)).findConflictingOptions(effectiveSelection(input, buildSelection)))
+            .map(lock ->
+                ((UvLock) restrictToMembers(lock))
+                    .findConflictingOptions(effectiveSelection(input, buildSelection)))
             .orElse(List.of());
     if (!conflictingOptions.isEmpty()) {
       throw AsamanException.usage(
-          String.join(" and ", conflictingOptions) + " conflict, so they cannot be installed together",
+          String.join(" and ", conflictingOptions)
+              + " conflict, so they cannot be installed together",
           "install one of them, as with asaman sync --locked " + conflictingOptions.getFirst());
     }
   }
 
   private LockContents restrictToMembers(LockContents lock) {
-    return lock instanceof UvLock uvLock && !members.isEmpty() ? uvLock.restrictToMembers(members) : lock;
+    return lock instanceof UvLock uvLock && !members.isEmpty()
+        ? uvLock.restrictToMembers(members)
+        : lock;
   }
 
-  private static Optional<ProjectName> findEnclosingMember(Map<ProjectName, Path> memberFolders, Path folder) {
+  private static Optional<ProjectName> findEnclosingMember(
+      Map<ProjectName, Path> memberFolders, Path folder) {
     return memberFolders.entrySet().stream()
         .filter(member -> folder.startsWith(member.getValue()))
         .max(Comparator.comparingInt(member -> member.getValue().getNameCount()))

@@ -13,7 +13,8 @@ import org.asaman.formats.requirements.SpecifierSet;
 interface LockContents {
   /// Returns the requirements that the package manager installs for the selected groups and extras.
   /// The caller must still evaluate any markers on them.
-  List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers);
+  List<RequirementLine> select(
+      DependencySelection selection, Supplier<Map<String, String>> markers);
 
   /// Returns every locked package with all its files, regardless of groups and markers.
   List<RequirementLine> allEntries();

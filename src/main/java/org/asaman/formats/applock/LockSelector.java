@@ -19,8 +19,8 @@ import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Selects requirements from a parsed application lock of any format, and explains which packages a
@@ -28,7 +28,9 @@ import org.asaman.formats.toml.TomlTableReader;
 record LockSelector(Path file, LockContents contents, Supplier<Map<String, String>> markers) {
   /// Parses a TOML lock from a file or a pipe.
   static TomlTableReader readToml(Path file) {
-    String text = PipedInput.capturedText(file).orElseGet(() -> TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES, ""));
+    String text =
+        PipedInput.capturedText(file)
+            .orElseGet(() -> TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES, ""));
     return TomlTableReader.parseLock(file.toString(), text, "");
   }
 
@@ -37,7 +39,8 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
   RequirementsFile select(DependencySelection selection, List<Problem> problems) {
     List<RequirementLine> requirements = new ArrayList<>();
     for (RequirementLine requirement : distinctDependencies(contents.select(selection, markers))) {
-      if (!selection.forInstall() && requirement.target() instanceof RequirementTarget.Invalid invalidEntry) {
+      if (!selection.forInstall()
+          && requirement.target() instanceof RequirementTarget.Invalid invalidEntry) {
         problems.add(invalidEntry.problem());
       } else {
         requirements.add(requirement);
@@ -50,17 +53,28 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
   /// extras.
   static List<RequirementLine> distinctDependencies(List<RequirementLine> requirements) {
     record Key(
-        RequirementTarget target, List<Hash> hashes, List<LockedFile> files, Optional<LockedIndex> index) {}
+        RequirementTarget target,
+        List<Hash> hashes,
+        List<LockedFile> files,
+        Optional<LockedIndex> index) {}
     Set<Key> seenKeys = new HashSet<>();
     return requirements.stream()
-        .filter(requirement -> !(requirement.target() instanceof RequirementTarget.WorkspaceProject))
-        .filter(requirement -> seenKeys.add(new Key(requirement.target(), requirement.hashes(), requirement.files(), requirement.index())))
+        .filter(
+            requirement -> !(requirement.target() instanceof RequirementTarget.WorkspaceProject))
+        .filter(requirement ->
+            seenKeys.add(
+                new Key(
+                    requirement.target(),
+                    requirement.hashes(),
+                    requirement.files(),
+                    requirement.index())))
         .toList();
   }
 
   /// Determines why each unselected package was omitted, by adding first all groups and then all
   /// extras to the selection.
-  OmittedPackages findOmissions(DependencySelection selection, RequirementsFile selectedRequirements) {
+  OmittedPackages findOmissions(
+      DependencySelection selection, RequirementsFile selectedRequirements) {
     Set<String> seenPackages =
         displayNames(
                 selection.forInstall()
@@ -68,7 +82,10 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
                     : select(selection.withInstallPurpose(), new ArrayList<>()))
             .collect(Collectors.toCollection(HashSet::new));
     List<String> allPackages =
-        distinctDependencies(contents.allEntries()).stream().map(OmittedPackages::displayName).distinct().toList();
+        distinctDependencies(contents.allEntries()).stream()
+            .map(OmittedPackages::displayName)
+            .distinct()
+            .toList();
     List<String> localProjects = selection.forInstall() ? List.of() : findLocalProjects(selection);
     if (seenPackages.containsAll(allPackages) && localProjects.isEmpty()) {
       return OmittedPackages.NONE;
@@ -81,8 +98,11 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
             .toList();
     List<Problem> problems = new ArrayList<>();
     List<String> byGroup =
-        unselectedGroups.isEmpty() ? List.of() : findAddedPackages(selection.withAllGroups(), seenPackages, problems);
-    List<String> omittedGroups = byGroup.isEmpty() && problems.isEmpty() ? List.of() : unselectedGroups;
+        unselectedGroups.isEmpty()
+            ? List.of()
+            : findAddedPackages(selection.withAllGroups(), seenPackages, problems);
+    List<String> omittedGroups =
+        byGroup.isEmpty() && problems.isEmpty() ? List.of() : unselectedGroups;
     List<String> byExtra =
         selection.allExtras()
             ? List.of()
@@ -102,7 +122,9 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
     Optional<ProjectName> rootProject = LocalProjects.readName(file.resolveSibling(""));
     return contents.select(selection, markers).stream()
         .map(RequirementLine::target)
-        .filter(target -> target instanceof RequirementTarget.WorkspaceProject && !target.name().equals(rootProject))
+        .filter(target ->
+            target instanceof RequirementTarget.WorkspaceProject
+                && !target.name().equals(rootProject))
         .map(RequirementTarget::toString)
         .distinct()
         .toList();
@@ -110,9 +132,12 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
 
   /// Returns the packages that a wider selection adds, and marks them as seen. Errors go to
   /// `problems`, because an unselected group or extra must not fail the command.
-  private List<String> findAddedPackages(DependencySelection widerSelection, Set<String> seenPackages, List<Problem> problems) {
+  private List<String> findAddedPackages(
+      DependencySelection widerSelection, Set<String> seenPackages, List<Problem> problems) {
     try {
-      return displayNames(select(widerSelection.withInstallPurpose(), problems)).filter(seenPackages::add).toList();
+      return displayNames(select(widerSelection.withInstallPurpose(), problems))
+          .filter(seenPackages::add)
+          .toList();
     } catch (AsamanException e) {
       problems.add(e.problem());
       return List.of();
@@ -120,6 +145,7 @@ record LockSelector(Path file, LockContents contents, Supplier<Map<String, Strin
   }
 
   private Stream<String> displayNames(RequirementsFile selectedRequirements) {
-    return selectedRequirements.applicableLines(markers.get()).stream().map(OmittedPackages::displayName);
+    return selectedRequirements.applicableLines(markers.get()).stream()
+        .map(OmittedPackages::displayName);
   }
 }

@@ -40,10 +40,13 @@ record MarkerSatisfiability(
   }
 
   private List<Set<Assignment>> solveComparison(Marker.Comparison comparison) {
-    String variable = (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
+    String variable =
+        (comparison.left().isVariable() ? comparison.left() : comparison.right()).text();
     String name = (comparison.left().isVariable() ? comparison.right() : comparison.left()).text();
     if (!selectableNames.getOrDefault(variable, Set.of()).contains(name)) {
-      return RequirementLineFactory.evaluateMarker(table, comparison, markers, selectableNames) ? ALWAYS_TRUE : List.of();
+      return RequirementLineFactory.evaluateMarker(table, comparison, markers, selectableNames)
+          ? ALWAYS_TRUE
+          : List.of();
     }
     return Stream.of(true, false)
         .filter(enabled ->
@@ -77,7 +80,8 @@ record MarkerSatisfiability(
         .flatMap(leftSolution ->
             right.stream()
                 .map(rightSolution ->
-                    Stream.concat(leftSolution.stream(), rightSolution.stream()).collect(Collectors.toSet())))
+                    Stream.concat(leftSolution.stream(), rightSolution.stream())
+                        .collect(Collectors.toSet())))
         .filter(this::isConsistent)
         .toList();
   }
@@ -85,10 +89,14 @@ record MarkerSatisfiability(
   private boolean isConsistent(Set<Assignment> solution) {
     List<Assignment> enabledAssignments = solution.stream().filter(Assignment::enabled).toList();
     return enabledAssignments.stream()
-            .noneMatch(
-                assignment -> solution.contains(new Assignment(assignment.variable(), assignment.name(), /* enabled= */ false)))
+            .noneMatch(assignment ->
+                solution.contains(
+                    new Assignment(assignment.variable(), assignment.name(), /* enabled= */ false)))
         && conflicts.stream()
-            .allMatch(
-                conflict -> enabledAssignments.stream().filter(assignment -> conflict.contains(assignment.name())).count() < 2);
+            .allMatch(conflict ->
+                enabledAssignments.stream()
+                        .filter(assignment -> conflict.contains(assignment.name()))
+                        .count()
+                    < 2);
   }
 }

@@ -50,7 +50,10 @@ public record OmittedPackages(
     if (!byExtra.isEmpty()) {
       notes.add(
           "%s: left out %s in extras (%s); add --extra NAME or --all-extras"
-              .formatted(file, ProblemFormatter.pluralize(byExtra.size(), "package"), ProblemFormatter.abbreviateList(byExtra, 3)));
+              .formatted(
+                  file,
+                  ProblemFormatter.pluralize(byExtra.size(), "package"),
+                  ProblemFormatter.abbreviateList(byExtra, 3)));
     }
     return notes;
   }
@@ -68,7 +71,8 @@ public record OmittedPackages(
 
   static String displayName(RequirementLine line) {
     return line.target() instanceof RequirementTarget.Named(Requirement requirement)
-        ? requirement.name() + requirement.specifier().pinnedVersion().map(version -> " " + version).orElse("")
+        ? requirement.name()
+            + requirement.specifier().pinnedVersion().map(version -> " " + version).orElse("")
         : line.target().toString();
   }
 }

@@ -18,8 +18,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -49,7 +49,9 @@ public final class OutdatedLockCheck {
   ///
   /// @param workspaceFolders the member folders that uv's workspace settings declare
   public OutdatedLockCheck(
-      DependencyFileReader.ParsedFile input, Map<String, String> markers, Supplier<List<Path>> workspaceFolders) {
+      DependencyFileReader.ParsedFile input,
+      Map<String, String> markers,
+      Supplier<List<Path>> workspaceFolders) {
     this.lockedRequirements = input.allEntries();
     this.markers = markers;
     this.workspaceFolders = workspaceFolders;
@@ -57,7 +59,8 @@ public final class OutdatedLockCheck {
       input
           .lock()
           .ifPresentOrElse(
-              lock -> lock.compareWithManifest(input.file(), this), () -> compareCompiledRequirements(input.file()));
+              lock -> lock.compareWithManifest(input.file(), this),
+              () -> compareCompiledRequirements(input.file()));
     } catch (AsamanException | IllegalArgumentException _) {
       // Package managers accept some non-standard requirements that asaman cannot parse.
       detectableChanges = DetectableChanges.NOTHING;
@@ -168,7 +171,12 @@ public final class OutdatedLockCheck {
         .noneMatch(target ->
             target.name().equals(Optional.of(name))
                 && (!(target instanceof RequirementTarget.Named namedTarget)
-                    || namedTarget.requirement().specifier().pinnedVersion().map(versionConstraint::test).orElse(true)))) {
+                    || namedTarget
+                        .requirement()
+                        .specifier()
+                        .pinnedVersion()
+                        .map(versionConstraint::test)
+                        .orElse(true)))) {
       unmetDependencies.add(name.value());
     }
   }
@@ -179,7 +187,8 @@ public final class OutdatedLockCheck {
       Function<TomlTableReader, List<DependencyEdge>> dependenciesOf) {
     Set<ProjectName> requiredNames =
         Stream.concat(
-                project.allDependencies().stream(), entries.stream().map(dependenciesOf).flatMap(List::stream))
+                project.allDependencies().stream(),
+                entries.stream().map(dependenciesOf).flatMap(List::stream))
             .map(DependencyEdge::name)
             .collect(Collectors.toSet());
     if (!project.hasDynamicDependencies()) {

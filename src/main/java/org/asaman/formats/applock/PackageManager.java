@@ -51,7 +51,8 @@ public enum PackageManager {
   /// Returns the package manager that manages the virtual environment for this file. Unlike [#of],
   /// this considers which tool wrote a `pylock.toml`.
   public static PackageManager ownerOf(Path input) {
-    String header = input.toString().endsWith(".toml") ? ProjectFiles.readPrefix(input, 64 << 10) : "";
+    String header =
+        input.toString().endsWith(".toml") ? ProjectFiles.readPrefix(input, 64 << 10) : "";
     return CREATED_BY_PATTERN
         .matcher(header)
         .results()
@@ -70,7 +71,8 @@ public enum PackageManager {
   /// Returns the package manager that a `created-by` value names, if it uses `pylock.toml` as its
   /// primary lock.
   static Optional<PackageManager> ofPylockCreator(String createdBy) {
-    return find(manager -> manager.format().ownsPylock() && manager.executableName().equals(createdBy));
+    return find(
+        manager -> manager.format().ownsPylock() && manager.executableName().equals(createdBy));
   }
 
   /// Detects a lock's format from its name or, if it is piped, from its content. Returns empty if

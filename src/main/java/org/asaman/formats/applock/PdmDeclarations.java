@@ -10,7 +10,8 @@ record PdmDeclarations(TomlTableReader pyproject) implements ToolDeclarations {
 
   @Override
   public boolean hasOverrides() {
-    return Stream.of("overrides", "excludes").anyMatch(pyproject.tableAt("tool.pdm.resolution")::has);
+    return Stream.of("overrides", "excludes")
+        .anyMatch(pyproject.tableAt("tool.pdm.resolution")::has);
   }
 
   @Override

@@ -17,9 +17,11 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `pdm.lock`. PDM records extras as groups, so `pyproject.toml` is needed to tell them
 /// apart.
-record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entries) implements LockContents {
+record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entries)
+    implements LockContents {
   private static final String DEFAULT_GROUP = "default";
-  private static final List<String> DIRECT_SOURCE_KEYS = List.of("git", "hg", "svn", "bzr", "url", "path");
+  private static final List<String> DIRECT_SOURCE_KEYS =
+      List.of("git", "hg", "svn", "bzr", "url", "path");
 
   static PdmLock of(Path file, TomlTableReader root) {
     TomlTableReader metadata = root.table("metadata");
@@ -33,7 +35,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   }
 
   @Override
-  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
+  public List<RequirementLine> select(
+      DependencySelection selection, Supplier<Map<String, String>> markers) {
     Optional<PyprojectDependencies> project = PyprojectDependencies.readNextTo(file);
     List<String> groups = lockedGroups(project);
     List<String> extras =
@@ -47,7 +50,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     selection.groups().forEach(group -> selectedGroups.add(ProjectName.normalize(group)));
     if (project.isPresent() && !metadata.strings("strategy").contains("inherit_metadata")) {
       return findReachable(project.get(), selectedGroups, markers.get())
-          .toRequirements(entries, entry -> toRequirement(entry, Optional.empty(), selection.purpose()));
+          .toRequirements(
+              entries, entry -> toRequirement(entry, Optional.empty(), selection.purpose()));
     }
     return RequirementLineFactory.convertEntries(
         entries,
@@ -57,7 +61,9 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
               (entryGroups.isEmpty() || entryGroups.stream().anyMatch(selectedGroups::contains))
                   && entry
                       .parseOptional("marker", Marker::parse)
-                      .map(marker -> RequirementLineFactory.evaluateMarker(entry, marker, markers.get(), Map.of()))
+                      .map(marker ->
+                          RequirementLineFactory.evaluateMarker(
+                              entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -65,11 +71,13 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         });
   }
 
-  private ReachableEntries findReachable(PyprojectDependencies project, Set<String> selectedGroups, Map<String, String> markers) {
+  private ReachableEntries findReachable(
+      PyprojectDependencies project, Set<String> selectedGroups, Map<String, String> markers) {
     List<DependencyEdge> roots = new ArrayList<>(project.dependencies());
     roots.addAll(project.groupDependencies(selectedGroups));
     selectedGroups.forEach(name -> roots.addAll(project.extraDependencies(name)));
-    return new DependencyWalker.Graph(project, RequirementLineFactory.groupByName(entries), PdmLock::dependenciesOf, markers)
+    return new DependencyWalker.Graph(
+            project, RequirementLineFactory.groupByName(entries), PdmLock::dependenciesOf, markers)
         .findReachable(roots);
   }
 
@@ -88,7 +96,10 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         entries,
         entry ->
             Optional.of(
-                toRequirement(entry, entry.parseOptional("marker", Marker::parse), RequirementPurpose.INSTALL)));
+                toRequirement(
+                    entry,
+                    entry.parseOptional("marker", Marker::parse),
+                    RequirementPurpose.INSTALL)));
   }
 
   @Override
@@ -107,9 +118,11 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         metadata.has("groups")
             ? metadata.strings("groups").stream()
             : project.stream()
-                .flatMap(pyproject -> Stream.concat(pyproject.groups().stream(), pyproject.extras().stream()));
+                .flatMap(pyproject ->
+                    Stream.concat(pyproject.groups().stream(), pyproject.extras().stream()));
     return Stream.concat(
-            declaredGroups, RequirementLineFactory.collectNames(entries, entry -> entry.strings("groups")).stream())
+            declaredGroups,
+            RequirementLineFactory.collectNames(entries, entry -> entry.strings("groups")).stream())
         .map(ProjectName::normalize)
         .distinct()
         .toList();
@@ -128,7 +141,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     return ranges.size() == 1 ? Optional.of(ranges.getFirst()) : Optional.empty();
   }
 
-  private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
+  private RequirementLine toRequirement(
+      TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry::has).findFirst();
     if (sourceKey.isEmpty()) {

@@ -41,7 +41,8 @@ record Pipfile(TomlTableReader root) {
   private static Optional<Pipfile> readNextTo(Path lock) {
     return Optional.of(FileSnapshot.track(lock.resolveSibling("Pipfile")))
         .filter(Files::isRegularFile)
-        .map(file -> new Pipfile(TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)));
+        .map(file ->
+            new Pipfile(TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)));
   }
 
   /// Returns the packages declared with a plain version string. Packages declared with a table are

@@ -14,20 +14,20 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.core.JacksonException;
@@ -42,7 +42,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class PipfileLock implements LockContents {
   private static final String DEFAULT_GROUP = "default";
   private static final String RELOCK_HINT = "run pipenv lock again";
-  private static final List<String> DIRECT_SOURCE_KEYS = List.of("git", "hg", "svn", "bzr", "file", "path");
+  private static final List<String> DIRECT_SOURCE_KEYS =
+      List.of("git", "hg", "svn", "bzr", "file", "path");
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -62,7 +63,8 @@ final class PipfileLock implements LockContents {
     Optional<Marker> marker() {
       return text("markers")
           .filter(text -> !text.isBlank())
-          .map(text -> RequirementLineFactory.ignoreVariable("dependency_groups", Marker.parse(text)));
+          .map(text ->
+              RequirementLineFactory.ignoreVariable("dependency_groups", Marker.parse(text)));
     }
 
     Optional<Version> version() {
@@ -86,7 +88,9 @@ final class PipfileLock implements LockContents {
     }
 
     RequirementLine toInvalidRequirement(String message, String hint) {
-      return toRequirement(new RequirementTarget.Invalid(ProjectName.tryParse(name), version(), origin.problem(message, hint)));
+      return toRequirement(
+          new RequirementTarget.Invalid(
+              ProjectName.tryParse(name), version(), origin.problem(message, hint)));
     }
   }
 
@@ -158,7 +162,8 @@ final class PipfileLock implements LockContents {
   }
 
   private LineLocation currentLocation(JsonParser parser) {
-    return new LineLocation(file.toString(), Math.max(1, parser.currentTokenLocation().getLineNr()));
+    return new LineLocation(
+        file.toString(), Math.max(1, parser.currentTokenLocation().getLineNr()));
   }
 
   private static String toGroupName(String category) {
@@ -170,7 +175,8 @@ final class PipfileLock implements LockContents {
   }
 
   @Override
-  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
+  public List<RequirementLine> select(
+      DependencySelection selection, Supplier<Map<String, String>> markers) {
     DependencySelection mappedSelection =
         new DependencySelection(
             selection.forInstall(),
@@ -188,7 +194,8 @@ final class PipfileLock implements LockContents {
 
   @Override
   public List<RequirementLine> allEntries() {
-    return convertEntries(entry -> Optional.of(toRequirement(entry, entry.marker(), RequirementPurpose.INSTALL)));
+    return convertEntries(
+        entry -> Optional.of(toRequirement(entry, entry.marker(), RequirementPurpose.INSTALL)));
   }
 
   @Override
@@ -212,29 +219,39 @@ final class PipfileLock implements LockContents {
         .findFirst();
   }
 
-  private List<RequirementLine> convertEntries(Function<Entry, Optional<RequirementLine>> converter) {
+  private List<RequirementLine> convertEntries(
+      Function<Entry, Optional<RequirementLine>> converter) {
     List<RequirementLine> requirements = new ArrayList<>();
     for (Entry entry : entries) {
       try {
         converter.apply(entry).ifPresent(requirements::add);
       } catch (IllegalArgumentException e) {
-        requirements.add(entry.toInvalidRequirement(entry.name() + ": " + e.getMessage(), RELOCK_HINT));
+        requirements.add(
+            entry.toInvalidRequirement(entry.name() + ": " + e.getMessage(), RELOCK_HINT));
       }
     }
     return requirements;
   }
 
-  private RequirementLine toRequirement(Entry entry, Optional<Marker> marker, RequirementPurpose purpose) {
+  private RequirementLine toRequirement(
+      Entry entry, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = ProjectName.of(entry.name());
-    Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry.fields()::has).findFirst();
+    Optional<String> sourceKey =
+        DIRECT_SOURCE_KEYS.stream().filter(entry.fields()::has).findFirst();
     if (sourceKey.isEmpty()) {
       String version =
           entry.text("version").orElseThrow(() -> new IllegalArgumentException("has no 'version'"));
       SpecifierSet specifier = version.equals("*") ? SpecifierSet.ANY : SpecifierSet.parse(version);
       RequirementTarget target =
-          new RequirementTarget.Named(new Requirement(name, new TreeSet<>(), specifier, marker, Optional.empty()));
+          new RequirementTarget.Named(
+              new Requirement(name, new TreeSet<>(), specifier, marker, Optional.empty()));
       return new RequirementLine(
-          entry.origin(), target, entry.hashes(), Map.of(), List.of(), findIndex(entry.text("index")));
+          entry.origin(),
+          target,
+          entry.hashes(),
+          Map.of(),
+          List.of(),
+          findIndex(entry.text("index")));
     }
     boolean editable = entry.fields().path("editable").booleanValue(false);
     if (sourceKey
@@ -250,7 +267,9 @@ final class PipfileLock implements LockContents {
           new RequirementTarget.WorkspaceProject(
               Optional.of(name),
               marker,
-              sourceKey.flatMap(entry::text).flatMap(location -> LocalFolder.resolve(location, editable, file))));
+              sourceKey
+                  .flatMap(entry::text)
+                  .flatMap(location -> LocalFolder.resolve(location, editable, file))));
     }
     Optional<RequirementTarget> buildableTarget =
         purpose == RequirementPurpose.INSTALL
@@ -262,7 +281,10 @@ final class PipfileLock implements LockContents {
                         ? GitSource.parse(location, entry.text("ref"), entry.text("subdirectory"))
                             .map(gitSource ->
                                 new RequirementTarget.Git(
-                                    name, entry.version(), marker, gitSource.withRevision(entry.text("ref"))))
+                                    name,
+                                    entry.version(),
+                                    marker,
+                                    gitSource.withRevision(entry.text("ref"))))
                         : DirectUrlEntry.parseArchive(location, file, name, marker));
     if (buildableTarget.isPresent()) {
       return new RequirementLine(entry.origin(), buildableTarget.get(), entry.hashes(), Map.of());
@@ -272,7 +294,8 @@ final class PipfileLock implements LockContents {
             Stream.of(sourceKey.get(), "ref", "subdirectory")
                 .flatMap(key -> entry.text(key).stream())
                 .collect(Collectors.joining(" ")));
-    return entry.toRequirement(new RequirementTarget.NonIndexDependency(name, entry.version(), marker, directSource));
+    return entry.toRequirement(
+        new RequirementTarget.NonIndexDependency(name, entry.version(), marker, directSource));
   }
 
   /// Looks up an index by name in the lock's sources. Without a name, the first source is the
@@ -281,7 +304,8 @@ final class PipfileLock implements LockContents {
     JsonNode source =
         meta.path("sources")
             .valueStream()
-            .filter(candidate -> name.isEmpty() || candidate.path("name").stringValueOpt().equals(name))
+            .filter(
+                candidate -> name.isEmpty() || candidate.path("name").stringValueOpt().equals(name))
             .findFirst()
             .orElse(JSON.missingNode());
     return LockedIndex.of(

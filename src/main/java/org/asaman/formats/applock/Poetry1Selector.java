@@ -12,17 +12,20 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Selects packages from a Poetry 1 lock, whose entries record neither groups nor markers.
-record Poetry1Selector(Map<ProjectName, List<TomlTableReader>> packages, DependencySelection selection) {
+record Poetry1Selector(
+    Map<ProjectName, List<TomlTableReader>> packages, DependencySelection selection) {
   /// Finds the entries reachable from the project, its selected groups and all its extras. Poetry
   /// also resolves with all optional dependencies, and drops the unselected ones afterwards.
   ReachableEntries findReachable(PyprojectDependencies project, Map<String, String> markers) {
-    var graph = new DependencyWalker.Graph(project, packages, Poetry1Selector::dependenciesOf, markers);
+    var graph =
+        new DependencyWalker.Graph(project, packages, Poetry1Selector::dependenciesOf, markers);
     List<DependencyEdge> mainDependencies = new ArrayList<>(project.dependencies());
     project.extras().forEach(extra -> mainDependencies.addAll(project.extraDependencies(extra)));
     ReachableEntries reachable =
         graph.findReachable(
             Stream.concat(
-                    mainDependencies.stream(), project.groupDependencies(selection.filterGroups(project.groups())).stream())
+                    mainDependencies.stream(),
+                    project.groupDependencies(selection.filterGroups(project.groups())).stream())
                 .toList());
     // An install without the groups may resolve to higher versions, so include those too.
     if (selection.allGroups()) {
@@ -35,7 +38,9 @@ record Poetry1Selector(Map<ProjectName, List<TomlTableReader>> packages, Depende
   /// versions and markers.
   Set<ProjectName> packagesOfSelectedExtras(TomlTableReader extrasTable) {
     Deque<ProjectName> queue = new ArrayDeque<>();
-    selection.filterExtras(extrasTable.keys()).forEach(extra -> queue.addAll(packagesOfExtra(extrasTable, extra)));
+    selection
+        .filterExtras(extrasTable.keys())
+        .forEach(extra -> queue.addAll(packagesOfExtra(extrasTable, extra)));
     Set<ProjectName> names = new HashSet<>();
     while (!queue.isEmpty()) {
       ProjectName name = queue.remove();

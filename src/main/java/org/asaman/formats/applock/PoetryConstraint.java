@@ -12,7 +12,8 @@ import org.asaman.formats.requirements.Version;
 
 /// A version constraint in Poetry's syntax, such as `^1.2 || ~2.0`.
 public record PoetryConstraint(List<SpecifierSet> alternatives) {
-  private static final Pattern CARET_OR_TILDE_PATTERN = Pattern.compile("([~^])(\\d{1,9}(?:\\.\\d{1,9}){0,2}).*");
+  private static final Pattern CARET_OR_TILDE_PATTERN =
+      Pattern.compile("([~^])(\\d{1,9}(?:\\.\\d{1,9}){0,2}).*");
 
   /// Parses a constraint. An invalid one allows every version, so that no package is missed.
   public static PoetryConstraint parse(String text) {

@@ -58,7 +58,9 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
 
   @Override
   public List<DependencyEdge> legacyGroupDependencies(Set<String> names) {
-    return names.contains("dev") ? parseDependencies(poetryTable().tableOrEmpty("dev-dependencies")) : List.of();
+    return names.contains("dev")
+        ? parseDependencies(poetryTable().tableOrEmpty("dev-dependencies"))
+        : List.of();
   }
 
   /// Returns the dependencies of all groups in `[tool.poetry.group]`. The standard
@@ -66,7 +68,8 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
   List<DependencyEdge> allGroupDependencies() {
     TomlTableReader groups = poetryTable().tableOrEmpty("group");
     return groups.keys().stream()
-        .flatMap(name -> parseDependencies(groups.table(name).tableOrEmpty("dependencies")).stream())
+        .flatMap(
+            name -> parseDependencies(groups.table(name).tableOrEmpty("dependencies")).stream())
         .toList();
   }
 
@@ -95,7 +98,8 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
                 _ -> true,
                 /* optional= */ false));
       } else {
-        for (TomlTableReader dependency : table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
+        for (TomlTableReader dependency :
+            table.isTable(key) ? List.of(table.table(key)) : table.tables(key)) {
           edges.add(
               new DependencyEdge(
                   dependency,
@@ -111,8 +115,10 @@ record PoetryDeclarations(TomlTableReader pyproject) implements ToolDeclarations
   }
 
   private static boolean appliesTo(TomlTableReader dependency, Map<String, String> markers) {
-    return DependencyEdge.evaluateIgnoringExtras(dependency, dependency.parseOptional("markers", Marker::parse), markers)
-        && PoetryConstraint.parsePython(dependency.optionalString("python").orElse("*")).allowsPython(markers)
+    return DependencyEdge.evaluateIgnoringExtras(
+            dependency, dependency.parseOptional("markers", Marker::parse), markers)
+        && PoetryConstraint.parsePython(dependency.optionalString("python").orElse("*"))
+            .allowsPython(markers)
         && DependencyEdge.evaluateIgnoringExtras(
             dependency,
             dependency.optionalString("platform").equals(Optional.of("*"))

@@ -53,7 +53,8 @@ record PoetryLock(
   }
 
   @Override
-  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
+  public List<RequirementLine> select(
+      DependencySelection selection, Supplier<Map<String, String>> markers) {
     List<String> knownExtras = root.tableOrEmpty("extras").keys();
     selection.requireKnownNames(
         root.file(),
@@ -77,16 +78,21 @@ record PoetryLock(
             // Keep the marker, because asaman-generate copies it to its output.
             Optional<Marker> mainMarker = groupMarkers.getFirst();
             return RequirementLineFactory.convertWithMarker(
-                entry, mainMarker, markers, () -> toRequirement(entry, mainMarker, RequirementPurpose.BUILD));
+                entry,
+                mainMarker,
+                markers,
+                () -> toRequirement(entry, mainMarker, RequirementPurpose.BUILD));
           }
           boolean isNeeded =
               groupMarkers.stream()
                   .anyMatch(marker ->
                       marker.isEmpty()
                           || (selection.hasAllGroupsOrExtras()
-                              ? new MarkerSatisfiability(entry, markers.get(), selectedExtras, List.of())
+                              ? new MarkerSatisfiability(
+                                      entry, markers.get(), selectedExtras, List.of())
                                   .isSatisfiable(marker.get())
-                              : RequirementLineFactory.evaluateMarker(entry, marker.get(), markers.get(), selectedExtras)));
+                              : RequirementLineFactory.evaluateMarker(
+                                  entry, marker.get(), markers.get(), selectedExtras)));
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
@@ -119,7 +125,11 @@ record PoetryLock(
   @Override
   public List<RequirementLine> allEntries() {
     return RequirementLineFactory.convertEntries(
-        entries, entry -> Optional.of(toRequirement(entry, markerForGroup(entry, MAIN_GROUP), RequirementPurpose.INSTALL)));
+        entries,
+        entry ->
+            Optional.of(
+                toRequirement(
+                    entry, markerForGroup(entry, MAIN_GROUP), RequirementPurpose.INSTALL)));
   }
 
   @Override
@@ -152,7 +162,8 @@ record PoetryLock(
         : table.parseOptional("markers", Marker::parse);
   }
 
-  private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
+  private RequirementLine toRequirement(
+      TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.tableOrEmpty("source");
     String type = source.optionalString("type").orElse("");
@@ -178,7 +189,8 @@ record PoetryLock(
         packages.getOrDefault(name, List.of()).stream()
             .map(otherEntry -> otherEntry.string("version"))
             .filter(version -> !version.equals(entry.string("version")))
-            .flatMap(version -> Stream.of("-", ".tar", ".zip").map(suffix -> "-" + version + suffix))
+            .flatMap(
+                version -> Stream.of("-", ".tar", ".zip").map(suffix -> "-" + version + suffix))
             .toList();
     return root
         .tableAt("metadata.files")
@@ -196,8 +208,12 @@ record PoetryLock(
         .readPyproject(lockFile)
         .ifPresent(pyproject -> {
           lockCheck.checkLocked(pyproject.dependencies(), pyproject);
-          pyproject.extras().forEach(extra -> lockCheck.checkLocked(pyproject.extraDependencies(extra), pyproject));
-          lockCheck.checkLocked(new PoetryDeclarations(pyproject.root()).allGroupDependencies(), pyproject);
+          pyproject
+              .extras()
+              .forEach(
+                  extra -> lockCheck.checkLocked(pyproject.extraDependencies(extra), pyproject));
+          lockCheck.checkLocked(
+              new PoetryDeclarations(pyproject.root()).allGroupDependencies(), pyproject);
           lockCheck.checkForUnneeded(
               pyproject,
               entries,

@@ -14,13 +14,14 @@ import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `pylock.toml` (PEP 751).
 record Pylock(Path folder, TomlTableReader root) implements LockContents {
-  private static final Pattern EXTRA_OR_GROUP_PATTERN = Pattern.compile("\\b(extras?|dependency_groups)\\b");
+  private static final Pattern EXTRA_OR_GROUP_PATTERN =
+      Pattern.compile("\\b(extras?|dependency_groups)\\b");
   private static final String RELOCK_HINT = "lock it again with the tool that wrote it";
 
   static Pylock of(Path file, TomlTableReader root) {
@@ -33,26 +34,32 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
   }
 
   @Override
-  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
-    selection.requireKnownNames(root.file(), root.strings("dependency-groups"), root.strings("extras"));
+  public List<RequirementLine> select(
+      DependencySelection selection, Supplier<Map<String, String>> markers) {
+    selection.requireKnownNames(
+        root.file(), root.strings("dependency-groups"), root.strings("extras"));
     Set<String> groups = new TreeSet<>(root.parseEach("default-groups", ProjectName::normalize));
     groups.addAll(selection.filterGroups(root.strings("dependency-groups")));
     Map<String, Set<String>> extrasAndGroups =
-        Map.of("extras", selection.filterExtras(root.strings("extras")), "dependency_groups", groups);
+        Map.of(
+            "extras", selection.filterExtras(root.strings("extras")), "dependency_groups", groups);
     return RequirementLineFactory.convertEntries(
         root.tables("packages"),
         entry -> {
           Optional<Marker> marker = entry.parseOptional("marker", Marker::parse);
           // Keep the marker for asaman-generate to copy, unless it refers to extras or groups.
           if (marker.isEmpty()
-              || (!selection.forInstall() && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
+              || (!selection.forInstall()
+                  && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
             return RequirementLineFactory.convertWithMarker(
                 entry, marker, markers, () -> toRequirement(entry, marker, selection.purpose()));
           }
           boolean isNeeded =
               selection.hasAllGroupsOrExtras()
-                  ? new MarkerSatisfiability(entry, markers.get(), extrasAndGroups, List.of()).isSatisfiable(marker.get())
-                  : RequirementLineFactory.evaluateMarker(entry, marker.get(), markers.get(), extrasAndGroups);
+                  ? new MarkerSatisfiability(entry, markers.get(), extrasAndGroups, List.of())
+                      .isSatisfiable(marker.get())
+                  : RequirementLineFactory.evaluateMarker(
+                      entry, marker.get(), markers.get(), extrasAndGroups);
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
               : Optional.empty();
@@ -65,7 +72,10 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
         root.tables("packages"),
         entry ->
             Optional.of(
-                toRequirement(entry, entry.parseOptional("marker", Marker::parse), RequirementPurpose.INSTALL)));
+                toRequirement(
+                    entry,
+                    entry.parseOptional("marker", Marker::parse),
+                    RequirementPurpose.INSTALL)));
   }
 
   @Override
@@ -73,17 +83,21 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
     return root.parseOptional("requires-python", SpecifierSet::parse);
   }
 
-  private RequirementLine toRequirement(TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
+  private RequirementLine toRequirement(
+      TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     List<TomlTableReader> sdist = entry.optionalTable("sdist").stream().toList();
-    List<TomlTableReader> files = Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
+    List<TomlTableReader> files =
+        Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
     if (Stream.of("vcs", "directory", "archive").filter(entry::has).count()
         > (files.isEmpty() ? 1 : 0)) {
       throw entry.error("name", name + " is locked from several sources", RELOCK_HINT);
     }
     if (entry
         .optionalTable("directory")
-        .filter(directory -> RequirementLineFactory.isOwnProjectPath(directory.string("path"), directory.isTrue("editable")))
+        .filter(directory ->
+            RequirementLineFactory.isOwnProjectPath(
+                directory.string("path"), directory.isTrue("editable")))
         .isPresent()) {
       return RequirementLineFactory.ownProject(entry, marker);
     }
@@ -123,10 +137,12 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
         .toList();
   }
 
-  private RequirementLine toArchiveRequirement(TomlTableReader archive, ProjectName name, Optional<Marker> marker) {
+  private RequirementLine toArchiveRequirement(
+      TomlTableReader archive, ProjectName name, Optional<Marker> marker) {
     List<Hash> hashes = readStrongHashes(archive);
     if (hashes.isEmpty()) {
-      throw archive.error("hashes", "the archive of " + name + " has no hash that is taken", RELOCK_HINT);
+      throw archive.error(
+          "hashes", "the archive of " + name + " has no hash that is taken", RELOCK_HINT);
     }
     if (archive.has("subdirectory")) {
       throw archive.error(
@@ -141,7 +157,8 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
                 new TreeSet<>(),
                 archive.parseRequired("path", text -> folder.resolve(text).normalize()),
                 marker)
-            : new RequirementTarget.Url(Optional.of(name), new TreeSet<>(), archive.httpUrl("url"), marker);
+            : new RequirementTarget.Url(
+                Optional.of(name), new TreeSet<>(), archive.httpUrl("url"), marker);
     return RequirementLineFactory.create(archive, target, hashes);
   }
 
@@ -166,7 +183,9 @@ record Pylock(Path folder, TomlTableReader root) implements LockContents {
   /// project, such as `pylock.dev.toml`.
   static void compareWithProject(Path file, OutdatedLockCheck lockCheck) {
     if (file.endsWith("pylock.toml") && !CompiledRequirements.read(file).isPartial()) {
-      lockCheck.readPyproject(file).ifPresent(project -> lockCheck.checkLocked(project.dependencies(), project));
+      lockCheck
+          .readPyproject(file)
+          .ifPresent(project -> lockCheck.checkLocked(project.dependencies(), project));
     } else {
       lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
     }

@@ -21,7 +21,9 @@ record PyprojectDependencies(TomlTableReader root) {
   static Optional<PyprojectDependencies> readNextTo(Path lock) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
         .filter(FileSnapshot::isRegularFile)
-        .map(file -> new PyprojectDependencies(TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)))
+        .map(file ->
+            new PyprojectDependencies(
+                TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)))
         .filter(pyproject ->
             pyproject.root.has("project")
                 || pyproject.toolDeclarations().anyMatch(ToolDeclarations::describesProject));
@@ -115,7 +117,9 @@ record PyprojectDependencies(TomlTableReader root) {
 
   /// Returns the table's keys that normalize to the given name, such as `My_Extra` for `my-extra`.
   static List<String> matchingKeys(TomlTableReader table, String normalizedName) {
-    return table.keys().stream().filter(key -> ProjectName.normalize(key).equals(normalizedName)).toList();
+    return table.keys().stream()
+        .filter(key -> ProjectName.normalize(key).equals(normalizedName))
+        .toList();
   }
 
   private TomlTableReader projectTable() {

@@ -29,7 +29,8 @@ record ReachableEntries(Set<TomlTableReader> entries, List<RequirementLine> inva
   }
 
   /// Converts the reachable candidates to requirements, in order, and appends the invalid entries.
-  List<RequirementLine> toRequirements(List<TomlTableReader> candidates, Function<TomlTableReader, RequirementLine> converter) {
+  List<RequirementLine> toRequirements(
+      List<TomlTableReader> candidates, Function<TomlTableReader, RequirementLine> converter) {
     return Stream.concat(
             RequirementLineFactory.convertEntries(
                 candidates, entry -> Optional.of(entry).filter(entries::contains).map(converter))

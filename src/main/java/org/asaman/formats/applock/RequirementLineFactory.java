@@ -18,16 +18,16 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -40,7 +40,8 @@ final class RequirementLineFactory {
   /// Converts lock entries to requirements. An entry that fails becomes an invalid requirement,
   /// without affecting the others.
   static List<RequirementLine> convertEntries(
-      List<TomlTableReader> entries, Function<TomlTableReader, Optional<RequirementLine>> converter) {
+      List<TomlTableReader> entries,
+      Function<TomlTableReader, Optional<RequirementLine>> converter) {
     List<RequirementLine> requirements = new ArrayList<>();
     for (TomlTableReader entry : entries) {
       try {
@@ -71,14 +72,16 @@ final class RequirementLineFactory {
     Map<ProjectName, List<TomlTableReader>> entriesByName = new LinkedHashMap<>();
     for (TomlTableReader entry : entries) {
       nameIfValid(entry)
-          .ifPresent(name -> entriesByName.computeIfAbsent(name, _ -> new ArrayList<>()).add(entry));
+          .ifPresent(
+              name -> entriesByName.computeIfAbsent(name, _ -> new ArrayList<>()).add(entry));
     }
     return entriesByName;
   }
 
   /// Collects distinct names, such as group names, from all entries. Skips invalid entries, which
   /// are reported only when selected.
-  static List<String> collectNames(List<TomlTableReader> entries, Function<TomlTableReader, List<String>> namesOf) {
+  static List<String> collectNames(
+      List<TomlTableReader> entries, Function<TomlTableReader, List<String>> namesOf) {
     return entries.stream()
         .flatMap(entry -> {
           try {
@@ -133,14 +136,21 @@ final class RequirementLineFactory {
         Stream.of("editable", "directory", "path", "url")
             .filter(source::isString)
             .findFirst()
-            .flatMap(key -> LocalFolder.resolve(source.string(key), editable, Path.of(entry.file())));
-    return create(entry, new RequirementTarget.WorkspaceProject(nameIfValid(entry), marker, folder), List.of());
+            .flatMap(
+                key -> LocalFolder.resolve(source.string(key), editable, Path.of(entry.file())));
+    return create(
+        entry,
+        new RequirementTarget.WorkspaceProject(nameIfValid(entry), marker, folder),
+        List.of());
   }
 
   /// Creates the requirement for an index package in Poetry's or PDM's format, where each file has
   /// a `hash` key.
   static RequirementLine indexRelease(
-      TomlTableReader entry, List<TomlTableReader> files, Optional<Marker> marker, RequirementPurpose purpose) {
+      TomlTableReader entry,
+      List<TomlTableReader> files,
+      Optional<Marker> marker,
+      RequirementPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     return pinnedWithFiles(entry, name, files, RequirementLineFactory::readHash, marker, purpose);
   }
@@ -159,7 +169,9 @@ final class RequirementLineFactory {
   private static Optional<Instant> readUploadTime(TomlTableReader file) {
     String key = file.has("upload_time") ? "upload_time" : "upload-time";
     try {
-      return file.isString(key) ? Optional.of(Instant.parse(file.string(key))) : file.optionalInstant(key);
+      return file.isString(key)
+          ? Optional.of(Instant.parse(file.string(key)))
+          : file.optionalInstant(key);
     } catch (DateTimeParseException | AsamanException _) {
       return Optional.empty();
     }
@@ -224,12 +236,17 @@ final class RequirementLineFactory {
     return DirectReference.percentDecode(path.substring(path.lastIndexOf('/') + 1));
   }
 
-  static RequirementLine create(TomlTableReader table, RequirementTarget target, List<Hash> hashes) {
-    return new RequirementLine(new LineLocation(table.file(), table.line()), target, hashes, Map.of());
+  static RequirementLine create(
+      TomlTableReader table, RequirementTarget target, List<Hash> hashes) {
+    return new RequirementLine(
+        new LineLocation(table.file(), table.line()), target, hashes, Map.of());
   }
 
   static boolean evaluateMarker(
-      TomlTableReader table, Marker marker, Map<String, String> markers, Map<String, Set<String>> extrasAndGroups) {
+      TomlTableReader table,
+      Marker marker,
+      Map<String, String> markers,
+      Map<String, Set<String>> extrasAndGroups) {
     return ExceptionTranslator.parse(
         () -> marker.evaluate(markers, extrasAndGroups),
         reason -> table.error("marker", "'marker': " + reason, ""));

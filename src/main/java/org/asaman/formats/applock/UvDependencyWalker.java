@@ -61,7 +61,8 @@ final class UvDependencyWalker {
       matchAnySubset =
           selection.hasAllGroupsOrExtras()
               || conflicts.stream()
-                  .anyMatch(conflict -> conflict.stream().filter(activeItems::contains).count() > 1);
+                  .anyMatch(
+                      conflict -> conflict.stream().filter(activeItems::contains).count() > 1);
       ReachableEntries reachable = walkOnce();
       if (activeItems.size() == previousCount) {
         return reachable;
@@ -103,7 +104,9 @@ final class UvDependencyWalker {
     }
     // With --package, a member's group shadows the workspace root's group of the same name.
     List<String> shadowedGroups =
-        lock.isMemberSubset() ? RequirementLineFactory.collectNames(lock.memberEntries(), UvLock::groupNames) : List.of();
+        lock.isMemberSubset()
+            ? RequirementLineFactory.collectNames(lock.memberEntries(), UvLock::groupNames)
+            : List.of();
     lock.rootGroups().keys().stream()
         .filter(group -> selection.hasGroup(group) && !shadowedGroups.contains(group))
         .forEach(group -> follow(lock.rootGroups().tables(group), reachable));
@@ -156,8 +159,10 @@ final class UvDependencyWalker {
 
   private boolean evaluate(TomlTableReader entry, Marker marker) {
     return matchAnySubset
-        ? new MarkerSatisfiability(entry, markers, Map.of("extra", activeItems), conflicts).isSatisfiable(marker)
-        : RequirementLineFactory.evaluateMarker(entry, marker, markers, Map.of("extra", activeItems));
+        ? new MarkerSatisfiability(entry, markers, Map.of("extra", activeItems), conflicts)
+            .isSatisfiable(marker)
+        : RequirementLineFactory.evaluateMarker(
+            entry, marker, markers, Map.of("extra", activeItems));
   }
 
   /// Returns the lock entry that a dependency refers to in this environment, or several if the lock
@@ -167,7 +172,8 @@ final class UvDependencyWalker {
     Optional<Version> version = dependency.parseOptional("version", Version::parse);
     List<TomlTableReader> candidates =
         packages.getOrDefault(name, List.of()).stream()
-            .filter(entry -> version.isEmpty() || RequirementLineFactory.versionIfValid(entry).equals(version))
+            .filter(entry ->
+                version.isEmpty() || RequirementLineFactory.versionIfValid(entry).equals(version))
             .toList();
     if (candidates.size() > 1) {
       candidates =
@@ -187,7 +193,8 @@ final class UvDependencyWalker {
 
   private boolean matchesResolutionMarkers(TomlTableReader entry) {
     List<Marker> forkMarkers = entry.parseEach("resolution-markers", Marker::parse);
-    return forkMarkers.isEmpty() || forkMarkers.stream().anyMatch(marker -> evaluate(entry, marker));
+    return forkMarkers.isEmpty()
+        || forkMarkers.stream().anyMatch(marker -> evaluate(entry, marker));
   }
 
   private static Map<String, String> source(TomlTableReader entry) {

@@ -56,15 +56,18 @@ record UvLock(
   UvLock restrictToMembers(Set<ProjectName> selectedMembers) {
     TomlTableReader groups =
         memberEntries().stream()
-            .filter(member -> RequirementLineFactory.isOwnProjectPath(sourcePath(member), /* editable= */ false))
+            .filter(member ->
+                RequirementLineFactory.isOwnProjectPath(sourcePath(member), /* editable= */ false))
             .findFirst()
             .map(UvLock::groupDependencies)
             .orElse(rootGroups);
-    return new UvLock(root, entries, selectedMembers, groups, /* isMemberSubset= */ true, requirementCache);
+    return new UvLock(
+        root, entries, selectedMembers, groups, /* isMemberSubset= */ true, requirementCache);
   }
 
   @Override
-  public List<RequirementLine> select(DependencySelection selection, Supplier<Map<String, String>> markers) {
+  public List<RequirementLine> select(
+      DependencySelection selection, Supplier<Map<String, String>> markers) {
     boolean isEmptyWorkspace = entries.isEmpty() && root.has("requires-python");
     if (!isEmptyWorkspace
         && memberEntries().isEmpty()
@@ -80,13 +83,15 @@ record UvLock(
 
   @Override
   public List<RequirementLine> allEntries() {
-    return RequirementLineFactory.convertEntries(entries, entry -> Optional.of(toRequirement(entry, RequirementPurpose.INSTALL)));
+    return RequirementLineFactory.convertEntries(
+        entries, entry -> Optional.of(toRequirement(entry, RequirementPurpose.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
     return Stream.concat(
-            rootGroups.keys().stream(), RequirementLineFactory.collectNames(memberEntries(), UvLock::groupNames).stream())
+            rootGroups.keys().stream(),
+            RequirementLineFactory.collectNames(memberEntries(), UvLock::groupNames).stream())
         .toList();
   }
 
@@ -108,7 +113,8 @@ record UvLock(
     Map<ProjectName, Path> folders = new TreeMap<>();
     memberEntries()
         .forEach(member ->
-            folders.put(member.parseRequired("name", ProjectName::of), RealPath.of(memberFolder(member))));
+            folders.put(
+                member.parseRequired("name", ProjectName::of), RealPath.of(memberFolder(member))));
     return folders;
   }
 
@@ -201,7 +207,8 @@ record UvLock(
         ? FOLDER_SOURCE_KEYS.stream()
             .anyMatch(key ->
                 source.isString(key)
-                    && RequirementLineFactory.isOwnProjectPath(source.string(key), /* editable= */ false))
+                    && RequirementLineFactory.isOwnProjectPath(
+                        source.string(key), /* editable= */ false))
         : RequirementLineFactory.nameIfValid(entry).filter(members::contains).isPresent();
   }
 
@@ -212,10 +219,12 @@ record UvLock(
   }
 
   private RequirementLine toRequirement(TomlTableReader entry, RequirementPurpose purpose) {
-    return requirementCache.computeIfAbsent(new CacheKey(entry, purpose), _ -> parseRequirement(entry, purpose));
+    return requirementCache.computeIfAbsent(
+        new CacheKey(entry, purpose), _ -> parseRequirement(entry, purpose));
   }
 
-  private static RequirementLine parseRequirement(TomlTableReader entry, RequirementPurpose purpose) {
+  private static RequirementLine parseRequirement(
+      TomlTableReader entry, RequirementPurpose purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
     // A local folder has no wheel to verify, and no hashed archive to build from.
@@ -252,10 +261,14 @@ record UvLock(
     List<String> defaults =
         Optional.of(pyproject)
             .filter(FileSnapshot::isRegularFile)
-            .map(file -> TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv"))
+            .map(file ->
+                TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)
+                    .tableAt("tool.uv"))
             .filter(uvSettings -> uvSettings.has("default-groups"))
             .map(uvSettings ->
-                uvSettings.stringOrStrings("default-groups").stream().map(ProjectName::normalize).toList())
+                uvSettings.stringOrStrings("default-groups").stream()
+                    .map(ProjectName::normalize)
+                    .toList())
             .orElse(List.of("dev"));
     return groups.stream()
         .filter(group -> defaults.contains("all") || defaults.contains(group))

@@ -33,31 +33,43 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
     if (!FileSnapshot.isRegularFile(pyproject)) {
       return List.of();
     }
-    TomlTableReader uvSettings = TomlTableReader.readSettings(pyproject, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv");
+    TomlTableReader uvSettings =
+        TomlTableReader.readSettings(pyproject, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv");
     Map<String, Boolean> upToDateBySetting = new LinkedHashMap<>();
     upToDateBySetting.put("requires-python", matchesRequiresPython());
-    upToDateBySetting.put("workspace", workspaceFolders.stream().allMatch(this::isMemberLockedOrIgnored));
+    upToDateBySetting.put(
+        "workspace", workspaceFolders.stream().allMatch(this::isMemberLockedOrIgnored));
     upToDateBySetting.put("conflicts", matchesConflicts(uvSettings.tableLists("conflicts")));
     upToDateBySetting.put(
         "sources",
-        uvSettings.has("no-sources") || uvSettings.has("no-sources-package") || (matchesSources(uvSettings) && matchesIndexes(uvSettings)));
-    upToDateBySetting.put("environments", uvSettings.has("environments") || !lock.root().has("supported-markers"));
+        uvSettings.has("no-sources")
+            || uvSettings.has("no-sources-package")
+            || (matchesSources(uvSettings) && matchesIndexes(uvSettings)));
+    upToDateBySetting.put(
+        "environments", uvSettings.has("environments") || !lock.root().has("supported-markers"));
     upToDateBySetting.put(
         "resolution",
-        uvSettings.optionalString("resolution")
-            .map(lock.root().tableAt("options").optionalString("resolution-mode").orElse("highest")::equals)
+        uvSettings
+            .optionalString("resolution")
+            .map(
+                lock.root().tableAt("options").optionalString("resolution-mode").orElse("highest")
+                    ::equals)
             .orElse(true));
     // A lock without member metadata was written with --preview. It omits settings that did not
     // affect the resolution, so those cannot be compared.
     if (lock.memberEntries().stream().anyMatch(member -> member.has("metadata"))) {
       upToDateBySetting.put(
-          "constraint-dependencies", matchesRequirements(uvSettings, "constraint-dependencies", "constraints"));
-      upToDateBySetting.put("override-dependencies", matchesRequirements(uvSettings, "override-dependencies", "overrides"));
+          "constraint-dependencies",
+          matchesRequirements(uvSettings, "constraint-dependencies", "constraints"));
+      upToDateBySetting.put(
+          "override-dependencies",
+          matchesRequirements(uvSettings, "override-dependencies", "overrides"));
       upToDateBySetting.put(
           "exclude-dependencies",
           Set.copyOf(uvSettings.parseEach("exclude-dependencies", ProjectName::of))
               .equals(
-                  Set.copyOf(lock.root().tableAt("manifest").parseEach("excludes", ProjectName::of))));
+                  Set.copyOf(
+                      lock.root().tableAt("manifest").parseEach("excludes", ProjectName::of))));
     }
     return upToDateBySetting.entrySet().stream()
         .filter(check -> !check.getValue())
@@ -70,7 +82,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
   private boolean matchesRequiresPython() {
     List<PyprojectDependencies> members =
         lock.memberFolders().values().stream()
-            .flatMap(folder -> PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder)).stream())
+            .flatMap(folder ->
+                PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder)).stream())
             .toList();
     Optional<SpecifierSet> declaredRange =
         members.stream()
@@ -88,7 +101,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
         || IntStream.rangeClosed(0, MAX_PYTHON_MINOR)
             .mapToObj(minor -> Version.parse("3." + minor + ".99"))
             .allMatch(python ->
-                declaredRange.get().contains(python) == lock.requiresPython().get().contains(python));
+                declaredRange.get().contains(python)
+                    == lock.requiresPython().get().contains(python));
   }
 
   private boolean isMemberLockedOrIgnored(Path folder) {
@@ -103,9 +117,14 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
   /// conflicts that they imply.
   private boolean matchesConflicts(List<List<TomlTableReader>> declaredConflicts) {
     List<Set<String>> lockedConflicts =
-        lock.root().tableLists("conflicts").stream().map(UvLockSettingsCheck::conflictItemNames).toList();
-    return lockedConflicts.containsAll(declaredConflicts.stream().map(UvLockSettingsCheck::conflictItemNames).toList())
-        && (lockedConflicts.isEmpty() || !declaredConflicts.isEmpty() || lock.memberEntries().size() > 1);
+        lock.root().tableLists("conflicts").stream()
+            .map(UvLockSettingsCheck::conflictItemNames)
+            .toList();
+    return lockedConflicts.containsAll(
+            declaredConflicts.stream().map(UvLockSettingsCheck::conflictItemNames).toList())
+        && (lockedConflicts.isEmpty()
+            || !declaredConflicts.isEmpty()
+            || lock.memberEntries().size() > 1);
   }
 
   private static Set<String> conflictItemNames(List<TomlTableReader> conflict) {
@@ -125,19 +144,23 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
   /// override a source.
   private boolean matchesSources(TomlTableReader uvSettings) {
     TomlTableReader sources = uvSettings.tableOrEmpty("sources");
-    Map<ProjectName, List<TomlTableReader>> entries = RequirementLineFactory.groupByName(lock.entries());
+    Map<ProjectName, List<TomlTableReader>> entries =
+        RequirementLineFactory.groupByName(lock.entries());
     return lock.memberEntries().size() > 1
         || sources.keys().stream()
             .filter(name -> sources.isTable(name) && isDirectDependency(ProjectName.of(name)))
             .allMatch(name ->
                 entries.getOrDefault(ProjectName.of(name), List.of()).stream()
-                    .anyMatch(entry -> matchesSource(entry.tableAt("source"), sources.table(name), uvSettings)));
+                    .anyMatch(entry ->
+                        matchesSource(entry.tableAt("source"), sources.table(name), uvSettings)));
   }
 
-  private static boolean matchesSource(TomlTableReader lockedSource, TomlTableReader declaredSource, TomlTableReader uvSettings) {
+  private static boolean matchesSource(
+      TomlTableReader lockedSource, TomlTableReader declaredSource, TomlTableReader uvSettings) {
     if (declaredSource.has("git")) {
       String gitUrl =
-          URLDecoder.decode(lockedSource.optionalString("git").orElse("").replace("+", "%2B"), UTF_8);
+          URLDecoder.decode(
+              lockedSource.optionalString("git").orElse("").replace("+", "%2B"), UTF_8);
       return lockedSource.has("git")
           && Stream.of("tag", "branch", "rev")
               .flatMap(key -> declaredSource.optionalString(key).stream())
@@ -145,7 +168,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
     }
     return declaredSource.has("marker")
         || findIndexUrl(declaredSource, uvSettings)
-            .map(url -> url.equals(normalizeUrl(lockedSource.optionalString("registry").orElse(""))))
+            .map(
+                url -> url.equals(normalizeUrl(lockedSource.optionalString("registry").orElse(""))))
             .orElse(true);
   }
 
@@ -180,7 +204,8 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
   private static Optional<String> findIndexUrl(TomlTableReader source, TomlTableReader uvSettings) {
     return uvSettings.tables("index").stream()
         .filter(index ->
-            source.has("index") && index.optionalString("name").equals(source.optionalString("index")))
+            source.has("index")
+                && index.optionalString("name").equals(source.optionalString("index")))
         .map(index -> normalizeUrl(index.string("url")))
         .filter(url -> url.matches("https?://[^@$]*"))
         .findFirst();
@@ -198,10 +223,18 @@ record UvLockSettingsCheck(UvLock lock, Map<String, String> markers) {
         .anyMatch(requirement -> requirement.projectName().equals(name));
   }
 
-  private boolean matchesRequirements(TomlTableReader uvSettings, String setting, String manifestKey) {
-    Set<UvRequirement> declaredRequirements = UvRequirement.fromDeclared("", uvSettings.parseEach(setting, Requirement::parse), markers);
-    Set<UvRequirement> lockedRequirements = UvRequirement.fromLocked("", lock.root().tableAt("manifest").tables(manifestKey), markers);
-    return declaredRequirements.stream().allMatch(requirement -> lockedRequirements.stream().anyMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
-        && lockedRequirements.stream().allMatch(lockedRequirement -> declaredRequirements.stream().anyMatch(lockedRequirement::matches));
+  private boolean matchesRequirements(
+      TomlTableReader uvSettings, String setting, String manifestKey) {
+    Set<UvRequirement> declaredRequirements =
+        UvRequirement.fromDeclared("", uvSettings.parseEach(setting, Requirement::parse), markers);
+    Set<UvRequirement> lockedRequirements =
+        UvRequirement.fromLocked("", lock.root().tableAt("manifest").tables(manifestKey), markers);
+    return declaredRequirements.stream()
+            .allMatch(requirement ->
+                lockedRequirements.stream()
+                    .anyMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
+        && lockedRequirements.stream()
+            .allMatch(lockedRequirement ->
+                declaredRequirements.stream().anyMatch(lockedRequirement::matches));
   }
 }

@@ -25,12 +25,15 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   }
 
   private void compareScript(Path lockFile) {
-    InlineScript script = InlineScript.readForLock(lockFile).orElseThrow(IllegalArgumentException::new);
+    InlineScript script =
+        InlineScript.readForLock(lockFile).orElseThrow(IllegalArgumentException::new);
     lockCheck.setManifestName(String.valueOf(script.file().getFileName()));
     compare(
         UvRequirement.fromLocked("", lock.scriptRequirements(), lockCheck.markers()),
         UvRequirement.fromDeclared(
-            "", script.metadata().parseEach("dependencies", Requirement::parse), lockCheck.markers()));
+            "",
+            script.metadata().parseEach("dependencies", Requirement::parse),
+            lockCheck.markers()));
   }
 
   /// Compares each workspace member's `pyproject.toml` with the requirements that uv recorded for
@@ -48,8 +51,10 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
                   }
                   return;
                 }
-                Set<UvRequirement> lockedRequirements = UvRequirement.fromLocked(member, lockCheck.markers());
-                Set<UvRequirement> declaredRequirements = UvRequirement.fromDeclared(project.root(), lockCheck.markers());
+                Set<UvRequirement> lockedRequirements =
+                    UvRequirement.fromLocked(member, lockCheck.markers());
+                Set<UvRequirement> declaredRequirements =
+                    UvRequirement.fromDeclared(project.root(), lockCheck.markers());
                 // Skip groups, because uv adds markers in the lock for a group with its own
                 // requires-python.
                 if (project.root().tableAt("tool.uv").has("dependency-groups")) {
@@ -62,9 +67,12 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
     }
   }
 
-  private void compare(Set<UvRequirement> lockedRequirements, Set<UvRequirement> declaredRequirements) {
+  private void compare(
+      Set<UvRequirement> lockedRequirements, Set<UvRequirement> declaredRequirements) {
     declaredRequirements.stream()
-        .filter(requirement -> lockedRequirements.stream().noneMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
+        .filter(requirement ->
+            lockedRequirements.stream()
+                .noneMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
         .forEach(requirement -> lockCheck.addUnmet(requirement.name()));
     lockedRequirements.stream()
         .filter(requirement -> declaredRequirements.stream().noneMatch(requirement::matches))
@@ -81,10 +89,12 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
     }
 
     Set<String> declaredNames = new HashSet<>();
-    for (UvRequirement requirement : UvRequirement.fromDeclared(project.root(), lockCheck.markers())) {
+    for (UvRequirement requirement :
+        UvRequirement.fromDeclared(project.root(), lockCheck.markers())) {
       ProjectName name = requirement.projectName();
       declaredNames.add(name.value());
-      if (lockedDependencies.stream().anyMatch(entry -> entry.string("name").equals(name.value()))) {
+      if (lockedDependencies.stream()
+          .anyMatch(entry -> entry.string("name").equals(name.value()))) {
         if (!lock.hasOverrides()) {
           lockCheck.checkLockedVersion(name, requirement.specifier()::contains);
         }

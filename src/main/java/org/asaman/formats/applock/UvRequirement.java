@@ -53,9 +53,11 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
         (section, requirements) -> result.addAll(fromDeclared(section, requirements, markers));
     TomlTableReader extras = pyproject.tableAt("project.optional-dependencies");
     TomlTableReader groups = pyproject.tableOrEmpty("dependency-groups");
-    addSection.accept("", pyproject.tableAt("project").parseEach("dependencies", Requirement::parse));
     addSection.accept(
-        "group dev", pyproject.tableAt("tool.uv").parseEach("dev-dependencies", Requirement::parse));
+        "", pyproject.tableAt("project").parseEach("dependencies", Requirement::parse));
+    addSection.accept(
+        "group dev",
+        pyproject.tableAt("tool.uv").parseEach("dev-dependencies", Requirement::parse));
     extras
         .keys()
         .forEach(name ->
@@ -66,18 +68,21 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
         .keys()
         .forEach(name ->
             addSection.accept(
-                "group " + ProjectName.normalize(name), expandGroup(groups, name, new HashSet<>())));
+                "group " + ProjectName.normalize(name),
+                expandGroup(groups, name, new HashSet<>())));
     return result;
   }
 
   static Set<UvRequirement> fromDeclared(
       String section, List<Requirement> requirements, Map<String, String> markers) {
     return requirements.stream()
-        .flatMap(requirement -> normalize(section, requirement, /* withVersions= */ true, markers).stream())
+        .flatMap(requirement ->
+            normalize(section, requirement, /* withVersions= */ true, markers).stream())
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  private static List<Requirement> expandGroup(TomlTableReader groups, String name, Set<String> visitedGroups) {
+  private static List<Requirement> expandGroup(
+      TomlTableReader groups, String name, Set<String> visitedGroups) {
     return PyprojectDependencies.matchingKeys(groups, ProjectName.normalize(name)).stream()
         .filter(visitedGroups::add)
         .flatMap(key ->
@@ -97,13 +102,16 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
         (section, entries) -> result.addAll(fromLocked(section, entries, markers));
     addSection.accept("", member.tableAt("metadata").tables("requires-dist"));
     for (TomlTableReader groups :
-        List.of(member.tableAt("metadata.requires-dev"), member.tableAt("metadata.dependency-groups"))) {
+        List.of(
+            member.tableAt("metadata.requires-dev"),
+            member.tableAt("metadata.dependency-groups"))) {
       groups.keys().forEach(name -> addSection.accept("group " + name, groups.tables(name)));
     }
     return result;
   }
 
-  static Set<UvRequirement> fromLocked(String section, List<TomlTableReader> entries, Map<String, String> markers) {
+  static Set<UvRequirement> fromLocked(
+      String section, List<TomlTableReader> entries, Map<String, String> markers) {
     Set<UvRequirement> result = new LinkedHashSet<>();
     for (TomlTableReader entry : entries) {
       Requirement requirement =
@@ -127,7 +135,8 @@ record UvRequirement(String section, String name, Optional<Set<String>> versionC
   private static List<UvRequirement> normalize(
       String section, Requirement requirement, boolean withVersions, Map<String, String> markers) {
     if (requirement.marker().filter(Marker::hasInvalidVersionOrdering).isPresent()) {
-      throw new IllegalArgumentException("uv leaves this condition out of its lock: " + requirement);
+      throw new IllegalArgumentException(
+          "uv leaves this condition out of its lock: " + requirement);
     }
     String name =
         requirement.name()

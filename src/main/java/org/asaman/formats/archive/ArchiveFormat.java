@@ -65,7 +65,8 @@ enum ArchiveFormat {
         case BZIP2 -> rejectTrailingBytes(new BZip2CompressorInputStream(compressed), compressed);
         case XZ ->
             rejectTrailingBytes(
-                new SingleXZInputStream(compressed, MAX_XZ_MEMORY_KIB, limitAllocations(context)), compressed);
+                new SingleXZInputStream(compressed, MAX_XZ_MEMORY_KIB, limitAllocations(context)),
+                compressed);
         case ZIP -> throw new IllegalStateException("a zip file is no stream");
       };
     } catch (IOException e) {

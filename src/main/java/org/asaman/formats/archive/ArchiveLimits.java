@@ -22,13 +22,17 @@ public record ArchiveLimits(long maxUnpackedBytes, int maxMembers, long maxCompr
   /// Returns these limits with the size limit reduced by `usedBytes`, so that several archives can
   /// share one budget.
   public ArchiveLimits minusBytes(long usedBytes) {
-    return new ArchiveLimits(Math.max(0, maxUnpackedBytes - usedBytes), maxMembers, maxCompressionRatio);
+    return new ArchiveLimits(
+        Math.max(0, maxUnpackedBytes - usedBytes), maxMembers, maxCompressionRatio);
   }
 
   /// Returns the maximum unpacked size of an archive of `compressedSize` bytes.
   long maxUnpackedBytesFor(long compressedSize) {
     boolean limitedByRatio = compressedSize < maxUnpackedBytes / maxCompressionRatio;
-    return limitedByRatio ? Math.min(maxUnpackedBytes, Math.max(RATIO_EXEMPT_BYTES, compressedSize * maxCompressionRatio)) : maxUnpackedBytes;
+    return limitedByRatio
+        ? Math.min(
+            maxUnpackedBytes, Math.max(RATIO_EXEMPT_BYTES, compressedSize * maxCompressionRatio))
+        : maxUnpackedBytes;
   }
 
   /// Returns the limit on the combined length of all member paths, which is 1 KiB per allowed

@@ -30,7 +30,9 @@ record ArchiveReadContext(String archiveName, ArchiveKind kind, ArchiveLimits li
   String validateLinkTarget(String path, String target) {
     boolean isRootfs = kind == ArchiveKind.ROOTFS;
     rejectIf(
-        target.length() > ArchiveLimits.MAX_PATH_BYTES, path, "is a link with a target that is too long");
+        target.length() > ArchiveLimits.MAX_PATH_BYTES,
+        path,
+        "is a link with a target that is too long");
     if (target.startsWith("/") && !isRootfs) {
       throw badArchive(path, "is a link to the absolute path '" + target + "'");
     }

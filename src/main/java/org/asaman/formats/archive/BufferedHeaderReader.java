@@ -30,7 +30,9 @@ final class BufferedHeaderReader {
     if (length > buffer.length - bufferOffset) {
       buffer =
           FileRangeInputStream.readFully(
-                  channel, position, (int) Math.min(Math.max(length, readAheadBytes), end - position))
+                  channel,
+                  position,
+                  (int) Math.min(Math.max(length, readAheadBytes), end - position))
               .array();
       bufferOffset = 0;
     }

@@ -88,13 +88,16 @@ public final class CanonicalTarGzWriter {
   private static TarArchiveEntry createEntry(String name, Item item) throws IOException {
     return switch (item) {
       case Item.File(Path content, boolean executable) ->
-          createEntry(name, TarConstants.LF_NORMAL, executable ? 0755 : 0644, Files.size(content), "");
-      case Item.Symlink(String target) -> createEntry(name, TarConstants.LF_SYMLINK, 0777, 0, target);
+          createEntry(
+              name, TarConstants.LF_NORMAL, executable ? 0755 : 0644, Files.size(content), "");
+      case Item.Symlink(String target) ->
+          createEntry(name, TarConstants.LF_SYMLINK, 0777, 0, target);
       case Item.Folder _ -> createEntry(name + "/", TarConstants.LF_DIR, 0755, 0, "");
     };
   }
 
-  private static TarArchiveEntry createEntry(String name, byte type, int mode, long size, String linkTarget) {
+  private static TarArchiveEntry createEntry(
+      String name, byte type, int mode, long size, String linkTarget) {
     TarArchiveEntry entry = new TarArchiveEntry(name, type);
     entry.setMode(mode);
     entry.setSize(size);

@@ -70,7 +70,8 @@ public final class CanonicalZipWriter {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      CanonicalZipWriter writer = new CanonicalZipWriter(channel, DosTime.fromEpochSecond(epochSecond));
+      CanonicalZipWriter writer =
+          new CanonicalZipWriter(channel, DosTime.fromEpochSecond(epochSecond));
       ParallelDeflater deflater = new ParallelDeflater();
       for (Item item : items) {
         try (InputStream content = item.content().open()) {
@@ -123,14 +124,18 @@ public final class CanonicalZipWriter {
     }
 
     private byte[] localHeader(boolean stored) {
-      ByteBuffer header = allocateLittleEndian(ZipConstants.LOCAL_HEADER_SIZE + name.length).putInt(ZipConstants.LOCAL_SIGNATURE);
+      ByteBuffer header =
+          allocateLittleEndian(ZipConstants.LOCAL_HEADER_SIZE + name.length)
+              .putInt(ZipConstants.LOCAL_SIGNATURE);
       putCommonFields(header, stored);
       return toByteArray(header.put(name));
     }
 
     private byte[] centralHeader(boolean stored) {
       ByteBuffer header = allocateLittleEndian(ZipConstants.CENTRAL_HEADER_SIZE + name.length);
-      header.putInt(ZipConstants.CENTRAL_SIGNATURE).putShort((short) (SYSTEM_UNIX << 8 | ZIP_VERSION));
+      header
+          .putInt(ZipConstants.CENTRAL_SIGNATURE)
+          .putShort((short) (SYSTEM_UNIX << 8 | ZIP_VERSION));
       putCommonFields(header, stored);
       header.putShort((short) 0); // comment length
       header.putShort((short) 0); // disk
@@ -157,12 +162,25 @@ public final class CanonicalZipWriter {
   private byte[] endRecords(int memberCount) {
     int directorySize = centralDirectory.size();
     ByteBuffer records =
-        allocateLittleEndian(ZipConstants.ZIP64_END_SIZE + ZipConstants.ZIP64_LOCATOR_SIZE + ZipConstants.END_RECORD_SIZE);
+        allocateLittleEndian(
+            ZipConstants.ZIP64_END_SIZE
+                + ZipConstants.ZIP64_LOCATOR_SIZE
+                + ZipConstants.END_RECORD_SIZE);
     if (memberCount >= ZipConstants.MAX_U16) {
       records.putInt(ZipConstants.ZIP64_END_SIGNATURE).putLong(ZipConstants.ZIP64_END_SIZE - 12);
       records.putShort((short) (SYSTEM_UNIX << 8 | ZIP64_VERSION)).putShort((short) ZIP64_VERSION);
-      records.putInt(0).putInt(0).putLong(memberCount).putLong(memberCount).putLong(directorySize).putLong(memberOffset);
-      records.putInt(ZipConstants.ZIP64_LOCATOR_SIGNATURE).putInt(0).putLong(memberOffset + directorySize).putInt(1);
+      records
+          .putInt(0)
+          .putInt(0)
+          .putLong(memberCount)
+          .putLong(memberCount)
+          .putLong(directorySize)
+          .putLong(memberOffset);
+      records
+          .putInt(ZipConstants.ZIP64_LOCATOR_SIGNATURE)
+          .putInt(0)
+          .putLong(memberOffset + directorySize)
+          .putInt(1);
     }
     short shortCount = (short) Math.min(memberCount, ZipConstants.MAX_U16);
     records.putInt(ZipConstants.END_SIGNATURE).putShort((short) 0).putShort((short) 0);

@@ -11,7 +11,8 @@ public final class DirectoryMemberValidator {
   private final ArchiveMemberSink sink;
   private long remainingBytes;
 
-  public DirectoryMemberValidator(String displayName, ArchiveLimits limits, ArchiveMemberSink sink) {
+  public DirectoryMemberValidator(
+      String displayName, ArchiveLimits limits, ArchiveMemberSink sink) {
     this.context = new ArchiveReadContext(displayName, ArchiveKind.ROOTFS, limits);
     this.pathValidator = new MemberPathValidator(context);
     this.sink = sink;

@@ -15,7 +15,9 @@ final class DosTime {
   static int fromEpochSecond(long epochSecond) {
     long clampedSecond =
         Math.clamp(
-            epochSecond, MIN_TIME.toEpochSecond(ZoneOffset.UTC), MAX_TIME.toEpochSecond(ZoneOffset.UTC));
+            epochSecond,
+            MIN_TIME.toEpochSecond(ZoneOffset.UTC),
+            MAX_TIME.toEpochSecond(ZoneOffset.UTC));
     LocalDateTime time = LocalDateTime.ofEpochSecond(clampedSecond, 0, ZoneOffset.UTC);
     return (time.getYear() - 1980) << 25
         | time.getMonthValue() << 21

@@ -30,7 +30,12 @@ final class DuplicateMemberFilter implements ArchiveMemberSink {
       return true;
     }
     Digest duplicateDigest = digest(content);
-    requireEqual(path, firstMode == mode && duplicateDigests.computeIfAbsent(path, _ -> duplicateDigest).equals(duplicateDigest));
+    requireEqual(
+        path,
+        firstMode == mode
+            && duplicateDigests
+                .computeIfAbsent(path, _ -> duplicateDigest)
+                .equals(duplicateDigest));
     return false;
   }
 

@@ -15,9 +15,11 @@ public final class FileNameNormalizer {
 
   /// Matches an 8.3 short name such as `ENTRY_~1.TXT`, which Windows creates as an alias of a long
   /// name.
-  private static final Pattern SHORT_NAME_PATTERN = Pattern.compile("[^.]{1,6}~\\d{1,6}(\\.[^.]{1,3})?");
+  private static final Pattern SHORT_NAME_PATTERN =
+      Pattern.compile("[^.]{1,6}~\\d{1,6}(\\.[^.]{1,3})?");
 
-  private static final Pattern TRAILING_DOTS_AND_SPACES = Pattern.compile("(?<![. ])[. ]++(?=/|\\z)");
+  private static final Pattern TRAILING_DOTS_AND_SPACES =
+      Pattern.compile("(?<![. ])[. ]++(?=/|\\z)");
 
   private FileNameNormalizer() {}
 

@@ -22,7 +22,8 @@ final class FileRangeInputStream extends BulkInputStream {
   /// allocated up front, so `length` must be small.
   static ByteBuffer readFully(FileChannel channel, long position, int length) throws IOException {
     byte[] bytes = new byte[length];
-    int _ = new FileRangeInputStream(channel, position, position + length).readNBytes(bytes, 0, length);
+    int _ =
+        new FileRangeInputStream(channel, position, position + length).readNBytes(bytes, 0, length);
     return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
   }
 

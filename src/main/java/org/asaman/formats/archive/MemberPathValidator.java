@@ -65,7 +65,9 @@ final class MemberPathValidator {
   private Node getOrCreateParent(String path) {
     String[] segments = path.split("/", -1);
     context.rejectIf(
-        segments.length > ArchiveLimits.MAX_PATH_DEPTH, path, "is nested more than " + ArchiveLimits.MAX_PATH_DEPTH + " folders deep");
+        segments.length > ArchiveLimits.MAX_PATH_DEPTH,
+        path,
+        "is nested more than " + ArchiveLimits.MAX_PATH_DEPTH + " folders deep");
     Node node = root;
     for (int i = 0; i < segments.length - 1; i++) {
       node = getOrCreateChild(node, path, segments[i], MemberType.FOLDER);
@@ -93,9 +95,14 @@ final class MemberPathValidator {
         && (context.kind() != ArchiveKind.CASE_SENSITIVE_SOURCE
             || type == MemberType.LINK
             || collidingNode.type == MemberType.LINK)) {
-      throw context.badArchive(path, "differs from '" + collidingNode.name + "' only in case or Unicode form");
+      throw context.badArchive(
+          path, "differs from '" + collidingNode.name + "' only in case or Unicode form");
     }
-    Node node = new Node(segment, type, collidingNode == null ? new HashMap<>() : collidingNode.childrenByFoldedName);
+    Node node =
+        new Node(
+            segment,
+            type,
+            collidingNode == null ? new HashMap<>() : collidingNode.childrenByFoldedName);
     parent.childrenByFoldedName.put(foldedName, node);
     return node;
   }

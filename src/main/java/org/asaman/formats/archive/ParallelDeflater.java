@@ -62,7 +62,9 @@ final class ParallelDeflater {
     do {
       byte[] window =
           Arrays.copyOfRange(
-              previousContent, Math.max(0, previousContent.length - ChunkDeflater.WINDOW_SIZE), previousContent.length);
+              previousContent,
+              Math.max(0, previousContent.length - ChunkDeflater.WINDOW_SIZE),
+              previousContent.length);
       byte[] content = in.readNBytes(CHUNK_SIZE);
       pendingChunks.add(new Chunk(window, content, content.length < CHUNK_SIZE, sink));
       pendingBytes += content.length + CHUNK_OVERHEAD_BYTES;

@@ -21,7 +21,8 @@ public final class RootfsArchiveReader {
   /// Passes each member of a plain or compressed tar archive to `sink`. Throws as soon as the
   /// archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    ArchiveReadContext context = new ArchiveReadContext(archive.toString(), ArchiveKind.ROOTFS, limits);
+    ArchiveReadContext context =
+        new ArchiveReadContext(archive.toString(), ArchiveKind.ROOTFS, limits);
     try (FileChannel channel = FileChannel.open(archive);
         InputStream file = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16)) {
       ByteBuffer firstBlock = TarHeader.readFirstBlock(channel);
@@ -44,7 +45,8 @@ public final class RootfsArchiveReader {
   }
 
   /// Streams the members of an uncompressed tar archive to `sink`.
-  public static void readTarStream(InputStream archive, String displayName, ArchiveLimits limits, ArchiveMemberSink sink)
+  public static void readTarStream(
+      InputStream archive, String displayName, ArchiveLimits limits, ArchiveMemberSink sink)
       throws IOException {
     ArchiveReadContext context = new ArchiveReadContext(displayName, ArchiveKind.ROOTFS, limits);
     TarReader.read(archive, limits.maxUnpackedBytes(), context, sink);

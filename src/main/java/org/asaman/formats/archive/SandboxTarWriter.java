@@ -51,7 +51,8 @@ public record SandboxTarWriter(OutputStream out) {
 
   /// Puts `name` into a header field. If it does not fit, first writes a GNU long-name member that
   /// holds the full name.
-  private void putName(byte[] header, int offset, String name, char longNameType) throws IOException {
+  private void putName(byte[] header, int offset, String name, char longNameType)
+      throws IOException {
     byte[] bytes = name.getBytes(UTF_8);
     if (bytes.length >= NAME_FIELD_SIZE) {
       writeMember(longNameType, "././@LongLink", "", 0, Arrays.copyOf(bytes, bytes.length + 1));

@@ -31,7 +31,10 @@ public final class SourceArchiveReader {
   }
 
   private static void readOnce(
-      Path archive, ArchiveReadContext context, ArchiveMemberSink sink, DuplicateMemberFilter duplicateFilter) {
+      Path archive,
+      ArchiveReadContext context,
+      ArchiveMemberSink sink,
+      DuplicateMemberFilter duplicateFilter) {
     ZipArchive.requireFile(archive);
     try (FileChannel channel = FileChannel.open(archive)) {
       ArchiveFormat format = detectFormat(context.archiveName(), channel, context);
@@ -56,14 +59,17 @@ public final class SourceArchiveReader {
   /// Like [#read], but allows file and folder names that differ only in case.
   ///
   /// @param fileName the archive's original name, which determines its format and appears in errors
-  public static void readCaseSensitive(String fileName, Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    read(archive, new ArchiveReadContext(fileName, ArchiveKind.CASE_SENSITIVE_SOURCE, limits), sink);
+  public static void readCaseSensitive(
+      String fileName, Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
+    read(
+        archive, new ArchiveReadContext(fileName, ArchiveKind.CASE_SENSITIVE_SOURCE, limits), sink);
   }
 
   /// Passes each member of an uncompressed tar archive to `sink`.
   public static void readTar(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     ZipArchive.requireFile(archive);
-    ArchiveReadContext context = new ArchiveReadContext(archive.toString(), ArchiveKind.SOURCE, limits);
+    ArchiveReadContext context =
+        new ArchiveReadContext(archive.toString(), ArchiveKind.SOURCE, limits);
     try (InputStream tar = Files.newInputStream(archive)) {
       TarReader.read(tar, limits.maxUnpackedBytes(), context, sink);
     } catch (IOException e) {
@@ -73,8 +79,8 @@ public final class SourceArchiveReader {
 
   /// Detects the format from the magic number. Throws if it does not match the file name, or if the
   /// file can be read as both tar and ZIP.
-  private static ArchiveFormat detectFormat(String fileName, FileChannel channel, ArchiveReadContext context)
-      throws IOException {
+  private static ArchiveFormat detectFormat(
+      String fileName, FileChannel channel, ArchiveReadContext context) throws IOException {
     ArchiveFormat expectedFormat =
         ArchiveFormat.fromFileName(fileName)
             .orElseThrow(() ->
@@ -86,7 +92,10 @@ public final class SourceArchiveReader {
     ArchiveFormat actualFormat =
         ArchiveFormat.fromMagicNumber(firstBlock)
             .orElseThrow(() -> context.badArchive("is not " + expectedFormat.description));
-    context.rejectIf(actualFormat != expectedFormat, "", "is " + actualFormat.description + " in spite of its name");
+    context.rejectIf(
+        actualFormat != expectedFormat,
+        "",
+        "is " + actualFormat.description + " in spite of its name");
     boolean isPolyglot =
         actualFormat == ArchiveFormat.ZIP
             ? TarHeader.looksLikeTar(firstBlock)
@@ -96,7 +105,10 @@ public final class SourceArchiveReader {
   }
 
   private static void readZip(
-      Path file, ArchiveReadContext context, ArchiveMemberSink sink, DuplicateMemberFilter duplicateFilter)
+      Path file,
+      ArchiveReadContext context,
+      ArchiveMemberSink sink,
+      DuplicateMemberFilter duplicateFilter)
       throws IOException {
     try (ZipArchive archive = ZipArchive.openAllowingDuplicates(file, context)) {
       for (ZipMember member : archive.members()) {
@@ -115,14 +127,15 @@ public final class SourceArchiveReader {
     }
   }
 
-  private static String readLinkTarget(ZipMember member, InputStream content, ArchiveReadContext context)
-      throws IOException {
+  private static String readLinkTarget(
+      ZipMember member, InputStream content, ArchiveReadContext context) throws IOException {
     if (member.size() > ArchiveLimits.MAX_PATH_BYTES) {
       throw context.badArchive(member.name(), "is a link with a target that is too long");
     }
     String target =
         TarHeader.decodeUtf8(content.readAllBytes())
-            .orElseThrow(() -> context.badArchive(member.name(), "is a link with a malformed target"));
+            .orElseThrow(
+                () -> context.badArchive(member.name(), "is a link with a malformed target"));
     return context.validateLinkTarget(member.name(), target);
   }
 }

@@ -58,7 +58,9 @@ public final class StrictGzipInputStream extends InflaterInputStream {
   private List<String> readHeader() throws IOException {
     ByteBuffer header = littleEndian(readHeaderBytes(10));
     int flags = header.get(3);
-    if (header.getShort(0) != (short) 0x8b1f || header.get(2) != 8 || (flags & FLAGS_RESERVED) != 0) {
+    if (header.getShort(0) != (short) 0x8b1f
+        || header.get(2) != 8
+        || (flags & FLAGS_RESERVED) != 0) {
       throw new IOException("malformed gzip header");
     }
     if ((flags & FLAG_EXTRA) != 0) {
@@ -69,7 +71,8 @@ public final class StrictGzipInputStream extends InflaterInputStream {
       readNulTerminatedString();
     }
     short expectedCrc = (short) crc.getValue();
-    if ((flags & FLAG_HEADER_CRC) != 0 && littleEndian(readHeaderBytes(2)).getShort() != expectedCrc) {
+    if ((flags & FLAG_HEADER_CRC) != 0
+        && littleEndian(readHeaderBytes(2)).getShort() != expectedCrc) {
       throw new IOException("the gzip header does not fit its checksum");
     }
     return List.of(
@@ -105,7 +108,8 @@ public final class StrictGzipInputStream extends InflaterInputStream {
     byte[] trailer = new byte[9];
     int bufferedBytes = Math.min(inf.getRemaining(), trailer.length);
     System.arraycopy(buf, len - inf.getRemaining(), trailer, 0, bufferedBytes);
-    int length = bufferedBytes + in.readNBytes(trailer, bufferedBytes, trailer.length - bufferedBytes);
+    int length =
+        bufferedBytes + in.readNBytes(trailer, bufferedBytes, trailer.length - bufferedBytes);
     if (length < 8) {
       throw new EOFException("the gzip stream has no end");
     }

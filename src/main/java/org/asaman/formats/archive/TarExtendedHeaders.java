@@ -40,7 +40,8 @@ final class TarExtendedHeaders {
 
   /// Adds an extended header of type `L` (GNU long name), `K` (GNU long link target) or `x` (PAX).
   void add(char type, byte[] content) {
-    context.rejectIf(!seenTypes.add(type), "", "has two extended headers of one kind for one member");
+    context.rejectIf(
+        !seenTypes.add(type), "", "has two extended headers of one kind for one member");
     Map<String, String> records =
         switch (type) {
           case 'L' -> Map.of("path", parseLongName(content));
@@ -65,7 +66,8 @@ final class TarExtendedHeaders {
   /// skipped.
   SortedMap<String, String> parsePaxRecords(byte[] bytes) {
     SortedMap<String, String> records = new TreeMap<>();
-    Matcher prefixMatcher = RECORD_PREFIX_PATTERN.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
+    Matcher prefixMatcher =
+        RECORD_PREFIX_PATTERN.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
     int offset = 0;
     while (offset < bytes.length) {
       if (!prefixMatcher.region(offset, bytes.length).lookingAt()) {
@@ -76,7 +78,8 @@ final class TarExtendedHeaders {
         throw malformedPaxHeader();
       }
       String key =
-          TarHeader.decodeUtf8(Arrays.copyOfRange(bytes, prefixMatcher.start(2), prefixMatcher.end(2)))
+          TarHeader.decodeUtf8(
+                  Arrays.copyOfRange(bytes, prefixMatcher.start(2), prefixMatcher.end(2)))
               .orElseThrow(this::malformedPaxHeader);
       if (key.startsWith("GNU.sparse.") || key.equals("SCHILY.realsize")) {
         throw context.badArchive("has a sparse file in it");
@@ -100,7 +103,8 @@ final class TarExtendedHeaders {
               .filter(text -> !text.isEmpty() && text.indexOf('\0') < 0)
               .orElseThrow(() -> context.badArchive("has a PAX header with a malformed " + key));
       case "mtime", "uid", "gid", "uname", "gname" ->
-          new String(value, 0, Math.min(value.length, MAX_METADATA_VALUE_BYTES), StandardCharsets.UTF_8);
+          new String(
+              value, 0, Math.min(value.length, MAX_METADATA_VALUE_BYTES), StandardCharsets.UTF_8);
       default -> "";
     };
   }
@@ -117,7 +121,9 @@ final class TarExtendedHeaders {
         name,
         overrides.getOrDefault("linkpath", header.linkTarget()),
         header.type(),
-        overrides.containsKey("size") ? parseSize(overrides.get("size"), header.size(), name) : header.size(),
+        overrides.containsKey("size")
+            ? parseSize(overrides.get("size"), header.size(), name)
+            : header.size(),
         header.isV7(),
         new TarMemberMetadata(
             metadata.mode(),
@@ -132,7 +138,8 @@ final class TarExtendedHeaders {
   /// Parses a PAX size. A size that would fit in the ustar header must equal `headerSize`, or else
   /// a tool without PAX support would look for the next header at a different offset.
   private long parseSize(String digits, long headerSize, String memberName) {
-    context.rejectIf(!SIZE_PATTERN.matcher(digits).matches(), memberName, "has a malformed PAX size");
+    context.rejectIf(
+        !SIZE_PATTERN.matcher(digits).matches(), memberName, "has a malformed PAX size");
     long size = Long.parseLong(digits);
     if (size != headerSize && (size <= MAX_USTAR_SIZE || headerSize != 0)) {
       throw context.badArchive(memberName, "has a PAX size that differs from its header's");

@@ -14,7 +14,13 @@ import java.util.zip.Adler32;
 /// A 512-byte tar header in the ustar (POSIX.1-1988), GNU or older v7 format.
 ///
 /// @param isV7 true for a v7 header, which marks a directory only by a trailing slash in its name
-record TarHeader(String name, String linkTarget, char type, long size, boolean isV7, TarMemberMetadata metadata) {
+record TarHeader(
+    String name,
+    String linkTarget,
+    char type,
+    long size,
+    boolean isV7,
+    TarMemberMetadata metadata) {
   static final int BLOCK_SIZE = 512;
 
   private static final int CHECKSUM_OFFSET = 148;
@@ -32,7 +38,9 @@ record TarHeader(String name, String linkTarget, char type, long size, boolean i
     boolean isUstar = Arrays.equals(magic, USTAR_MAGIC);
     boolean isV7 = Arrays.equals(magic, V7_MAGIC);
     context.rejectIf(
-        !isUstar && !isV7 && !Arrays.equals(magic, GNU_MAGIC), "", "has a tar header of an unknown form");
+        !isUstar && !isV7 && !Arrays.equals(magic, GNU_MAGIC),
+        "",
+        "has a tar header of an unknown form");
     String name = parseString(block, 0, 100, "name", context);
     String prefix = isUstar ? parseString(block, 345, 155, "name", context) : "";
     String path = prefix.isEmpty() ? name : prefix + "/" + name;
@@ -153,9 +161,15 @@ record TarHeader(String name, String linkTarget, char type, long size, boolean i
   }
 
   private static long parseNumber(
-      byte[] block, int offset, int length, String memberName, String fieldName, ArchiveReadContext context) {
+      byte[] block,
+      int offset,
+      int length,
+      String memberName,
+      String fieldName,
+      ArchiveReadContext context) {
     return parseNumber(block, offset, length)
-        .orElseThrow(() -> context.badArchive(memberName, "has a malformed or negative " + fieldName));
+        .orElseThrow(
+            () -> context.badArchive(memberName, "has a malformed or negative " + fieldName));
   }
 
   /// Parses a numeric field, or returns empty if it is malformed or negative. The field is either

@@ -31,7 +31,10 @@ final class TarReader {
   private int globalHeaderCount;
 
   private TarReader(
-      InputStream in, ArchiveReadContext context, ArchiveMemberSink sink, Optional<DuplicateMemberFilter> duplicateFilter) {
+      InputStream in,
+      ArchiveReadContext context,
+      ArchiveMemberSink sink,
+      Optional<DuplicateMemberFilter> duplicateFilter) {
     this.duplicateFilter = duplicateFilter;
     this.in = in;
     this.context = context;
@@ -41,7 +44,8 @@ final class TarReader {
 
   /// Passes each member of an uncompressed tar stream to `sink`. Throws if the stream is longer
   /// than `maxBytes`.
-  static void read(InputStream tar, long maxBytes, ArchiveReadContext context, ArchiveMemberSink sink)
+  static void read(
+      InputStream tar, long maxBytes, ArchiveReadContext context, ArchiveMemberSink sink)
       throws IOException {
     read(tar, maxBytes, context, sink, Optional.empty());
   }
@@ -55,7 +59,8 @@ final class TarReader {
       ArchiveMemberSink sink,
       Optional<DuplicateMemberFilter> duplicateFilter)
       throws IOException {
-    InputStream in = new BufferedInputStream(new SizeLimitedInputStream(tar, maxBytes, context), 1 << 16);
+    InputStream in =
+        new BufferedInputStream(new SizeLimitedInputStream(tar, maxBytes, context), 1 << 16);
     new TarReader(in, context, sink, duplicateFilter).readMembers();
   }
 
@@ -65,7 +70,9 @@ final class TarReader {
     while (!TarHeader.isZero(block, 0, block.length)) {
       TarHeader header = TarHeader.parse(block, context);
       switch (header.type()) {
-        case 'L', 'K' -> extendedHeaders.add(header.type(), readExtendedHeader(header, ArchiveLimits.MAX_PATH_BYTES + 1));
+        case 'L', 'K' ->
+            extendedHeaders.add(
+                header.type(), readExtendedHeader(header, ArchiveLimits.MAX_PATH_BYTES + 1));
         case 'x' -> extendedHeaders.add(header.type(), readPaxHeader(header));
         case 'g' -> checkGlobalHeader(extendedHeaders.parsePaxRecords(readPaxHeader(header)));
         default -> {
@@ -95,7 +102,10 @@ final class TarReader {
       throw context.badArchive("has a global PAX header that names every member alike");
     }
     int maxMembers = context.limits().maxMembers();
-    context.rejectIf(++globalHeaderCount > maxMembers, "", "has more than the limit of " + maxMembers + " members");
+    context.rejectIf(
+        ++globalHeaderCount > maxMembers,
+        "",
+        "has more than the limit of " + maxMembers + " members");
   }
 
   private void readMember(TarHeader header) throws IOException {
@@ -125,7 +135,8 @@ final class TarReader {
         header.name().endsWith("/"), header.name(), "is a file with the name of a folder");
     String path = stripLeadingDotSlash(header.name());
     MemberInputStream content = new MemberInputStream(path, header.size());
-    if (duplicateFilter.isEmpty() || duplicateFilter.get().isFirstOccurrence(path, header.metadata().mode(), content)) {
+    if (duplicateFilter.isEmpty()
+        || duplicateFilter.get().isFirstOccurrence(path, header.metadata().mode(), content)) {
       pathValidator.add(path, MemberPathValidator.MemberType.FILE);
       fileSizes.put(path, header.size());
       sink.tarMetadata(path, header.metadata());
@@ -138,7 +149,8 @@ final class TarReader {
   private void readDirectory(TarHeader header) {
     requireNoContent(header);
     String name = header.name();
-    String path = stripLeadingDotSlash(name.endsWith("/") ? name.substring(0, name.length() - 1) : name);
+    String path =
+        stripLeadingDotSlash(name.endsWith("/") ? name.substring(0, name.length() - 1) : name);
     if (!path.equals(".")) {
       pathValidator.add(path, MemberPathValidator.MemberType.FOLDER);
       sink.tarMetadata(path, header.metadata());
@@ -209,7 +221,8 @@ final class TarReader {
 
   private byte[] readExtendedHeader(TarHeader header, int maxBytes) throws IOException {
     if (header.size() > maxBytes) {
-      throw context.badArchive(header.name(), "is an extended header longer than " + maxBytes + " bytes");
+      throw context.badArchive(
+          header.name(), "is an extended header longer than " + maxBytes + " bytes");
     }
     byte[] content = readFully((int) header.size());
     skipPadding(header.name(), header.size());
@@ -219,7 +232,9 @@ final class TarReader {
   private void skipPadding(String memberName, long size) throws IOException {
     int length = (int) (-size & (TarHeader.BLOCK_SIZE - 1));
     context.rejectIf(
-        !TarHeader.isZero(readFully(length), 0, length), memberName, "has hidden bytes after its content");
+        !TarHeader.isZero(readFully(length), 0, length),
+        memberName,
+        "has hidden bytes after its content");
   }
 
   private byte[] readFully(int length) throws IOException {

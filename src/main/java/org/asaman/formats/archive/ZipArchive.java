@@ -26,13 +26,16 @@ public final class ZipArchive implements AutoCloseable {
   private final ArchiveReadContext context;
   private final List<ZipMember> members;
 
-  private ZipArchive(Path file, FileChannel channel, ArchiveReadContext context, boolean allowDuplicates)
+  private ZipArchive(
+      Path file, FileChannel channel, ArchiveReadContext context, boolean allowDuplicates)
       throws IOException {
     this.file = file;
     this.channel = channel;
     this.context = context;
     ZipEndRecord endRecord = ZipEndRecord.read(channel, context);
-    this.members = readLocalHeaders(readCentralDirectory(endRecord, allowDuplicates), endRecord.directoryOffset());
+    this.members =
+        readLocalHeaders(
+            readCentralDirectory(endRecord, allowDuplicates), endRecord.directoryOffset());
   }
 
   /// Opens an archive and validates its headers and layout.
@@ -48,7 +51,9 @@ public final class ZipArchive implements AutoCloseable {
     return open(
         file,
         new ArchiveReadContext(
-            fileName, isForLinux(fileName) ? ArchiveKind.CASE_SENSITIVE_SOURCE : ArchiveKind.SOURCE, limits),
+            fileName,
+            isForLinux(fileName) ? ArchiveKind.CASE_SENSITIVE_SOURCE : ArchiveKind.SOURCE,
+            limits),
         /* allowDuplicates= */ false);
   }
 
@@ -135,15 +140,20 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
-  private List<ZipMember> readCentralDirectory(ZipEndRecord endRecord, boolean allowDuplicates) throws IOException {
+  private List<ZipMember> readCentralDirectory(ZipEndRecord endRecord, boolean allowDuplicates)
+      throws IOException {
     int maxMembers = context.limits().maxMembers();
-    context.rejectIf(endRecord.entryCount() > maxMembers, "", "has more than the limit of " + maxMembers + " members");
+    context.rejectIf(
+        endRecord.entryCount() > maxMembers,
+        "",
+        "has more than the limit of " + maxMembers + " members");
     MemberPathValidator pathValidator = new MemberPathValidator(context);
     long remainingBytes = context.limits().maxUnpackedBytesFor(channel.size());
     List<ZipMember> centralDirectory = new ArrayList<>();
     Set<String> seenFiles = new HashSet<>();
     long start = endRecord.directoryOffset();
-    BufferedHeaderReader headers = new BufferedHeaderReader(channel, start, start + endRecord.directorySize(), 1 << 16);
+    BufferedHeaderReader headers =
+        new BufferedHeaderReader(channel, start, start + endRecord.directorySize(), 1 << 16);
     for (long i = 0; i < endRecord.entryCount(); i++) {
       ZipMember member = new ZipHeaderReader(channel, context).readCentralHeader(headers);
       if (!allowDuplicates || !member.isRegularFile() || seenFiles.add(member.name())) {
@@ -151,10 +161,13 @@ public final class ZipArchive implements AutoCloseable {
             member.name(),
             member.isDirectory()
                 ? MemberPathValidator.MemberType.FOLDER
-                : member.isSymlink() ? MemberPathValidator.MemberType.LINK : MemberPathValidator.MemberType.FILE);
+                : member.isSymlink()
+                    ? MemberPathValidator.MemberType.LINK
+                    : MemberPathValidator.MemberType.FILE);
       }
       if (member.size() > remainingBytes) {
-        throw context.badArchive(member.name(), "expands past the limit for an archive of this size");
+        throw context.badArchive(
+            member.name(), "expands past the limit for an archive of this size");
       }
       remainingBytes -= member.size();
       centralDirectory.add(member);
@@ -183,14 +196,21 @@ public final class ZipArchive implements AutoCloseable {
                 ? "overlaps another member"
                 : "has hidden bytes before it");
       }
-      long nextOffset = i + 1 < sortedMembers.size() ? sortedMembers.get(i + 1).localOffset() : directoryOffset;
+      long nextOffset =
+          i + 1 < sortedMembers.size() ? sortedMembers.get(i + 1).localOffset() : directoryOffset;
       long limit = Math.min(nextOffset, directoryOffset);
-      ZipMember resolvedMember = new ZipHeaderReader(channel, context).readLocalHeader(member, limit);
+      ZipMember resolvedMember =
+          new ZipHeaderReader(channel, context).readLocalHeader(member, limit);
       membersByCentralOffset.put(resolvedMember.centralOffset(), resolvedMember);
-      expectedOffset = resolvedMember.hasDataDescriptor() ? limit : resolvedMember.dataOffset() + resolvedMember.compressedSize();
+      expectedOffset =
+          resolvedMember.hasDataDescriptor()
+              ? limit
+              : resolvedMember.dataOffset() + resolvedMember.compressedSize();
     }
     context.rejectIf(
         expectedOffset != directoryOffset, "", "has hidden bytes before its central directory");
-    return centralDirectory.stream().map(member -> membersByCentralOffset.get(member.centralOffset())).toList();
+    return centralDirectory.stream()
+        .map(member -> membersByCentralOffset.get(member.centralOffset()))
+        .toList();
   }
 }

@@ -14,7 +14,8 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
   static ZipEndRecord read(FileChannel channel, ArchiveReadContext context) throws IOException {
     long endOffset = channel.size() - ZipConstants.END_RECORD_SIZE;
     context.rejectIf(endOffset < 0, "", "is not a zip archive");
-    ByteBuffer fields = FileRangeInputStream.readFully(channel, endOffset, ZipConstants.END_RECORD_SIZE);
+    ByteBuffer fields =
+        FileRangeInputStream.readFully(channel, endOffset, ZipConstants.END_RECORD_SIZE);
     if (fields.getInt(0) != ZipConstants.END_SIGNATURE || fields.getShort(20) != 0) {
       throw context.badArchive(explainMissingRecord(channel));
     }
@@ -28,7 +29,8 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
     if (entryCount == MAX_U16 || size == MAX_U32 || offset == MAX_U32) {
       ZipEndRecord zip64Record = readZip64(channel, endOffset, context);
       endRecord.requireConsistentWith(zip64Record, context);
-      zip64Record.requireDirectoryEndsAt(endOffset - ZipConstants.ZIP64_LOCATOR_SIZE - ZipConstants.ZIP64_END_SIZE, context);
+      zip64Record.requireDirectoryEndsAt(
+          endOffset - ZipConstants.ZIP64_LOCATOR_SIZE - ZipConstants.ZIP64_END_SIZE, context);
       return zip64Record;
     }
     endRecord.requireDirectoryEndsAt(endOffset, context);
@@ -59,11 +61,12 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
         : "is not a zip archive, or its end is missing";
   }
 
-  private static ZipEndRecord readZip64(FileChannel channel, long endOffset, ArchiveReadContext context)
-      throws IOException {
+  private static ZipEndRecord readZip64(
+      FileChannel channel, long endOffset, ArchiveReadContext context) throws IOException {
     long locatorOffset = endOffset - ZipConstants.ZIP64_LOCATOR_SIZE;
     long recordOffset = locatorOffset - ZipConstants.ZIP64_END_SIZE;
-    context.rejectIf(recordOffset < 0, "", "lacks the ZIP64 end record that its end record asks for");
+    context.rejectIf(
+        recordOffset < 0, "", "lacks the ZIP64 end record that its end record asks for");
     ByteBuffer in =
         FileRangeInputStream.readFully(
             channel, recordOffset, ZipConstants.ZIP64_END_SIZE + ZipConstants.ZIP64_LOCATOR_SIZE);
@@ -78,7 +81,8 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
             && in.getInt(16) == 0
             && in.getInt(20) == 0
             && in.getLong(24) == in.getLong(32);
-    context.rejectIf(!isLocatorValid || !isRecordValid, "", "has a missing or malformed ZIP64 end record");
+    context.rejectIf(
+        !isLocatorValid || !isRecordValid, "", "has a missing or malformed ZIP64 end record");
     return new ZipEndRecord(in.getLong(32), in.getLong(48), in.getLong(40));
   }
 
@@ -88,7 +92,9 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
             && (directorySize == MAX_U32 || directorySize == zip64Record.directorySize)
             && (directoryOffset == MAX_U32 || directoryOffset == zip64Record.directoryOffset);
     boolean needsZip64 =
-        zip64Record.entryCount >= MAX_U16 || zip64Record.directorySize >= MAX_U32 || zip64Record.directoryOffset >= MAX_U32;
+        zip64Record.entryCount >= MAX_U16
+            || zip64Record.directorySize >= MAX_U32
+            || zip64Record.directoryOffset >= MAX_U32;
     context.rejectIf(
         !valuesMatch || !needsZip64, "", "has a ZIP64 end record that does not fit its end record");
   }

@@ -19,7 +19,10 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
     String truncatedMessage = "has a central directory that is too short";
     long offset = reader.position();
     ByteBuffer fields = readFully(reader, ZipConstants.CENTRAL_HEADER_SIZE, "", truncatedMessage);
-    context.rejectIf(fields.getInt(0) != ZipConstants.CENTRAL_SIGNATURE, "", "has a malformed central directory");
+    context.rejectIf(
+        fields.getInt(0) != ZipConstants.CENTRAL_SIGNATURE,
+        "",
+        "has a malformed central directory");
     byte[] rawName = readFully(reader, ZipConstants.u16(fields, 28), "", truncatedMessage).array();
     ByteBuffer extraFields = readFully(reader, ZipConstants.u16(fields, 30), "", truncatedMessage);
     int flags = ZipConstants.u16(fields, 8);
@@ -30,7 +33,10 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
     }
     context.rejectIf(ZipConstants.u16(fields, 34) != 0, name, "lies in another file");
     ZipSizes sizes =
-        new ZipSizes(ZipConstants.u32(fields, 24), ZipConstants.u32(fields, 20), ZipConstants.u32(fields, 42))
+        new ZipSizes(
+                ZipConstants.u32(fields, 24),
+                ZipConstants.u32(fields, 20),
+                ZipConstants.u32(fields, 42))
             .applyExtraFields(extraFields, name, context);
     boolean isDirectory = name.endsWith("/");
     int createSystem = ZipConstants.u16(fields, 4) >> 8;
@@ -56,7 +62,8 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
 
   /// Reads the next `length` bytes as a little-endian buffer, or rejects the archive with
   /// `truncatedMessage` if fewer remain.
-  private ByteBuffer readFully(BufferedHeaderReader reader, int length, String memberName, String truncatedMessage)
+  private ByteBuffer readFully(
+      BufferedHeaderReader reader, int length, String memberName, String truncatedMessage)
       throws IOException {
     byte[] bytes = reader.read(length);
     if (bytes.length < length) {
@@ -71,7 +78,9 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
       return asciiName;
     }
     context.rejectIf(
-        (flags & ZipConstants.FLAG_UTF8) == 0, asciiName, "has a name that is not said to be UTF-8");
+        (flags & ZipConstants.FLAG_UTF8) == 0,
+        asciiName,
+        "has a name that is not said to be UTF-8");
     return TarHeader.decodeUtf8(rawName)
         .orElseThrow(() -> context.badArchive(asciiName, "has a name that is not UTF-8"));
   }
@@ -93,7 +102,10 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
       throw context.badArchive(name, "is stored with its size only after the content");
     }
     int type = member.unixMode() & ZipMember.TYPE_MASK;
-    if (type != 0 && type != ZipMember.TYPE_REGULAR && type != TYPE_DIRECTORY && type != ZipMember.TYPE_SYMLINK) {
+    if (type != 0
+        && type != ZipMember.TYPE_REGULAR
+        && type != TYPE_DIRECTORY
+        && type != ZipMember.TYPE_SYMLINK) {
       throw context.badArchive(name, "is a device, FIFO or socket");
     }
     if (type != 0 && member.isDirectory() != (type == TYPE_DIRECTORY)) {
@@ -110,13 +122,17 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
   ZipMember readLocalHeader(ZipMember member, long limit) throws IOException {
     String memberName = member.name();
     String overlapMessage = "overlaps what follows it";
-    BufferedHeaderReader reader = new BufferedHeaderReader(channel, member.localOffset(), limit, 256);
-    ByteBuffer fields = readFully(reader, ZipConstants.LOCAL_HEADER_SIZE, memberName, overlapMessage);
+    BufferedHeaderReader reader =
+        new BufferedHeaderReader(channel, member.localOffset(), limit, 256);
+    ByteBuffer fields =
+        readFully(reader, ZipConstants.LOCAL_HEADER_SIZE, memberName, overlapMessage);
     if (fields.getInt(0) != ZipConstants.LOCAL_SIGNATURE) {
       throw context.badArchive(memberName, "has no local header where the central directory says");
     }
-    ByteBuffer localName = readFully(reader, ZipConstants.u16(fields, 26), memberName, overlapMessage);
-    ByteBuffer extraFields = readFully(reader, ZipConstants.u16(fields, 28), memberName, overlapMessage);
+    ByteBuffer localName =
+        readFully(reader, ZipConstants.u16(fields, 26), memberName, overlapMessage);
+    ByteBuffer extraFields =
+        readFully(reader, ZipConstants.u16(fields, 28), memberName, overlapMessage);
     long dataOffset = reader.position();
     if (member.compressedSize() > limit - dataOffset) {
       throw context.badArchive(memberName, overlapMessage);
@@ -132,7 +148,8 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
             && ZipConstants.u16(fields, 8) == member.method()
             && fields.getInt(10) == member.dosTime()
             && matchesCrcAndSizes(ZipConstants.u32(fields, 14), sizes, member);
-    context.rejectIf(!headersMatch, memberName, "has a local header that differs from the central directory");
+    context.rejectIf(
+        !headersMatch, memberName, "has a local header that differs from the central directory");
     if (member.hasDataDescriptor()) {
       checkDescriptor(dataOffset + member.compressedSize(), limit, member, sizes.isZip64());
     }

@@ -42,7 +42,8 @@ final class ZipMemberInputStream extends FixedSizeInputStream {
     if (finished) {
       return -1;
     }
-    int n = remainingBytes == 0 ? 0 : decompress(bytes, offset, (int) Math.min(length, remainingBytes));
+    int n =
+        remainingBytes == 0 ? 0 : decompress(bytes, offset, (int) Math.min(length, remainingBytes));
     context.rejectIf(n < 0, member.name(), "unpacks to less than its header says");
     remainingBytes -= n;
     if (remainingBytes == 0) {

@@ -30,10 +30,13 @@ record ZipSizes(long size, long compressedSize, long offset, boolean isZip64) {
       int length = Short.toUnsignedInt(in.getShort());
       context.rejectIf(length > in.remaining(), memberName, "has a malformed extra field");
       if (!seenIds.add(fieldId)) {
-        throw context.badArchive(memberName, String.format("has extra field 0x%04x twice", fieldId));
+        throw context.badArchive(
+            memberName, String.format("has extra field 0x%04x twice", fieldId));
       }
       context.rejectIf(
-          fieldId == ZipConstants.EXTRA_UNICODE_PATH, memberName, "has a second name in an extra field");
+          fieldId == ZipConstants.EXTRA_UNICODE_PATH,
+          memberName,
+          "has a second name in an extra field");
       ByteBuffer fieldData = in.slice(in.position(), length).order(ByteOrder.LITTLE_ENDIAN);
       if (fieldId == ZipConstants.EXTRA_ZIP64) {
         result = applyZip64Field(fieldData, memberName, context);
@@ -41,11 +44,14 @@ record ZipSizes(long size, long compressedSize, long offset, boolean isZip64) {
       in.position(in.position() + length);
     }
     context.rejectIf(
-        !result.isZip64 && countZip64Placeholders() > 0, memberName, "lacks the ZIP64 field that its header asks for");
+        !result.isZip64 && countZip64Placeholders() > 0,
+        memberName,
+        "lacks the ZIP64 field that its header asks for");
     return result;
   }
 
-  private ZipSizes applyZip64Field(ByteBuffer fieldData, String memberName, ArchiveReadContext context) {
+  private ZipSizes applyZip64Field(
+      ByteBuffer fieldData, String memberName, ArchiveReadContext context) {
     if (isRedundantZip64Field(fieldData)) {
       return this;
     }

@@ -38,7 +38,8 @@ public final class ZipTimestampCopier {
     }
   }
 
-  private static void writeTimestamp(FileChannel channel, long offset, int dosTime) throws IOException {
+  private static void writeTimestamp(FileChannel channel, long offset, int dosTime)
+      throws IOException {
     int _ = channel.write(ByteBuffer.allocate(4).putInt(0, Integer.reverseBytes(dosTime)), offset);
   }
 }

@@ -13,7 +13,8 @@ final class ZstdDecompressor extends BulkInputStream {
   ZstdDecompressor(InputStream file, ArchiveReadContext context) {
     this.decoder =
         new ZstdInputStream(
-            new ZstdSkippableFrameFilter(new SizeLimitedInputStream(file, Long.MAX_VALUE, context), context));
+            new ZstdSkippableFrameFilter(
+                new SizeLimitedInputStream(file, Long.MAX_VALUE, context), context));
   }
 
   @Override

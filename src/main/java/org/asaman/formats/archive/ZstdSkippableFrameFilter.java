@@ -84,7 +84,10 @@ final class ZstdSkippableFrameFilter extends BulkInputStream {
     copyBytes((1 << (flags & 3)) / 2); // dictionary ID
     int sizeFlag = flags >> 6;
     long contentSize = copyNumber(sizeFlag == 0 && !isSingleSegment ? 0 : 1 << sizeFlag);
-    long windowSize = isSingleSegment ? contentSize : (8L + (windowDescriptor & 7)) << (7 + (windowDescriptor >> 3));
+    long windowSize =
+        isSingleSegment
+            ? contentSize
+            : (8L + (windowDescriptor & 7)) << (7 + (windowDescriptor >> 3));
     context.rejectIf(
         Long.compareUnsigned(windowSize, MAX_WINDOW_BYTES) > 0,
         "",

@@ -49,7 +49,8 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
   /// Returns a copy of this record for a wheel that was renamed or rewritten after the build.
   public BuildRecord withWheel(String fileName, Digest wheelDigest) {
     return new BuildRecord(
-        new WheelFile(fileName, wheelDigest.hash(), wheelDigest.size(), wheel.pure(), wheel.canonical()),
+        new WheelFile(
+            fileName, wheelDigest.hash(), wheelDigest.size(), wheel.pure(), wheel.canonical()),
         inputs,
         run);
   }
@@ -106,7 +107,9 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
                   .orElse(python.version().replaceFirst("\\.[^.]*$", "")),
               sourceDateEpoch,
               environment,
-              repair.map(repairInputs -> repairInputs.asked().orElse("") + repairInputs.strip()).orElse(""),
+              repair
+                  .map(repairInputs -> repairInputs.asked().orElse("") + repairInputs.strip())
+                  .orElse(""),
               wraps.orElse(List.of()),
               root.map(Root::digest).orElse(""));
       return Digest.ofUtf8(parts.toString()).hash().substring(0, 16);
@@ -229,13 +232,15 @@ public record BuildRecord(String schema, WheelFile wheel, Inputs inputs, Run run
         BuildRecordV1Converter.upgrade(v1Record, SCHEMA);
       }
       if (!json.path("schema").asString("").equals(SCHEMA)) {
-        throw new AsamanException(invalidRecord(file, "is not a build record of the form " + SCHEMA));
+        throw new AsamanException(
+            invalidRecord(file, "is not a build record of the form " + SCHEMA));
       }
       return JSON.treeToValue(json, BuildRecord.class);
     } catch (JacksonException e) {
       throw new AsamanException(invalidRecord(file, "is not a build record"), e);
     } catch (IOException e) {
-      throw new AsamanException(invalidRecord(file, "cannot be read (" + ProblemFormatter.describe(e) + ")"), e);
+      throw new AsamanException(
+          invalidRecord(file, "cannot be read (" + ProblemFormatter.describe(e) + ")"), e);
     }
   }
 

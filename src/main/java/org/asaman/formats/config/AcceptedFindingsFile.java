@@ -22,8 +22,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads and edits `asaman-accepted.toml`, which lists the verification findings that a project
 /// accepts.
@@ -49,13 +49,15 @@ public final class AcceptedFindingsFile {
           heading('a'));
 
   private static final Pattern HEADING_PATTERN = Pattern.compile("# -- [a-z]");
-  private static final Pattern CONFLICT_MARKER_PATTERN = Pattern.compile("(<{7}|>{7}|\\|{7})( .*)?|={7}");
+  private static final Pattern CONFLICT_MARKER_PATTERN =
+      Pattern.compile("(<{7}|>{7}|\\|{7})( .*)?|={7}");
 
   /// An accepted finding together with the text of its TOML table.
   ///
   /// @param detachedComments the comments above the table that are separated from it by a blank
   ///   line
-  private record FindingBlock(AcceptedFinding finding, List<String> detachedComments, List<String> lines) {}
+  private record FindingBlock(
+      AcceptedFinding finding, List<String> detachedComments, List<String> lines) {}
 
   private final String file;
   private final String lineSeparator;
@@ -105,24 +107,29 @@ public final class AcceptedFindingsFile {
           throw acceptedTable.error(
               key, "a decision needs a table of its own", "start it with [[accepted." + key + "]]");
         }
-        findingsByLine.put(table.line() - 1, parseFinding(parseProjectName(acceptedTable, key), table));
+        findingsByLine.put(
+            table.line() - 1, parseFinding(parseProjectName(acceptedTable, key), table));
       }
     }
-    int previousEnd = findContentEnd(lines, findingsByLine.isEmpty() ? lines.size() : findingsByLine.firstKey());
+    int previousEnd =
+        findContentEnd(lines, findingsByLine.isEmpty() ? lines.size() : findingsByLine.firstKey());
     headerLines = lines.subList(0, previousEnd);
     for (Map.Entry<Integer, AcceptedFinding> entry : findingsByLine.entrySet()) {
       int start = entry.getKey();
       while (start > previousEnd && !lines.get(start - 1).isBlank()) {
         start--;
       }
-      int nextTableLine = Objects.requireNonNullElse(findingsByLine.higherKey(entry.getKey()), lines.size());
+      int nextTableLine =
+          Objects.requireNonNullElse(findingsByLine.higherKey(entry.getKey()), lines.size());
       int end = findContentEnd(lines, nextTableLine);
       while (end < nextTableLine && !lines.get(end).isBlank()) {
         end++;
       }
       blocks.add(
           new FindingBlock(
-              entry.getValue(), nonBlankLines(lines.subList(previousEnd, start)), lines.subList(start, end)));
+              entry.getValue(),
+              nonBlankLines(lines.subList(previousEnd, start)),
+              lines.subList(start, end)));
       previousEnd = end;
     }
     trailingComments = nonBlankLines(lines.subList(previousEnd, lines.size()));
@@ -154,12 +161,15 @@ public final class AcceptedFindingsFile {
 
   private List<String> headingsBetween(int previousLetter, int lastLetter) {
     return hasHeadings
-        ? IntStream.rangeClosed(previousLetter + 1, lastLetter).mapToObj(AcceptedFindingsFile::heading).toList()
+        ? IntStream.rangeClosed(previousLetter + 1, lastLetter)
+            .mapToObj(AcceptedFindingsFile::heading)
+            .toList()
         : List.of();
   }
 
   private static ProjectName parseProjectName(TomlTableReader acceptedTable, String key) {
-    return ExceptionTranslator.parse(() -> ProjectName.of(key), reason -> acceptedTable.error(key, reason, ""));
+    return ExceptionTranslator.parse(
+        () -> ProjectName.of(key), reason -> acceptedTable.error(key, reason, ""));
   }
 
   /// Returns the index just past the last line before `nextTableLine` that is neither blank nor a
@@ -199,7 +209,9 @@ public final class AcceptedFindingsFile {
 
     return new AcceptedFinding(
         name,
-        table.parseRequired("check", text -> ConfigReader.parseChoice(text, List.of(AcceptedFinding.Check.values()))),
+        table.parseRequired(
+            "check",
+            text -> ConfigReader.parseChoice(text, List.of(AcceptedFinding.Check.values()))),
         subject,
         table.optionalString("seen-in").orElse(""),
         table.parseRequired("reason", VerifyConfigReader::validateReason));
@@ -221,9 +233,13 @@ public final class AcceptedFindingsFile {
 
   /// Returns the text of the file after adding and removing the given findings, sorted by package
   /// and subject.
-  public String renderWithChanges(Collection<AcceptedFinding> additions, Set<AcceptedFinding> removals) {
+  public String renderWithChanges(
+      Collection<AcceptedFinding> additions, Set<AcceptedFinding> removals) {
     List<FindingBlock> sortedBlocks = new ArrayList<>(blocks);
-    additions.stream().distinct().forEach(finding -> sortedBlocks.add(new FindingBlock(finding, List.of(), renderTable(finding))));
+    additions.stream()
+        .distinct()
+        .forEach(finding ->
+            sortedBlocks.add(new FindingBlock(finding, List.of(), renderTable(finding))));
     sortedBlocks.sort(
         Comparator.comparing((FindingBlock block) -> block.finding().name())
             .thenComparing(block -> block.finding().describeSubject())
@@ -234,13 +250,19 @@ public final class AcceptedFindingsFile {
     for (FindingBlock block : sortedBlocks) {
       boolean isRetained = !removals.contains(block.finding());
       List<String> blockLines =
-          block.lines().stream().filter(line -> isRetained || line.strip().startsWith("#")).toList();
+          block.lines().stream()
+              .filter(line -> isRetained || line.strip().startsWith("#"))
+              .toList();
       if (isRetained) {
         retainedFindings.add(block.finding());
       }
       if (!blockLines.isEmpty() || !block.detachedComments().isEmpty()) {
         int firstLetter = Math.max(lastHeadingLetter, block.finding().name().value().charAt(0));
-        paragraphs.addAll(List.of(headingsBetween(lastHeadingLetter, firstLetter), block.detachedComments(), blockLines));
+        paragraphs.addAll(
+            List.of(
+                headingsBetween(lastHeadingLetter, firstLetter),
+                block.detachedComments(),
+                blockLines));
         lastHeadingLetter = firstLetter;
       }
     }
@@ -251,7 +273,8 @@ public final class AcceptedFindingsFile {
             .map(paragraph -> String.join(lineSeparator, paragraph) + lineSeparator)
             .collect(Collectors.joining(lineSeparator));
     if (text.length() > MAX_FILE_BYTES
-        || !new HashSet<>(new AcceptedFindingsFile(file, text).findings()).equals(new HashSet<>(retainedFindings))) {
+        || !new HashSet<>(new AcceptedFindingsFile(file, text).findings())
+            .equals(new HashSet<>(retainedFindings))) {
       throw AsamanException.badFile(
           file, "cannot be changed safely", "keep it below 16 MiB, with each reason on one line");
     }
@@ -282,7 +305,8 @@ public final class AcceptedFindingsFile {
             Stream.of("[[accepted." + TomlLiterals.key(finding.name().value()) + "]]"),
             fields.entrySet().stream()
                 .filter(field -> !field.getValue().isEmpty())
-                .map(field -> field.getKey() + " = " + TomlLiterals.printableString(field.getValue())))
+                .map(field ->
+                    field.getKey() + " = " + TomlLiterals.printableString(field.getValue())))
         .toList();
   }
 }

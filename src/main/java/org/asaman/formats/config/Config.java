@@ -87,7 +87,8 @@ public record Config(
   /// never has one.
   public PackageConfig forDependency(Release release, Optional<RequirementLine> line) {
     PackageConfig packageConfig = forPackage(release.name(), release.version());
-    return line.map(dependency -> packageConfig.withRequirementOptions(dependency).withAutoBuildTag(hasAutoBuildTag()))
+    return line.map(dependency ->
+            packageConfig.withRequirementOptions(dependency).withAutoBuildTag(hasAutoBuildTag()))
         .orElse(packageConfig);
   }
 
@@ -118,7 +119,8 @@ public record Config(
   /// one.
   public Optional<SyncTable> findSyncTable(Path input) {
     return syncTables.stream()
-        .filter(table -> RealPath.resolveParent(table.input()).equals(RealPath.resolveParent(input)))
+        .filter(
+            table -> RealPath.resolveParent(table.input()).equals(RealPath.resolveParent(input)))
         .findFirst();
   }
 
@@ -145,7 +147,8 @@ public record Config(
     return withOptionsAndSyncTables(
         options,
         syncTables.stream()
-            .map(table -> inputTable.equals(Optional.of(table)) ? table.withBuildOrder(minorVersions) : table)
+            .map(table ->
+                inputTable.equals(Optional.of(table)) ? table.withBuildOrder(minorVersions) : table)
             .toList());
   }
 
@@ -163,16 +166,28 @@ public record Config(
   /// configurations accept the same wheels.
   public boolean hasSameVerifyPolicy(Config other) {
     return verify.comparisonKey().equals(other.verify.comparisonKey())
-        && trust.map(TrustConfig::comparisonKey).equals(other.trust.map(TrustConfig::comparisonKey));
+        && trust
+            .map(TrustConfig::comparisonKey)
+            .equals(other.trust.map(TrustConfig::comparisonKey));
   }
 
   public Config withVerify(VerifyConfig newVerify) {
     return new Config(
-        file, entries, seeds, allowBinary, onlyBinary, newVerify, trust, options, remote, syncTables);
+        file,
+        entries,
+        seeds,
+        allowBinary,
+        onlyBinary,
+        newVerify,
+        trust,
+        options,
+        remote,
+        syncTables);
   }
 
   /// Returns a copy that also includes the packages from the `--seed` and `--allow-binary` options.
-  public Config withSeedsAndAllowBinary(Set<ProjectName> extraSeeds, Set<ProjectName> extraAllowBinary) {
+  public Config withSeedsAndAllowBinary(
+      Set<ProjectName> extraSeeds, Set<ProjectName> extraAllowBinary) {
     return new Config(
         file,
         entries,

@@ -59,7 +59,8 @@ public record ConfigReader(Path folder) {
   /// `asaman.backend`.
   private static final List<String> BACKEND_KEYS = List.of("backend", "backend-path");
 
-  private static final String PYPROJECT_KEYS = TOP_LEVEL_KEYS + " " + String.join(" ", BACKEND_KEYS);
+  private static final String PYPROJECT_KEYS =
+      TOP_LEVEL_KEYS + " " + String.join(" ", BACKEND_KEYS);
 
   /// The environment variables that settings cannot override, because asaman sets them for every
   /// build or the build's paths depend on them.
@@ -82,13 +83,16 @@ public record ConfigReader(Path folder) {
     if (script.isPresent()) {
       ownershipCheck.accept(script.get().file());
       Config inlineConfig =
-          new ConfigReader(folder).read(script.get().metadata().tableAt("tool.asaman"), TOP_LEVEL_KEYS);
+          new ConfigReader(folder)
+              .read(script.get().metadata().tableAt("tool.asaman"), TOP_LEVEL_KEYS);
       return inlineConfig.withOptionsAndSyncTables(
-          inlineConfig.options(), readSyncProject(requirements, ownershipCheck).map(Config::syncTables).orElse(List.of()));
+          inlineConfig.options(),
+          readSyncProject(requirements, ownershipCheck).map(Config::syncTables).orElse(List.of()));
     }
     return ProjectRoot.settingsFolder(requirements).equals(folder)
         ? readFromFolder(folder, ownershipCheck)
-        : readSyncProject(requirements, ownershipCheck).orElseGet(() -> readFromFolder(folder, ownershipCheck));
+        : readSyncProject(requirements, ownershipCheck)
+            .orElseGet(() -> readFromFolder(folder, ownershipCheck));
   }
 
   /// Returns the settings of the enclosing project if they have a sync table for `input`.
@@ -115,7 +119,8 @@ public record ConfigReader(Path folder) {
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
     if (!Files.exists(FileSnapshot.track(asamanToml), LinkOption.NOFOLLOW_LINKS)) {
-      return pyprojectTable.map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
+      return pyprojectTable
+          .map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
           .orElseGet(() -> Config.empty(pyproject.toString()));
     }
     if (pyprojectTable.isPresent()) {
@@ -128,7 +133,8 @@ public record ConfigReader(Path folder) {
               "keep one of them"));
     }
     ownershipCheck.accept(asamanToml);
-    return new ConfigReader(folder).read(TomlTableReader.readSettings(asamanToml, MAX_FILE_BYTES), TOP_LEVEL_KEYS);
+    return new ConfigReader(folder)
+        .read(TomlTableReader.readSettings(asamanToml, MAX_FILE_BYTES), TOP_LEVEL_KEYS);
   }
 
   /// Parses `text` as if it were the content of the settings file `file`.
@@ -148,7 +154,9 @@ public record ConfigReader(Path folder) {
     if (!Files.isRegularFile(FileSnapshot.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);
     }
-    byte[] bytes = ExceptionTranslator.read(pyproject, () -> FileSnapshot.read(pyproject, (int) MAX_FILE_BYTES + 1));
+    byte[] bytes =
+        ExceptionTranslator.read(
+            pyproject, () -> FileSnapshot.read(pyproject, (int) MAX_FILE_BYTES + 1));
     // Removing NUL bytes lets the search find "asaman" in a UTF-16 file too.
     if (bytes.length <= MAX_FILE_BYTES
         && !new String(bytes, ISO_8859_1).replace("\0", "").contains("asaman")) {
@@ -192,9 +200,13 @@ public record ConfigReader(Path folder) {
         .forEach(key -> options.add("--" + key + "=" + table.string(key)));
     Stream.of(PATH_OPTIONS.split(" "))
         .filter(table::has)
-        .flatMap(key -> table.stringOrStrings(key).stream().map(text -> "--" + key + "=" + resolveUrlOrPath(text)))
+        .flatMap(key ->
+            table.stringOrStrings(key).stream()
+                .map(text -> "--" + key + "=" + resolveUrlOrPath(text)))
         .forEach(options::add);
-    Stream.of(BOOLEAN_OPTIONS.split(" ")).filter(table::isTrue).forEach(key -> options.add("--" + key));
+    Stream.of(BOOLEAN_OPTIONS.split(" "))
+        .filter(table::isTrue)
+        .forEach(key -> options.add("--" + key));
     parseTimeout(table).ifPresent(timeout -> options.add("--timeout=" + timeout.toSeconds()));
     return options;
   }
@@ -236,7 +248,8 @@ public record ConfigReader(Path folder) {
       }
       for (VerifyingKey key : builder.keys()) {
         if (!seenNamesAndKeys.add(key.toString())) {
-          throw builderTable.error("key", "another builder has the same key", "one key counts once");
+          throw builderTable.error(
+              "key", "another builder has the same key", "one key counts once");
         }
       }
       if (!revoked) {
@@ -341,13 +354,16 @@ public record ConfigReader(Path folder) {
       throw packages.error(
           key, String.valueOf(e.getMessage()), "write [packages.NAME] or [packages.\"NAME==1.0\"]");
     }
-    if (!requirement.extras().isEmpty() || requirement.marker().isPresent() || requirement.url().isPresent()) {
+    if (!requirement.extras().isEmpty()
+        || requirement.marker().isPresent()
+        || requirement.url().isPresent()) {
       throw packages.error(
           key, "'" + key + "' has more than a name and versions", "write [packages.\"NAME==1.0\"]");
     }
     TomlTableReader table = packages.table(key);
     table.rejectUnknownKeys(allowedKeys, "");
-    return new Config.PackageEntry(requirement.name(), requirement.specifier(), new PackageTable(table, this).parse());
+    return new Config.PackageEntry(
+        requirement.name(), requirement.specifier(), new PackageTable(table, this).parse());
   }
 
   /// Throws IllegalArgumentException if an environment variable for a build is malformed or

@@ -61,7 +61,8 @@ public record InstallerSettings(List<Setting> entries) {
       switch (kind) {
         case BUILD_CONSTRAINT_DEPENDENCIES -> Constraint.parse(value);
         case EXTRA_BUILD_DEPENDENCIES -> Requirement.parse(value);
-        case EXTRA_BUILD_VARIABLES -> ConfigReader.validateVariable(pairKey(value), pairValue(value));
+        case EXTRA_BUILD_VARIABLES ->
+            ConfigReader.validateVariable(pairKey(value), pairValue(value));
         case CONFIG_SETTINGS_PACKAGE -> pairKey(value);
         case EXCLUDE_NEWER -> Cooldown.parse(value);
         case EXCLUDE_NEWER_PACKAGE -> {
@@ -140,7 +141,8 @@ public record InstallerSettings(List<Setting> entries) {
 
     @Override
     public String toString() {
-      return requirement + hashes.stream().map(hash -> HASH_OPTION + hash).collect(Collectors.joining());
+      return requirement
+          + hashes.stream().map(hash -> HASH_OPTION + hash).collect(Collectors.joining());
     }
   }
 
@@ -222,7 +224,8 @@ public record InstallerSettings(List<Setting> entries) {
   }
 
   public InstallerSettings additions() {
-    return new InstallerSettings(entries.stream().filter(setting -> setting.kind().addsBuildInput()).toList());
+    return new InstallerSettings(
+        entries.stream().filter(setting -> setting.kind().addsBuildInput()).toList());
   }
 
   public InstallerSettings plus(Kind kind, List<String> values) {

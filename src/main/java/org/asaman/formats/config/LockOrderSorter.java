@@ -47,11 +47,15 @@ public record LockOrderSorter(List<String> lockLines) {
   /// Sorts values that the lock records on one line each.
   <T> List<T> sortLines(List<T> values, Function<T, String> formatLine) {
     return sortByPosition(
-        values, "\n" + String.join("\n", lockLines) + "\n", value -> "\n" + formatLine.apply(value) + "\n");
+        values,
+        "\n" + String.join("\n", lockLines) + "\n",
+        value -> "\n" + formatLine.apply(value) + "\n");
   }
 
   List<PackageConfig.ExtraSource> sortSources(List<PackageConfig.ExtraSource> sources) {
-    return hasOverlappingPaths(sources) ? sources : sortLines(sources, PackageConfig.ExtraSource::lockLine);
+    return hasOverlappingPaths(sources)
+        ? sources
+        : sortLines(sources, PackageConfig.ExtraSource::lockLine);
   }
 
   private String lockedValue(String key) {
@@ -64,7 +68,8 @@ public record LockOrderSorter(List<String> lockLines) {
 
   /// Sorts values by the position of their formatted form in `text`. Returns them unchanged if one
   /// does not occur in `text`.
-  private static <T> List<T> sortByPosition(List<T> values, String text, Function<T, String> format) {
+  private static <T> List<T> sortByPosition(
+      List<T> values, String text, Function<T, String> format) {
     Map<T, Integer> lastPositions = new HashMap<>();
     List<Map.Entry<Integer, T>> positions = new ArrayList<>();
     for (T value : values) {

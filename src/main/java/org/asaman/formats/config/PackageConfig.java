@@ -189,12 +189,15 @@ public record PackageConfig(
             PackageSettings.LIBRARIES,
             libraries()
                 .map(libraries ->
-                    libraries.stream().filter(library -> !userLibraries.contains(libraryName(library))).toList()));
+                    libraries.stream()
+                        .filter(library -> !userLibraries.contains(libraryName(library)))
+                        .toList()));
   }
 
   PackageConfig mapLibraries(UnaryOperator<String> mapper) {
     return with(
-        PackageSettings.LIBRARIES, libraries().map(libraries -> libraries.stream().map(mapper).toList()));
+        PackageSettings.LIBRARIES,
+        libraries().map(libraries -> libraries.stream().map(mapper).toList()));
   }
 
   /// Returns the package name of a conda requirement such as `libpq=17` or `!libavif`.
@@ -210,7 +213,9 @@ public record PackageConfig(
             .with(PackageSettings.CONFIG_SETTINGS, new TreeMap<>(line.configSettings()))
             .with(
                 PackageSettings.DIRECTORY,
-                line.target() instanceof RequirementTarget.Git git ? git.source().subdirectory() : ""));
+                line.target() instanceof RequirementTarget.Git git
+                    ? git.source().subdirectory()
+                    : ""));
   }
 
   PackageConfig withAutoBuildTag(boolean enabled) {

@@ -27,7 +27,8 @@ public final class PackageDefaults {
       Set<String> keys = entry.settings().configSettings().keySet();
       return !Collections.disjoint(keys, userConfig.configSettings().keySet())
           || !Collections.disjoint(keys, installer.configSettings().keySet())
-          || userConfig.libraries()
+          || userConfig
+              .libraries()
               .filter(libraries ->
                   libraries.isEmpty() || libraries.stream().anyMatch(this::containsNegationOf))
               .isPresent();
@@ -48,7 +49,8 @@ public final class PackageDefaults {
   public PackageDefaults(List<String> tomlTexts, String platform) {
     ConfigReader reader = new ConfigReader(Path.of(""));
     for (String text : tomlTexts) {
-      TomlTableReader packages = TomlTableReader.parse("asaman's defaults", text, "").tableOrEmpty("packages");
+      TomlTableReader packages =
+          TomlTableReader.parse("asaman's defaults", text, "").tableOrEmpty("packages");
       for (String key : packages.keys()) {
         TomlTableReader table = packages.table(key);
         if (!table.has("platform") || table.string("platform").equals(platform)) {
@@ -67,10 +69,15 @@ public final class PackageDefaults {
   }
 
   /// Returns the built-in settings for a release, overridden by the user's settings.
-  public PackageConfig mergeWithUserConfig(PackageConfig userConfig, InstallerSettings installer, Release release) {
+  public PackageConfig mergeWithUserConfig(
+      PackageConfig userConfig, InstallerSettings installer, Release release) {
     Stream<DefaultEntry> entries =
-        findApplicable(release).filter(defaultEntry -> !defaultEntry.allOrNothing() || !defaultEntry.conflictsWith(userConfig, installer));
-    return mergeEntries(entries, release).withoutOverridden(userConfig, installer).mergedWith(userConfig);
+        findApplicable(release)
+            .filter(defaultEntry ->
+                !defaultEntry.allOrNothing() || !defaultEntry.conflictsWith(userConfig, installer));
+    return mergeEntries(entries, release)
+        .withoutOverridden(userConfig, installer)
+        .mergedWith(userConfig);
   }
 
   public List<String> reasons(Release release) {
@@ -84,7 +91,8 @@ public final class PackageDefaults {
 
   private static PackageConfig mergeEntries(Stream<DefaultEntry> entries, Release release) {
     String version = release.version().withoutLocal().toString();
-    return entries.map(defaultEntry -> defaultEntry.entry().settings())
+    return entries
+        .map(defaultEntry -> defaultEntry.entry().settings())
         .reduce(PackageConfig.NONE, PackageConfig::mergedWith)
         .mapLibraries(library -> library.replace("VERSION", version));
   }

@@ -35,9 +35,12 @@ public final class PackageSettings {
           optional(PackageTable::parseRequirements),
           lastWins(),
           new Locked<>(
-              value -> value.stream().map(requirements -> "build-requires " + String.join(", ", requirements)),
+              value ->
+                  value.stream()
+                      .map(requirements -> "build-requires " + String.join(", ", requirements)),
               (sorter, value) ->
-                  value.map(requirements -> sorter.sortCommaSeparated("build-requires", requirements))));
+                  value.map(
+                      requirements -> sorter.sortCommaSeparated("build-requires", requirements))));
 
   /// Adds build requirements to those that the source declares.
   public static final PackageSetting<List<String>> EXTRA_BUILD_REQUIRES =
@@ -49,7 +52,8 @@ public final class PackageSettings {
           PackageSettings::append,
           new Locked<>(
               requirements -> requirements.stream().map("extra-build-requires "::concat),
-              (sorter, requirements) -> sorter.sortLines(requirements, "extra-build-requires "::concat)));
+              (sorter, requirements) ->
+                  sorter.sortLines(requirements, "extra-build-requires "::concat)));
 
   public static final PackageSetting<SortedMap<String, String>> ENVIRONMENT =
       declare(
@@ -58,8 +62,8 @@ public final class PackageSettings {
           Collections.emptySortedMap(),
           PackageTable::parseEnvironment,
           PackageConfig::mergeMaps,
-          new Locked<>(
-              variables -> formatEntries(variables, (name, value) -> "environment " + name + "=" + value)));
+          new Locked<>(variables ->
+              formatEntries(variables, (name, value) -> "environment " + name + "=" + value)));
 
   /// The PEP 517 config settings for the build backend. Multiple values of one key keep their
   /// order.
@@ -74,7 +78,10 @@ public final class PackageSettings {
               formatEntries(
                   options,
                   (key, values) ->
-                      "config-settings " + TomlLiterals.key(key) + " = " + TomlLiterals.array(values))));
+                      "config-settings "
+                          + TomlLiterals.key(key)
+                          + " = "
+                          + TomlLiterals.array(values))));
 
   public static final PackageSetting<List<Patch>> PATCHES =
       declare(
@@ -93,7 +100,8 @@ public final class PackageSettings {
           PackageTable::parseSources,
           PackageSettings::append,
           new Locked<>(
-              sources -> sources.stream().map(ExtraSource::lockLine), LockOrderSorter::sortSources));
+              sources -> sources.stream().map(ExtraSource::lockLine),
+              LockOrderSorter::sortSources));
 
   /// The subdirectory of the source that is built, '/'-separated.
   public static final PackageSetting<String> DIRECTORY =
@@ -146,7 +154,8 @@ public final class PackageSettings {
           new Locked<>(paths ->
               formatEntries(
                   paths.orElseThrow(),
-                  (from, to) -> "include " + TomlLiterals.string(from) + " = " + TomlLiterals.string(to))));
+                  (from, to) ->
+                      "include " + TomlLiterals.string(from) + " = " + TomlLiterals.string(to))));
 
   /// The shared libraries or conda-forge packages that must not be bundled into the wheel.
   public static final PackageSetting<Optional<List<String>>> SYSTEM_LIBRARIES =

@@ -73,7 +73,8 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
       }
       return new PackageConfig.Patch(name, file, Digest.of(PackageConfig.Patch.read(file)));
     } catch (IOException e) {
-      throw toml.error("patches", "'" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")", "");
+      throw toml.error(
+          "patches", "'" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")", "");
     }
   }
 
@@ -86,7 +87,10 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
     if (table.has("url") == table.has("path")) {
       throw table.error("url", "a source has either a 'url' or a 'path'", "");
     }
-    URI url = table.has("url") ? table.httpUrl("url") : table.parseRequired("path", reader::resolvePath).toUri();
+    URI url =
+        table.has("url")
+            ? table.httpUrl("url")
+            : table.parseRequired("path", reader::resolvePath).toUri();
     List<Hash> hashes = table.hashes();
     if (hashes.stream().noneMatch(hash -> hash.algorithm().equals("sha256"))) {
       throw table.error("hashes", "a source without a sha256 is not taken", "add it");
@@ -164,7 +168,8 @@ public record PackageTable(TomlTableReader toml, ConfigReader reader) {
 
   private static String requireMatch(String text, String regex, String description) {
     if (!text.matches(regex)) {
-      throw new IllegalArgumentException("'" + PrintableText.truncate(text, 100) + "' is not " + description);
+      throw new IllegalArgumentException(
+          "'" + PrintableText.truncate(text, 100) + "' is not " + description);
     }
     return text;
   }

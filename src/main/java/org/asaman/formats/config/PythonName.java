@@ -16,7 +16,8 @@ public record PythonName(String version, boolean freeThreaded) {
       Comparator.comparing((String name) -> Version.parse(of(name).version))
           .thenComparing(name -> of(name).freeThreaded);
 
-  private static final Pattern EXECUTABLE_NAME_PATTERN = Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");
+  private static final Pattern EXECUTABLE_NAME_PATTERN =
+      Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");
 
   public static PythonName of(String name) {
     boolean freeThreaded = name.endsWith("t");

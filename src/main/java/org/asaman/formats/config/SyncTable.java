@@ -39,7 +39,10 @@ public record SyncTable(
   private static final long DEFAULT_BUILD_RULES = 2;
 
   static SyncTable read(
-      Path folder, TomlTableReader syncTables, String name, Function<TomlTableReader, List<String>> optionParser) {
+      Path folder,
+      TomlTableReader syncTables,
+      String name,
+      Function<TomlTableReader, List<String>> optionParser) {
     TomlTableReader table = syncTables.table(name);
     if (!ConfigReader.isSafeRelativePath(name)) {
       throw syncTables.error(

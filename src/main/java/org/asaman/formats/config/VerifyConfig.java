@@ -51,7 +51,8 @@ public record VerifyConfig(
   private Optional<AllowEntry> findAllowEntry(
       ProjectName name, Optional<Version> version, ResultLabel result, String sha256) {
     return allow.stream()
-        .filter(entry -> entry.name.equals(name) && entry.version.equals(version) && entry.result == result)
+        .filter(entry ->
+            entry.name.equals(name) && entry.version.equals(version) && entry.result == result)
         .filter(entry -> entry.sha256.map(sha256::equals).orElse(true))
         .findFirst();
   }

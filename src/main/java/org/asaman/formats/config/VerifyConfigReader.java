@@ -23,7 +23,8 @@ record VerifyConfigReader(Path folder) {
             .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
         "");
     return new VerifyConfig(
-        table.parseOptional("require", text -> ConfigReader.parseChoice(text, ResultLabel.validForRequire())),
+        table.parseOptional(
+            "require", text -> ConfigReader.parseChoice(text, ResultLabel.validForRequire())),
         Stream.of(VerifyFlag.values())
             .filter(flag -> table.isTrue(flag.toString()))
             .collect(Collectors.toSet()),
@@ -46,7 +47,8 @@ record VerifyConfigReader(Path folder) {
     return new VerifyConfig.AllowEntry(
         release.map(Release::name).orElseGet(() -> table.parseRequired("package", ProjectName::of)),
         release.map(Release::version),
-        table.parseRequired("result", text -> ConfigReader.parseChoice(text, ResultLabel.validForAllow())),
+        table.parseRequired(
+            "result", text -> ConfigReader.parseChoice(text, ResultLabel.validForAllow())),
         table.optionalString("sha256"),
         table.parseRequired("reason", VerifyConfigReader::validateReason),
         List.of());
@@ -55,8 +57,7 @@ record VerifyConfigReader(Path folder) {
   private static VerifyConfig.AllowEntry parseGeneratedPathsEntry(TomlTableReader table) {
     table.rejectUnknownKeys("package result paths reason", "");
     if (table.string("package").contains("=")) {
-      throw table.error(
-          "package", "generated paths hold for every version", "write only the name");
+      throw table.error("package", "generated paths hold for every version", "write only the name");
     }
     List<PathPattern> paths = table.parseEach("paths", PathPattern::new);
     if (paths.isEmpty()) {

@@ -21,7 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// @param fileName the wheel's file name
 /// @param predicate the claims about the wheel, in the schema that `predicateType` names
-public record InTotoStatement(String fileName, String sha256, String predicateType, JsonNode predicate) {
+public record InTotoStatement(
+    String fileName, String sha256, String predicateType, JsonNode predicate) {
   public static final String SUFFIX = ".sigstore.json";
 
   public static final int MAX_FILE_BYTES = 16 << 20;
@@ -75,10 +76,12 @@ public record InTotoStatement(String fileName, String sha256, String predicateTy
   }
 
   /// Parses a Sigstore bundle, and returns its statement only if `key` signed it.
-  public static InTotoStatement readVerified(byte[] content, VerifyingKey key) throws RejectedStatementException {
+  public static InTotoStatement readVerified(byte[] content, VerifyingKey key)
+      throws RejectedStatementException {
     JsonNode bundle = parseJsonObject(content);
     rejectUnknownFields(bundle, "mediaType", "verificationMaterial", "dsseEnvelope");
-    rejectUnless(stringAt(bundle, "/mediaType").equals(BUNDLE_MEDIA_TYPE), StatementRejection.MEDIA_TYPE);
+    rejectUnless(
+        stringAt(bundle, "/mediaType").equals(BUNDLE_MEDIA_TYPE), StatementRejection.MEDIA_TYPE);
     rejectUnknownFields(bundle.path("verificationMaterial"), "publicKey");
     rejectUnknownFields(bundle.at("/verificationMaterial/publicKey"), "hint");
     String keyHint = stringAt(bundle, "/verificationMaterial/publicKey/hint");
@@ -98,14 +101,17 @@ public record InTotoStatement(String fileName, String sha256, String predicateTy
     rejectUnknownFields(signatures.path(0), "sig", "keyid");
     byte[] payload = decodeBase64At(envelope, "/payload");
     byte[] signature = decodeBase64At(envelope, "/signatures/0/sig");
-    rejectUnless(key.verifies(preAuthEncode(payloadType, payload), signature), StatementRejection.BAD_SIGNATURE);
+    rejectUnless(
+        key.verifies(preAuthEncode(payloadType, payload), signature),
+        StatementRejection.BAD_SIGNATURE);
     return parseJsonObject(payload);
   }
 
   /// Parses a Sigstore bundle without checking its signature. The result is only for listing
   /// statements, and must never be trusted.
   public static InTotoStatement readUnverified(byte[] content) throws RejectedStatementException {
-    return parseStatement(parseJsonObject(decodeBase64At(parseJsonObject(content), "/dsseEnvelope/payload")));
+    return parseStatement(
+        parseJsonObject(decodeBase64At(parseJsonObject(content), "/dsseEnvelope/payload")));
   }
 
   private static InTotoStatement parseStatement(JsonNode json) throws RejectedStatementException {
@@ -118,8 +124,11 @@ public record InTotoStatement(String fileName, String sha256, String predicateTy
     rejectUnknownFields(subject.at("/0/digest"), "sha256");
     String fileName = stringAt(subject, "/0/name");
     String sha256 = stringAt(subject, "/0/digest/sha256");
-    rejectUnless(WheelName.tryParse(fileName).isPresent() && sha256.matches("[0-9a-f]{64}"), StatementRejection.SUBJECT);
-    return new InTotoStatement(fileName, sha256, stringAt(json, "/predicateType"), json.path("predicate"));
+    rejectUnless(
+        WheelName.tryParse(fileName).isPresent() && sha256.matches("[0-9a-f]{64}"),
+        StatementRejection.SUBJECT);
+    return new InTotoStatement(
+        fileName, sha256, stringAt(json, "/predicateType"), json.path("predicate"));
   }
 
   static JsonNode parseJsonObject(byte[] content) throws RejectedStatementException {
@@ -134,7 +143,8 @@ public record InTotoStatement(String fileName, String sha256, String predicateTy
     }
   }
 
-  private static void rejectUnknownFields(JsonNode object, String... allowedFields) throws RejectedStatementException {
+  private static void rejectUnknownFields(JsonNode object, String... allowedFields)
+      throws RejectedStatementException {
     Set<String> unknownFields = new HashSet<>(object.propertyNames());
     unknownFields.removeAll(Set.of(allowedFields));
     rejectUnless(unknownFields.isEmpty(), StatementRejection.UNKNOWN_FIELD);

@@ -1,7 +1,7 @@
 package org.asaman.formats.evidence;
 
-import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
 import static org.asaman.formats.evidence.InTotoStatement.stringAt;
+import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -13,9 +13,11 @@ import tools.jackson.databind.JsonNode;
 ///
 /// @param identical true if the rebuild is byte-identical, and false if it matches only after
 ///   normalizing timestamps and the like
-public record OssRebuildAttestation(String fileName, String sha256, boolean identical, String finishTime) {
+public record OssRebuildAttestation(
+    String fileName, String sha256, boolean identical, String finishTime) {
   /// Bundles from before September 2025 use the statement type as their payload type.
-  private static final Set<String> PAYLOAD_TYPES = Set.of(InTotoStatement.PAYLOAD_TYPE, InTotoStatement.STATEMENT_TYPE);
+  private static final Set<String> PAYLOAD_TYPES =
+      Set.of(InTotoStatement.PAYLOAD_TYPE, InTotoStatement.STATEMENT_TYPE);
 
   /// The file that holds a wheel's rebuild and equivalence statements, one DSSE envelope per line.
   public static final String FILE_NAME = "rebuild.intoto.jsonl";
@@ -25,14 +27,19 @@ public record OssRebuildAttestation(String fileName, String sha256, boolean iden
   private static final String EQUIVALENCE_TYPE = BASE_URL + "builds/ArtifactEquivalence@v0.1";
 
   /// Parses the rebuild and equivalence statements, and rejects them unless `key` signed both.
-  public static OssRebuildAttestation readVerified(byte[] content, VerifyingKey key) throws RejectedStatementException {
+  public static OssRebuildAttestation readVerified(byte[] content, VerifyingKey key)
+      throws RejectedStatementException {
     rejectUnless(content.length <= InTotoStatement.MAX_FILE_BYTES, StatementRejection.TOO_LARGE);
     Map<String, JsonNode> statements = new HashMap<>();
     for (String line : new String(content, StandardCharsets.UTF_8).lines().toList()) {
       JsonNode statement =
           InTotoStatement.verifyEnvelope(
-              InTotoStatement.parseJsonObject(line.getBytes(StandardCharsets.UTF_8)), key, PAYLOAD_TYPES);
-      rejectUnless(stringAt(statement, "/_type").equals(InTotoStatement.STATEMENT_TYPE), StatementRejection.STATEMENT);
+              InTotoStatement.parseJsonObject(line.getBytes(StandardCharsets.UTF_8)),
+              key,
+              PAYLOAD_TYPES);
+      rejectUnless(
+          stringAt(statement, "/_type").equals(InTotoStatement.STATEMENT_TYPE),
+          StatementRejection.STATEMENT);
       rejectUnless(
           stringAt(statement, "/predicate/runDetails/builder/id").equals(BASE_URL + "hosts/Google"),
           StatementRejection.BUILDER);
@@ -48,7 +55,8 @@ public record OssRebuildAttestation(String fileName, String sha256, boolean iden
     return fromStatements(equivalence, build);
   }
 
-  private static OssRebuildAttestation fromStatements(JsonNode equivalence, JsonNode build) throws RejectedStatementException {
+  private static OssRebuildAttestation fromStatements(JsonNode equivalence, JsonNode build)
+      throws RejectedStatementException {
     String fileName = stringAt(equivalence, "/subject/0/name");
     String sha256 = stringAt(equivalence, "/subject/0/digest/sha256");
     String rebuiltSha256 = stringAt(build, "/subject/0/digest/sha256");
@@ -56,11 +64,15 @@ public record OssRebuildAttestation(String fileName, String sha256, boolean iden
     rejectUnless(stringAt(parameters, "/ecosystem").equals("pypi"), StatementRejection.OTHER_FILE);
     rejectUnless(stringAt(parameters, "/artifact").equals(fileName), StatementRejection.OTHER_FILE);
     JsonNode comparedArtifacts = equivalence.at("/predicate/buildDefinition/resolvedDependencies");
-    rejectUnless(stringAt(comparedArtifacts, "/0/digest/sha256").equals(rebuiltSha256), StatementRejection.RESULT);
-    rejectUnless(stringAt(comparedArtifacts, "/1/digest/sha256").equals(sha256), StatementRejection.RESULT);
+    rejectUnless(
+        stringAt(comparedArtifacts, "/0/digest/sha256").equals(rebuiltSha256),
+        StatementRejection.RESULT);
+    rejectUnless(
+        stringAt(comparedArtifacts, "/1/digest/sha256").equals(sha256), StatementRejection.RESULT);
     for (JsonNode input : build.at("/predicate/buildDefinition/resolvedDependencies")) {
       if (stringAt(input, "/name").equals("build.fix.json")) {
-        JsonNode definition = InTotoStatement.parseJsonObject(InTotoStatement.decodeBase64At(input, "/content"));
+        JsonNode definition =
+            InTotoStatement.parseJsonObject(InTotoStatement.decodeBase64At(input, "/content"));
         rejectUnless(definition.path("custom_stabilizers").isEmpty(), StatementRejection.LEFT_OUT);
       }
     }

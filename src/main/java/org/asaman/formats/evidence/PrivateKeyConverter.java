@@ -61,7 +61,8 @@ final class PrivateKeyConverter {
     int length = Math.min(32, privateValue.length);
     System.arraycopy(privateValue, privateValue.length - length, scalar, 32 - length, length);
     byte[] publicKeyField = encodeDer(0xa1, encodeDer(0x03, concat(new byte[1], publicPoint)));
-    return fromSec1(encodeDer(0x30, concat(new byte[] {2, 1, 1}, encodeDer(0x04, scalar), publicKeyField)));
+    return fromSec1(
+        encodeDer(0x30, concat(new byte[] {2, 1, 1}, encodeDer(0x04, scalar), publicKeyField)));
   }
 
   private static byte[] encodeDer(int tag, byte[] content) {

@@ -68,7 +68,10 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       byte[] salt = new byte[16];
       new SecureRandom().nextBytes(salt);
       Cipher cipher = Cipher.getInstance(CIPHER);
-      cipher.init(Cipher.ENCRYPT_MODE, createPassphraseKey(CIPHER, passphrase), new PBEParameterSpec(salt, PBKDF2_ITERATIONS));
+      cipher.init(
+          Cipher.ENCRYPT_MODE,
+          createPassphraseKey(CIPHER, passphrase),
+          new PBEParameterSpec(salt, PBKDF2_ITERATIONS));
       byte[] ciphertext = cipher.doFinal(privateKey.getEncoded());
       AlgorithmParameters parameters = AlgorithmParameters.getInstance("PBES2");
       parameters.init(cipher.getParameters().getEncoded());
@@ -100,9 +103,13 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       }
       return key;
     } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(file, "is not a usable key: " + e.getMessage(), SUPPORTED_KEYS_HINT);
+      throw AsamanException.badFile(
+          file, "is not a usable key: " + e.getMessage(), SUPPORTED_KEYS_HINT);
     } catch (GeneralSecurityException | IOException _) {
-      throw AsamanException.badFile(file, "is not a usable key: " + VerifyingKey.UNSUPPORTED_KEY_MESSAGE, SUPPORTED_KEYS_HINT);
+      throw AsamanException.badFile(
+          file,
+          "is not a usable key: " + VerifyingKey.UNSUPPORTED_KEY_MESSAGE,
+          SUPPORTED_KEYS_HINT);
     }
   }
 
@@ -111,9 +118,12 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
   public static VerifyingKey readVerifyingKey(Path file, Supplier<char[]> passphrase) {
     try {
       byte[] publicKeyBlock = readPemBlocks(file).get("PUBLIC KEY");
-      return publicKeyBlock == null ? read(file, passphrase).verifyingKey : VerifyingKey.fromDer(publicKeyBlock);
+      return publicKeyBlock == null
+          ? read(file, passphrase).verifyingKey
+          : VerifyingKey.fromDer(publicKeyBlock);
     } catch (IllegalArgumentException e) {
-      throw AsamanException.badFile(file, "is not a usable key: " + e.getMessage(), SUPPORTED_KEYS_HINT);
+      throw AsamanException.badFile(
+          file, "is not a usable key: " + e.getMessage(), SUPPORTED_KEYS_HINT);
     }
   }
 
@@ -131,7 +141,8 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
     }
   }
 
-  private static SigningKey fromPemBlocks(Path file, Map<String, byte[]> blocks, Supplier<char[]> passphrase)
+  private static SigningKey fromPemBlocks(
+      Path file, Map<String, byte[]> blocks, Supplier<char[]> passphrase)
       throws GeneralSecurityException, IOException {
     for (var block : blocks.entrySet()) {
       byte[] content = block.getValue();
@@ -150,13 +161,15 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
     throw new IllegalArgumentException("it has no private half");
   }
 
-  private static byte[] decrypt(Path file, byte[] encodedKey, char[] passphrase) throws IOException {
+  private static byte[] decrypt(Path file, byte[] encodedKey, char[] passphrase)
+      throws IOException {
     EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(encodedKey);
     try {
       // The key's algorithm is only the family (PBES2). Its parameters name the actual cipher.
       String algorithm = String.valueOf(info.getAlgParameters());
       Cipher cipher = Cipher.getInstance(algorithm);
-      cipher.init(Cipher.DECRYPT_MODE, createPassphraseKey(algorithm, passphrase), info.getAlgParameters());
+      cipher.init(
+          Cipher.DECRYPT_MODE, createPassphraseKey(algorithm, passphrase), info.getAlgParameters());
       return info.getKeySpec(cipher).getEncoded();
     } catch (GeneralSecurityException e) {
       throw AsamanException.badFile(
@@ -178,7 +191,10 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       return new SigningKey(privateKey, VerifyingKey.fromDer(publicKeyBlock.get()));
     }
     return new SigningKey(
-        privateKey, isEd25519 ? deriveEd25519PublicKey(Arrays.copyOfRange(encodedKey, 16, 48)) : extractP256PublicKey(encodedKey));
+        privateKey,
+        isEd25519
+            ? deriveEd25519PublicKey(Arrays.copyOfRange(encodedKey, 16, 48))
+            : extractP256PublicKey(encodedKey));
   }
 
   /// Regenerates the key pair from its seed, because Java computes an Ed25519 public key only
@@ -205,6 +221,7 @@ public record SigningKey(PrivateKey privateKey, VerifyingKey verifyingKey) {
       throw new IllegalArgumentException(VerifyingKey.UNSUPPORTED_KEY_MESSAGE);
     }
     return VerifyingKey.fromDer(
-        PrivateKeyConverter.concat(VerifyingKey.P256_PREFIX, Arrays.copyOfRange(encodedKey, start, encodedKey.length)));
+        PrivateKeyConverter.concat(
+            VerifyingKey.P256_PREFIX, Arrays.copyOfRange(encodedKey, start, encodedKey.length)));
   }
 }

@@ -43,7 +43,8 @@ public enum StatementRejection {
     return message;
   }
 
-  public static void rejectUnless(boolean condition, StatementRejection reason) throws RejectedStatementException {
+  public static void rejectUnless(boolean condition, StatementRejection reason)
+      throws RejectedStatementException {
     if (!condition) {
       throw new RejectedStatementException(reason);
     }

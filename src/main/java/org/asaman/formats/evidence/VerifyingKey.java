@@ -15,7 +15,8 @@ import org.asaman.formats.digest.Digest;
 /// @param algorithm Java's name for the signature algorithm
 public record VerifyingKey(PublicKey key, String algorithm) {
   /// The bytes before the public point in a DER-encoded P-256 key.
-  static final byte[] P256_PREFIX = parseHex("3059301306072a8648ce3d020106082a8648ce3d030107034200");
+  static final byte[] P256_PREFIX =
+      parseHex("3059301306072a8648ce3d020106082a8648ce3d030107034200");
 
   static final String UNSUPPORTED_KEY_MESSAGE = "it is neither a P-256 nor an Ed25519 key";
 
@@ -33,8 +34,11 @@ public record VerifyingKey(PublicKey key, String algorithm) {
 
   /// Decodes an X.509 `SubjectPublicKeyInfo`.
   static VerifyingKey fromDer(byte[] encodedKey) {
-    boolean isP256 = startsWith(encodedKey, P256_PREFIX) && encodedKey.length == P256_PREFIX.length + 65;
-    if (!isP256 && !(startsWith(encodedKey, ED25519_PREFIX) && encodedKey.length == ED25519_PREFIX.length + 32)) {
+    boolean isP256 =
+        startsWith(encodedKey, P256_PREFIX) && encodedKey.length == P256_PREFIX.length + 65;
+    if (!isP256
+        && !(startsWith(encodedKey, ED25519_PREFIX)
+            && encodedKey.length == ED25519_PREFIX.length + 32)) {
       throw new IllegalArgumentException(UNSUPPORTED_KEY_MESSAGE);
     }
     try {

@@ -44,11 +44,14 @@ public final class AsamanException extends RuntimeException {
 
   /// Returns the error for a failed file operation, with the reason from `cause` appended to
   /// `message`.
-  public static AsamanException badFile(Object file, String message, IOException cause, String hint) {
+  public static AsamanException badFile(
+      Object file, String message, IOException cause, String hint) {
     String reason = ProblemFormatter.describe(cause);
     return new AsamanException(
         new Problem.BadFile(
-            file.toString(), message + " (" + reason + ")", HINTS_BY_OS_ERROR.getOrDefault(reason, hint)),
+            file.toString(),
+            message + " (" + reason + ")",
+            HINTS_BY_OS_ERROR.getOrDefault(reason, hint)),
         cause);
   }
 
@@ -92,9 +95,12 @@ public final class AsamanException extends RuntimeException {
   /// Attributes a failure to install build requirements to the package `subject`, because several
   /// packages can wait for the same requirements. Returns any other error unchanged.
   public AsamanException forPackage(String subject) {
-    return problem instanceof Problem.UnresolvedBuildRequirements failure && !failure.subject().equals(subject)
+    return problem instanceof Problem.UnresolvedBuildRequirements failure
+            && !failure.subject().equals(subject)
         ? new AsamanException(
-            new Problem.UnresolvedBuildRequirements(subject, failure.resolverOutput(), failure.hint(), failure.indexUnreachable()), this)
+            new Problem.UnresolvedBuildRequirements(
+                subject, failure.resolverOutput(), failure.hint(), failure.indexUnreachable()),
+            this)
         : this;
   }
 

@@ -45,7 +45,8 @@ public sealed interface Problem {
 
   /// Invalid content at a position in a file. `line` and `column` are 1-based. Column 0 means the
   /// whole line, and line 0 the whole file.
-  record InvalidInput(String file, int line, int column, String message, String hint) implements Problem {}
+  record InvalidInput(String file, int line, int column, String message, String hint)
+      implements Problem {}
 
   /// A file or folder that cannot be read or written, or is unsuitable for its purpose.
   record BadFile(String path, String message, String hint) implements Problem {}
@@ -71,7 +72,8 @@ public sealed interface Problem {
   /// @param description the missing item
   /// @param location a phrase that follows "not found", such as "in this file"
   /// @param isMissingSdist true if the release exists but has no usable sdist
-  record NotFound(String description, String location, String hint, boolean isMissingSdist) implements Problem {
+  record NotFound(String description, String location, String hint, boolean isMissingSdist)
+      implements Problem {
     /// The start of the description when a release has only wheels.
     public static final String SDIST = "source distribution";
 
@@ -96,7 +98,8 @@ public sealed interface Problem {
   /// Build requirements that could not be resolved or installed.
   ///
   /// @param indexUnreachable true if the cause is that no index responded
-  record UnresolvedBuildRequirements(String subject, List<String> resolverOutput, String hint, boolean indexUnreachable)
+  record UnresolvedBuildRequirements(
+      String subject, List<String> resolverOutput, String hint, boolean indexUnreachable)
       implements Problem {
     public UnresolvedBuildRequirements(String subject, List<String> resolverOutput, String hint) {
       this(subject, resolverOutput, hint, /* indexUnreachable= */ false);
@@ -139,7 +142,8 @@ public sealed interface Problem {
       logExcerpt = List.copyOf(logExcerpt);
     }
 
-    public BuildFailed(String subject, String message, List<String> logExcerpt, String logPath, String hint) {
+    public BuildFailed(
+        String subject, String message, List<String> logExcerpt, String logPath, String hint) {
       this(subject, message, logExcerpt, logPath, hint, Optional.empty());
     }
   }

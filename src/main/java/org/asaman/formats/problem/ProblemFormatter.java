@@ -26,7 +26,9 @@ public final class ProblemFormatter {
   /// Formats the problem as a self-contained first line followed by details, with control
   /// characters escaped.
   public static List<String> lines(Problem problem) {
-    return formatUnescaped(problem).map(line -> PrintableText.escape(PrintableText.truncate(line, MAX_LINE_LENGTH))).toList();
+    return formatUnescaped(problem)
+        .map(line -> PrintableText.escape(PrintableText.truncate(line, MAX_LINE_LENGTH)))
+        .toList();
   }
 
   /// Returns a short reason for an I/O failure, such as "permission denied".
@@ -36,7 +38,8 @@ public final class ProblemFormatter {
       case AccessDeniedException _ -> "permission denied";
       case NoSuchFileException _ -> "not found";
       case NotDirectoryException _ -> "not a folder";
-      case FileSystemException fileError when fileError.getReason() != null -> fileError.getReason();
+      case FileSystemException fileError when fileError.getReason() != null ->
+          fileError.getReason();
       default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     };
   }
@@ -64,18 +67,25 @@ public final class ProblemFormatter {
                   + p.actual()
                   + "; do not use this file: it is not the one that is listed");
       case Problem.IndexFailed p -> Stream.of(p.url() + ": " + p.message() + hintSuffix(p.hint()));
-      case Problem.RemoteFailed p -> Stream.of(p.server() + ": " + p.message() + hintSuffix(p.hint()));
-      case Problem.NotFound p -> Stream.of(p.description() + ": not found " + p.location() + hintSuffix(p.hint()));
+      case Problem.RemoteFailed p ->
+          Stream.of(p.server() + ": " + p.message() + hintSuffix(p.hint()));
+      case Problem.NotFound p ->
+          Stream.of(p.description() + ": not found " + p.location() + hintSuffix(p.hint()));
       case Problem.Quarantined p ->
           Stream.of(
               p.project()
                   + ": is quarantined by the index"
-                  + (p.reason().isEmpty() ? "" : " (" + PrintableText.truncate(p.reason(), 500) + ")")
+                  + (p.reason().isEmpty()
+                      ? ""
+                      : " (" + PrintableText.truncate(p.reason(), 500) + ")")
                   + hintSuffix("do not install it"));
-      case Problem.BadInterpreter p -> Stream.of(p.path() + ": " + p.message() + hintSuffix(p.hint()));
+      case Problem.BadInterpreter p ->
+          Stream.of(p.path() + ": " + p.message() + hintSuffix(p.hint()));
       case Problem.BadTool p -> Stream.of(p.tool() + ": " + p.message() + hintSuffix(p.hint()));
       case Problem.UnresolvedBuildRequirements p ->
-          withDetails(p.subject() + ": cannot install its build tools" + hintSuffix(p.hint()), p.resolverOutput());
+          withDetails(
+              p.subject() + ": cannot install its build tools" + hintSuffix(p.hint()),
+              p.resolverOutput());
       case Problem.StaleLock p ->
           Stream.of(
               p.lock().path()
@@ -88,8 +98,10 @@ public final class ProblemFormatter {
               p.file().path()
                   + ": "
                   + p.message()
-                  + hintSuffix((p.hint().isEmpty() ? "" : p.hint() + ", or ") + invalidPinHint(p.file())));
-      case Problem.Outdated p -> withDetails(p.file() + ": " + p.message() + hintSuffix(p.hint()), p.differences());
+                  + hintSuffix(
+                      (p.hint().isEmpty() ? "" : p.hint() + ", or ") + invalidPinHint(p.file())));
+      case Problem.Outdated p ->
+          withDetails(p.file() + ": " + p.message() + hintSuffix(p.hint()), p.differences());
       case Problem.DependencyCycle p -> {
         boolean isSelfCycle = p.packages().size() == 1;
         yield Stream.of(
@@ -103,7 +115,11 @@ public final class ProblemFormatter {
       case Problem.BuildFailed p -> {
         List<String> hintLines = p.hint().lines().toList();
         yield Stream.of(
-                Stream.of(p.subject() + ": " + p.message() + hintSuffix(hintLines.isEmpty() ? "" : hintLines.get(0))),
+                Stream.of(
+                    p.subject()
+                        + ": "
+                        + p.message()
+                        + hintSuffix(hintLines.isEmpty() ? "" : hintLines.get(0))),
                 hintLines.stream().skip(1).map(line -> "  " + line),
                 p.logExcerpt().stream().map(line -> "  | " + line),
                 Stream.of("  log: " + p.logPath()).filter(_ -> !p.logPath().isEmpty()))
@@ -158,7 +174,10 @@ public final class ProblemFormatter {
 
   private static String staleLockHint(Problem.StaleLock problem) {
     String advice =
-        "run asaman lock " + (problem.projectToUpgrade().isEmpty() ? "" : "--upgrade " + problem.projectToUpgrade() + " ");
+        "run asaman lock "
+            + (problem.projectToUpgrade().isEmpty()
+                ? ""
+                : "--upgrade " + problem.projectToUpgrade() + " ");
     return switch (problem.lock().kind()) {
       case PROJECT_LOCK -> "run asaman lock " + problem.lock().inputPath();
       case REQUIREMENTS_LOCK -> advice + problem.lock().inputPath();
@@ -189,7 +208,10 @@ public final class ProblemFormatter {
   /// Joins up to `maxItems` items and counts the rest, as in `a, b and 3 more`.
   public static String abbreviateList(List<String> items, int maxItems) {
     return items.size() > maxItems
-        ? String.join(", ", items.subList(0, maxItems)) + " and " + (items.size() - maxItems) + " more"
+        ? String.join(", ", items.subList(0, maxItems))
+            + " and "
+            + (items.size() - maxItems)
+            + " more"
         : String.join(", ", items);
   }
 }

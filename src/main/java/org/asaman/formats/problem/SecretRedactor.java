@@ -24,6 +24,8 @@ public final class SecretRedactor {
   /// Replaces the credentials in each URL with `LOGIN`, and each query string with `TOKEN`.
   public static String redact(String text) {
     String unambiguousText = AMBIGUOUS_URL_PATTERN.matcher(text).replaceAll("$1LOGIN");
-    return QUERY_PATTERN.matcher(CREDENTIALS_PATTERN.matcher(unambiguousText).replaceAll("$1LOGIN@")).replaceAll("$1TOKEN");
+    return QUERY_PATTERN
+        .matcher(CREDENTIALS_PATTERN.matcher(unambiguousText).replaceAll("$1LOGIN@"))
+        .replaceAll("$1TOKEN");
   }
 }

@@ -63,7 +63,8 @@ public record InlineScript(Path file, TomlTableReader metadata) {
           "start each of its lines with '# ', and end it with exactly '# ///'");
     }
     if (blockStarts.length > 1 && lines.lastIndexOf("# ///") > blockStarts[1]) {
-      throw errorAt(file, blockStarts[1] + 1, "there is a second block of metadata", "join the two");
+      throw errorAt(
+          file, blockStarts[1] + 1, "there is a second block of metadata", "join the two");
     }
     rejectStraySettings(file, lines.subList(0, bodyStart), 0);
     rejectStraySettings(file, lines, bodyStart + bodyLength);

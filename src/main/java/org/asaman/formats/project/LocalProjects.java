@@ -8,12 +8,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -51,7 +51,8 @@ public final class LocalProjects {
     Optional<ProjectName> declaredName = readName(folder.get());
     Optional<ProjectName> name = reference.name().or(() -> declaredName);
     if ((declaredName.isEmpty() || declaredName.equals(name))
-        && (isInWorkspace(folder.get()) || (reference.editable() && isInsideProject(folder.get())))) {
+        && (isInWorkspace(folder.get())
+            || (reference.editable() && isInsideProject(folder.get())))) {
       return Optional.of(
           new RequirementTarget.WorkspaceProject(
               name,
@@ -60,7 +61,10 @@ public final class LocalProjects {
     }
     return name.map(projectName ->
         new RequirementTarget.NonIndexDependency(
-            projectName, readVersion(folder.get()), reference.marker(), new DirectSource(reference.location())));
+            projectName,
+            readVersion(folder.get()),
+            reference.marker(),
+            new DirectSource(reference.location())));
   }
 
   /// Returns true for an editable git reference to the commit that the user has checked out, which
@@ -77,7 +81,8 @@ public final class LocalProjects {
   /// Returns true if the folder is the user's project or a member of its workspace. The path must
   /// have its symlinks resolved.
   public boolean isInWorkspace(Path folder) {
-    return projectRoots.stream().anyMatch(root -> folder.equals(root) || isWorkspaceMember(root, folder));
+    return projectRoots.stream()
+        .anyMatch(root -> folder.equals(root) || isWorkspaceMember(root, folder));
   }
 
   /// Returns true if the folder is inside the user's project, but not in a nested repository or
@@ -110,7 +115,8 @@ public final class LocalProjects {
   private static boolean isPartOf(Path root, Path folder) {
     return folder.startsWith(root)
         && containsAny(root, "pyproject.toml", "setup.py", ".git")
-        && Stream.iterate(folder, ancestor -> !ancestor.equals(root), ancestor -> ancestor.resolveSibling(""))
+        && Stream.iterate(
+                folder, ancestor -> !ancestor.equals(root), ancestor -> ancestor.resolveSibling(""))
             .noneMatch(ancestor -> containsAny(ancestor, "pyvenv.cfg", ".git", ".hg"));
   }
 
@@ -122,11 +128,13 @@ public final class LocalProjects {
     return readPyproject(
             root,
             pyproject ->
-                pyproject.tableAt("tool.uv")
+                pyproject
+                    .tableAt("tool.uv")
                     .optionalTable("workspace")
                     .filter(workspace ->
                         matchesAnyGlob(workspace.strings("members"), root.relativize(folder))
-                            && !matchesAnyGlob(workspace.strings("exclude"), root.relativize(folder))))
+                            && !matchesAnyGlob(
+                                workspace.strings("exclude"), root.relativize(folder))))
         .isPresent();
   }
 
@@ -155,7 +163,9 @@ public final class LocalProjects {
             folder,
             pyproject ->
                 Optional.of(
-                    pyproject.tableOrEmpty("project").parseEach("dependencies", Requirement::parse)))
+                    pyproject
+                        .tableOrEmpty("project")
+                        .parseEach("dependencies", Requirement::parse)))
         .orElse(List.of());
   }
 
@@ -163,14 +173,16 @@ public final class LocalProjects {
     return readPyproject(
         folder,
         pyproject ->
-            pyproject.tableOrEmpty("project")
+            pyproject
+                .tableOrEmpty("project")
                 .parseOptional(key, parser)
                 .or(() -> pyproject.tableAt("tool.poetry").parseOptional(key, parser)));
   }
 
   /// Applies `reader` to the folder's `pyproject.toml`. Returns empty if the file is missing or
   /// invalid.
-  private static <T> Optional<T> readPyproject(Path folder, Function<TomlTableReader, Optional<T>> reader) {
+  private static <T> Optional<T> readPyproject(
+      Path folder, Function<TomlTableReader, Optional<T>> reader) {
     Path file = folder.resolve("pyproject.toml");
     try {
       return Files.isRegularFile(FileSnapshot.track(file))

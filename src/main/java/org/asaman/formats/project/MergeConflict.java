@@ -21,7 +21,9 @@ public final class MergeConflict {
 
   /// Returns the "ours" and "theirs" versions, or just the text if it has no conflict markers.
   public static List<String> splitSides(String text) {
-    return hasMarkers(text) ? List.of(extractSide(text, Section.OURS), extractSide(text, Section.THEIRS)) : List.of(text);
+    return hasMarkers(text)
+        ? List.of(extractSide(text, Section.OURS), extractSide(text, Section.THEIRS))
+        : List.of(text);
   }
 
   private static String extractSide(String text, Section side) {

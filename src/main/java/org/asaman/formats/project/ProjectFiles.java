@@ -17,7 +17,8 @@ import org.asaman.formats.toml.TomlTableReader;
 public final class ProjectFiles {
   private static final String REQUIREMENTS_FOLDER = "requirements";
 
-  private static final Pattern CONDA_FILE_PATTERN = Pattern.compile("pixi\\.(lock|toml)|.*\\.ya?ml");
+  private static final Pattern CONDA_FILE_PATTERN =
+      Pattern.compile("pixi\\.(lock|toml)|.*\\.ya?ml");
 
   private ProjectFiles() {}
 
@@ -54,7 +55,10 @@ public final class ProjectFiles {
   /// Returns the `.txt` files in the project's `requirements` folder, except constraints files,
   /// READMEs and the output of `asaman-generate`.
   public static List<Path> listRequirementsFolder(Path project) {
-    return glob(project.endsWith(REQUIREMENTS_FOLDER) ? project : project.resolve(REQUIREMENTS_FOLDER), "*.txt").stream()
+    return glob(
+            project.endsWith(REQUIREMENTS_FOLDER) ? project : project.resolve(REQUIREMENTS_FOLDER),
+            "*.txt")
+        .stream()
         .filter(file ->
             !String.valueOf(file.getFileName()).matches("(?i)(.*constraints|verified-|readme).*"))
         .toList();
@@ -74,7 +78,8 @@ public final class ProjectFiles {
   /// project's settings apply.
   public static Path settingsLookupPath(Path file) {
     Path folder = file.resolveSibling("");
-    return folder.endsWith(REQUIREMENTS_FOLDER) && findFirstFile(folder, "asaman.toml", "pyproject.toml").isEmpty()
+    return folder.endsWith(REQUIREMENTS_FOLDER)
+            && findFirstFile(folder, "asaman.toml", "pyproject.toml").isEmpty()
         ? folder
         : file;
   }
@@ -86,7 +91,8 @@ public final class ProjectFiles {
       return "";
     }
     return ExceptionTranslator.read(
-        file, () -> new String(FileSnapshot.read(file, maxBytes), UTF_8).replaceFirst("^\uFEFF", ""));
+        file,
+        () -> new String(FileSnapshot.read(file, maxBytes), UTF_8).replaceFirst("^\uFEFF", ""));
   }
 
   /// Like [#readPrefix], with the maximum size of a lock file as the limit.

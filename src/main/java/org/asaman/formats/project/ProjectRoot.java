@@ -21,7 +21,10 @@ public final class ProjectRoot {
             || String.valueOf(input.getFileName()).matches(".*\\.(lock|toml)|requirements.*");
     return isConventionalPath
         ? folder
-        : ancestorsInRepository(folder).stream().filter(ProjectRoot::hasSettings).findFirst().orElse(folder);
+        : ancestorsInRepository(folder).stream()
+            .filter(ProjectRoot::hasSettings)
+            .findFirst()
+            .orElse(folder);
   }
 
   /// Returns the input file's folder if it contains a settings file, and otherwise the project

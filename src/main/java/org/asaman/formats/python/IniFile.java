@@ -14,7 +14,8 @@ public record IniFile(Map<String, Map<String, String>> sections) {
 
   /// Matches control characters and unusual spaces. Python treats some of them as whitespace or
   /// line breaks, while Java does not.
-  private static final Pattern AMBIGUOUS_CHAR_PATTERN = Pattern.compile("[\\p{Cc}\\p{Z}&&[^ \t\n]]");
+  private static final Pattern AMBIGUOUS_CHAR_PATTERN =
+      Pattern.compile("[\\p{Cc}\\p{Z}&&[^ \t\n]]");
 
   private static final Pattern INTERPOLATION_PATTERN = Pattern.compile("%\\(([\\w.-]+)\\)s");
   private static final int MAX_EXPANDED_LENGTH = 20_000;

@@ -102,7 +102,8 @@ final class PythonExpressionParser {
       }
       if (skip("yield")) {
         skip("from");
-        return PythonAstNode.of(Kind.OTHER, "yield", isAtExpressionEnd() ? PLACEHOLDER : parseExpressionList());
+        return PythonAstNode.of(
+            Kind.OTHER, "yield", isAtExpressionEnd() ? PLACEHOLDER : parseExpressionList());
       }
       PythonAstNode value = parseBinary(0);
       if (skip(":=")) {
@@ -179,7 +180,8 @@ final class PythonExpressionParser {
     }
     PythonToken token = next();
     if (token.kind() == PythonToken.Kind.NAME || token.kind() == PythonToken.Kind.NUMBER) {
-      return PythonAstNode.of(token.kind() == PythonToken.Kind.NAME ? Kind.NAME : Kind.NUMBER, token.text());
+      return PythonAstNode.of(
+          token.kind() == PythonToken.Kind.NAME ? Kind.NAME : Kind.NUMBER, token.text());
     }
     if (token.is(".")) {
       while (skip(".")) {} // Skip the rest of an ellipsis (`...`).
@@ -190,7 +192,8 @@ final class PythonExpressionParser {
     require(token.is("(") || token.is("[") || token.is("{"));
     List<PythonAstNode> children = parseElements(token.is("(") ? ")" : token.is("[") ? "]" : "}");
     if (children.size() == 1
-        && (children.getFirst().kind() == Kind.COMPREHENSION && !children.getFirst().text().isEmpty())) {
+        && (children.getFirst().kind() == Kind.COMPREHENSION
+            && !children.getFirst().text().isEmpty())) {
       return new PythonAstNode(Kind.COMPREHENSION, "", children.getFirst().children());
     }
     if (children.size() == 1 && token.is("(") && !tokens.get(position - 2).is(",")) {
@@ -224,7 +227,8 @@ final class PythonExpressionParser {
       return PythonAstNode.of(Kind.OTHER, next().text());
     }
     PythonAstNode first = parseExpression();
-    PythonAstNode value = skip(":") ? PythonAstNode.of(Kind.PAIR, "", first, parseExpression()) : first;
+    PythonAstNode value =
+        skip(":") ? PythonAstNode.of(Kind.PAIR, "", first, parseExpression()) : first;
     if (skip("=")) {
       return PythonAstNode.of(Kind.KEYWORD, first.text(), parseExpression());
     }
@@ -238,6 +242,8 @@ final class PythonExpressionParser {
         children.add(parseBinary(0));
       }
     }
-    return children.size() == 1 ? value : new PythonAstNode(Kind.COMPREHENSION, "without brackets", children);
+    return children.size() == 1
+        ? value
+        : new PythonAstNode(Kind.COMPREHENSION, "without brackets", children);
   }
 }

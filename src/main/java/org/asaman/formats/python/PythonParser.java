@@ -21,8 +21,8 @@ public final class PythonParser {
   /// Parses a module into a block of statements. Returns empty if the syntax is invalid or
   /// unsupported.
   public static Optional<PythonAstNode> parse(String source) {
-    return ExceptionTranslator.tryParse(
-        () -> new PythonParser(PythonTokenizer.tokenize(source)).parseStatements(PythonToken.Kind.END));
+    return ExceptionTranslator.tryParse(() ->
+        new PythonParser(PythonTokenizer.tokenize(source)).parseStatements(PythonToken.Kind.END));
   }
 
   private PythonAstNode parseStatements(PythonToken.Kind terminator) {
@@ -47,7 +47,8 @@ public final class PythonParser {
 
   private Optional<PythonAstNode> parseCompoundStatement() {
     parser.skip("async");
-    if (Stream.of("if", "for", "while", "try", "with", "def", "class").noneMatch(parser.peek()::is)) {
+    if (Stream.of("if", "for", "while", "try", "with", "def", "class")
+        .noneMatch(parser.peek()::is)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -58,7 +59,8 @@ public final class PythonParser {
             parser.expect("in");
             yield parseLoopBody(target, parser.parseExpressionList());
           }
-          case "while" -> parseLoopBody(UNKNOWN, PythonAstNode.of(Kind.OTHER, "", parser.parseExpression()));
+          case "while" ->
+              parseLoopBody(UNKNOWN, PythonAstNode.of(Kind.OTHER, "", parser.parseExpression()));
           case "try" -> parseTry();
           case "with" -> parseWith();
           case "def" -> {
@@ -84,7 +86,11 @@ public final class PythonParser {
     PythonAstNode condition = parser.parseExpression();
     PythonAstNode thenBlock = parseBlock();
     return PythonAstNode.of(
-        Kind.IF, "", condition, thenBlock, parser.skip("elif") ? parser.withDepthLimit(this::parseIf) : parseElse());
+        Kind.IF,
+        "",
+        condition,
+        thenBlock,
+        parser.skip("elif") ? parser.withDepthLimit(this::parseIf) : parseElse());
   }
 
   private PythonAstNode parseElse() {
@@ -117,7 +123,10 @@ public final class PythonParser {
     List<PythonAstNode> children = new ArrayList<>();
     do {
       PythonAstNode value = parser.parseExpression();
-      children.add(parser.skip("as") ? PythonAstNode.of(Kind.ASSIGN, "", parser.parseExpression(), value) : value);
+      children.add(
+          parser.skip("as")
+              ? PythonAstNode.of(Kind.ASSIGN, "", parser.parseExpression(), value)
+              : value);
     } while (parser.skip(","));
     children.add(parseBlock());
     return new PythonAstNode(Kind.BLOCK, "", children);
@@ -139,12 +148,17 @@ public final class PythonParser {
   private PythonAstNode parseSimpleStatement() {
     if (Stream.of("return", "break", "continue").anyMatch(parser.peek()::is)) {
       return PythonAstNode.of(
-          Kind.JUMP, parser.next().text(), parser.isAtExpressionEnd() ? PythonAstNode.of(Kind.NAME, "None") : parser.parseExpressionList());
+          Kind.JUMP,
+          parser.next().text(),
+          parser.isAtExpressionEnd()
+              ? PythonAstNode.of(Kind.NAME, "None")
+              : parser.parseExpressionList());
     }
     if (parser.skip("del")) {
       return PythonAstNode.of(Kind.ASSIGN, "", parser.parseExpressionList(), UNKNOWN);
     }
-    if (Stream.of("pass", "raise", "assert", "global", "nonlocal", "@").anyMatch(parser.peek()::is)) {
+    if (Stream.of("pass", "raise", "assert", "global", "nonlocal", "@")
+        .anyMatch(parser.peek()::is)) {
       String keyword = parser.next().text();
       List<PythonAstNode> children = new ArrayList<>();
       while (!parser.isAtExpressionEnd()) {
@@ -155,18 +169,27 @@ public final class PythonParser {
     }
     List<PythonAstNode> children = new ArrayList<>(List.of(parser.parseExpressionList()));
     if (parser.skip(":")) {
-      children.set(0, PythonAstNode.of(Kind.BLOCK, "annotated", children.getFirst(), parser.parseExpression()));
+      children.set(
+          0,
+          PythonAstNode.of(Kind.BLOCK, "annotated", children.getFirst(), parser.parseExpression()));
     }
     String operator = parser.peek().text();
-    if (parser.peek().kind() == PythonToken.Kind.OPERATOR && operator.length() > 1 && operator.endsWith("=")) {
+    if (parser.peek().kind() == PythonToken.Kind.OPERATOR
+        && operator.length() > 1
+        && operator.endsWith("=")) {
       parser.next();
       return PythonAstNode.of(
-          Kind.ASSIGN, operator.substring(0, operator.length() - 1), children.getFirst(), parser.parseExpressionList());
+          Kind.ASSIGN,
+          operator.substring(0, operator.length() - 1),
+          children.getFirst(),
+          parser.parseExpressionList());
     }
     while (parser.skip("=")) {
       children.add(parser.parseExpressionList());
     }
-    return children.size() == 1 ? children.getFirst() : new PythonAstNode(Kind.ASSIGN, "", children);
+    return children.size() == 1
+        ? children.getFirst()
+        : new PythonAstNode(Kind.ASSIGN, "", children);
   }
 
   private List<PythonAstNode> parseImport() {
@@ -179,7 +202,9 @@ public final class PythonParser {
       PythonAstNode qualifiedName = PythonAstNode.of(Kind.NAME, modulePrefix + name);
       // `import a.b` really binds `a`. That needs no node, because an unbound name resolves to
       // itself.
-      imports.add(PythonAstNode.of(Kind.IMPORT, parser.skip("as") ? parser.next().text() : name, qualifiedName));
+      imports.add(
+          PythonAstNode.of(
+              Kind.IMPORT, parser.skip("as") ? parser.next().text() : name, qualifiedName));
     } while (parser.skip(",") && !parser.isAtExpressionEnd());
     parser.skip(")");
     return imports;

@@ -15,7 +15,8 @@ import org.asaman.formats.requirements.PythonStringLiteral;
 public final class PythonTokenizer {
   private static final int MAX_TOKENS = 500_000;
   private static final Pattern NAME_OR_NUMBER_PATTERN = Pattern.compile("(?U)\\d[\\w.]*+|\\w++");
-  private static final Pattern STRING_START_PATTERN = Pattern.compile("(?i)([rbuft]{0,2})('''|\"\"\"|'|\")");
+  private static final Pattern STRING_START_PATTERN =
+      Pattern.compile("(?i)([rbuft]{0,2})('''|\"\"\"|'|\")");
   private static final Pattern OPERATOR_PATTERN =
       Pattern.compile("(?s)(\\*\\*|//|<<|>>|[-+*/%&|^@<>=!:])=?|->|.");
 
@@ -107,7 +108,8 @@ public final class PythonTokenizer {
       add(Kind.OPERATOR, "->");
     } else if (matcher.usePattern(OPERATOR_PATTERN).lookingAt()) {
       add(Kind.OPERATOR, matcher.group());
-      bracketDepth += "([{".contains(matcher.group()) ? 1 : ")]}".contains(matcher.group()) ? -1 : 0;
+      bracketDepth +=
+          "([{".contains(matcher.group()) ? 1 : ")]}".contains(matcher.group()) ? -1 : 0;
     }
     position += tokens.getLast().text().length();
   }
@@ -115,7 +117,8 @@ public final class PythonTokenizer {
   private void readString(String prefix, String quote) {
     StringBuilder text = new StringBuilder();
     while (!source.startsWith(quote, position)) {
-      if (position + 1 >= source.length() || (quote.length() == 1 && source.charAt(position) == '\n')) {
+      if (position + 1 >= source.length()
+          || (quote.length() == 1 && source.charAt(position) == '\n')) {
         throw new IllegalArgumentException("a string is not closed");
       }
       char next = source.charAt(position++);

@@ -64,7 +64,9 @@ public record DirectReference(
             percentDecode(location.replaceFirst("^file:(//(localhost)?)?", ""))
                 .replaceFirst("^/?\\$\\{PROJECT_ROOT}", ".");
         path =
-            path.startsWith("/") ? PortablePath.fromUrlPath(path, workingFolder.getFileSystem()) : path;
+            path.startsWith("/")
+                ? PortablePath.fromUrlPath(path, workingFolder.getFileSystem())
+                : path;
       } else if (URL_PATTERN.matcher(location).matches()) {
         return Optional.empty();
       }

@@ -22,7 +22,8 @@ public record GitSource(
   private static final Pattern SUBDIRECTORY_PATTERN = Pattern.compile("[?#&]subdirectory=([^&#]*)");
   private static final Pattern REVISION_PATTERN =
       Pattern.compile("(?:[?&](?:rev|tag|branch)=|://[^/]*/[^@?#]*@)([^?&#]+)");
-  private static final Pattern COMMIT_IN_URL_PATTERN = Pattern.compile("[@#](" + COMMIT_REGEX + ")(?:[#?&]|$)");
+  private static final Pattern COMMIT_IN_URL_PATTERN =
+      Pattern.compile("[@#](" + COMMIT_REGEX + ")(?:[#?&]|$)");
 
   /// Parses a Git URL from a requirements file or a lock. Returns empty if no full commit hash is
   /// given, the URL or subdirectory is unsafe, or Git LFS is required.
@@ -35,7 +36,9 @@ public record GitSource(
             .replaceFirst("[?#].*", "")
             .replaceFirst("(://[^/]*/[^@]*)@.*", "$1");
     List<String> segments =
-        subdirectory.or(() -> lastMatch(SUBDIRECTORY_PATTERN, url).map(DirectReference::percentDecode)).stream()
+        subdirectory
+            .or(() -> lastMatch(SUBDIRECTORY_PATTERN, url).map(DirectReference::percentDecode))
+            .stream()
             .flatMap(path -> Stream.of(path.split("/")))
             .filter(segment -> !segment.matches("\\.?"))
             .toList();

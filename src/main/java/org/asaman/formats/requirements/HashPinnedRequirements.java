@@ -30,7 +30,8 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
       Pattern.compile(
           "[\\p{Cc}\\u2028\\u2029&&[^\t\r\n]]|\r(?!\n)|coding[:=]\\s*+(?!(?i)utf-?8\\s)");
 
-  private static final Pattern REQUIREMENT_SYNTAX_PATTERN = Pattern.compile("[=:$\\\\]|(?<![A-Za-z0-9])-");
+  private static final Pattern REQUIREMENT_SYNTAX_PATTERN =
+      Pattern.compile("[=:$\\\\]|(?<![A-Za-z0-9])-");
   private static final Pattern WHITESPACE_PATTERN = Pattern.compile("[ \t]++");
 
   /// Reads a file in the encoding of its byte order mark, or else as UTF-8. A `coding:` comment is
@@ -41,7 +42,8 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
         throw AsamanException.badFile(
             file, "is no file of at most " + (PipedInput.MAX_BYTES >> 20) + " MiB", hint);
       }
-      return RequirementsFileDecoder.decode(FileSnapshot.read(file, PipedInput.MAX_BYTES), _ -> UTF_8);
+      return RequirementsFileDecoder.decode(
+          FileSnapshot.read(file, PipedInput.MAX_BYTES), _ -> UTF_8);
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (IllegalArgumentException e) {
@@ -53,12 +55,15 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
   /// or if a requirement is invalid or has an option other than `--hash`.
   public static Optional<HashPinnedRequirements> parse(String text) {
     if (AMBIGUOUS_TEXT_PATTERN.matcher(text).find()
-        || new String(text.getBytes(UTF_8), ISO_8859_1).lines().anyMatch(HashPinnedRequirements::hasHiddenLine)
+        || new String(text.getBytes(UTF_8), ISO_8859_1)
+            .lines()
+            .anyMatch(HashPinnedRequirements::hasHiddenLine)
         || text.indexOf('\ufffd') >= 0
         || text.lines().anyMatch(HashPinnedRequirements::hasContinuationInComment)) {
       return Optional.empty();
     }
-    HashPinnedRequirements requirements = new HashPinnedRequirements(new ArrayList<>(), new HashSet<>());
+    HashPinnedRequirements requirements =
+        new HashPinnedRequirements(new ArrayList<>(), new HashSet<>());
     try {
       for (LogicalLine line : LogicalLine.parseAll(text, Map.of())) {
         if (line.rawText().startsWith("-")) {
@@ -80,7 +85,8 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
   /// anything.
   private static boolean hasHiddenLine(String latin1Line) {
     int lineBreak = latin1Line.indexOf(0x85);
-    return lineBreak >= 0 && REQUIREMENT_SYNTAX_PATTERN.matcher(latin1Line.substring(lineBreak + 1)).find();
+    return lineBreak >= 0
+        && REQUIREMENT_SYNTAX_PATTERN.matcher(latin1Line.substring(lineBreak + 1)).find();
   }
 
   /// Returns true if a trailing comment ends in a backslash. pip then treats the next line as part
@@ -92,7 +98,8 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
   private static List<?> parsePin(String line) {
     int optionsStart = line.contains(" --") ? line.indexOf(" --") : line.length();
     Set<Hash> hashes = new HashSet<>();
-    for (RequirementsOption.Occurrence option : RequirementsOption.parse(ShellTokenizer.split(line.substring(optionsStart)))) {
+    for (RequirementsOption.Occurrence option :
+        RequirementsOption.parse(ShellTokenizer.split(line.substring(optionsStart)))) {
       if (option.option() != RequirementsOption.HASH) {
         throw new IllegalArgumentException("it is no hash");
       }

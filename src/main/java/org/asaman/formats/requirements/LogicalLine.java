@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 record LogicalLine(int number, String rawText, String expandedText) {
   private static final Pattern COMMENT_PATTERN =
       Pattern.compile(
-          "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonWhitespace.WHITESPACE_CHARS + "]"), Pattern.DOTALL);
+          "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonWhitespace.WHITESPACE_CHARS + "]"),
+          Pattern.DOTALL);
   private static final Pattern VARIABLE_PATTERN = Pattern.compile("\\$\\{([A-Z0-9_]+)}");
 
   /// Splits a file into logical lines, skipping blank lines and comments.
@@ -44,11 +45,16 @@ record LogicalLine(int number, String rawText, String expandedText) {
   private static void addUnlessEmpty(
       List<LogicalLine> lines, int number, String joinedLine, Map<String, String> environment) {
     String rawText =
-        PythonWhitespace.strip(joinedLine.contains("#") ? COMMENT_PATTERN.matcher(joinedLine).replaceFirst("") : joinedLine);
+        PythonWhitespace.strip(
+            joinedLine.contains("#")
+                ? COMMENT_PATTERN.matcher(joinedLine).replaceFirst("")
+                : joinedLine);
     if (!rawText.isEmpty()) {
       String expandedText =
           rawText.contains("${")
-              ? VARIABLE_PATTERN.matcher(rawText).replaceAll(variable -> expandVariable(variable, environment))
+              ? VARIABLE_PATTERN
+                  .matcher(rawText)
+                  .replaceAll(variable -> expandVariable(variable, environment))
               : rawText;
       lines.add(new LogicalLine(number, rawText, expandedText));
     }
@@ -57,7 +63,8 @@ record LogicalLine(int number, String rawText, String expandedText) {
   /// Returns the replacement for a `${VARIABLE}` reference. An unset or empty variable stays
   /// unexpanded.
   private static String expandVariable(MatchResult variable, Map<String, String> environment) {
-    String value = SecretEnvironmentVariables.getUnlessSecret(environment, variable.group(1)).orElse("");
+    String value =
+        SecretEnvironmentVariables.getUnlessSecret(environment, variable.group(1)).orElse("");
     return Matcher.quoteReplacement(value.isEmpty() ? variable.group() : value);
   }
 }

@@ -75,7 +75,8 @@ public sealed interface Marker {
     }
 
     @Override
-    public boolean evaluate(Map<String, String> environment, Map<String, Set<String>> setVariables) {
+    public boolean evaluate(
+        Map<String, String> environment, Map<String, Set<String>> setVariables) {
       String variable = left.isVariable() ? left.text() : right.text();
       Set<String> members = setVariables.get(variable);
       if (members != null) {
@@ -135,7 +136,8 @@ public sealed interface Marker {
     private boolean compare(String variable, String leftValue, String rightValue) {
       if (VERSION_VARIABLES.contains(variable)) {
         try {
-          return Specifier.parse(operator + rightValue).contains(leftValue, Version.tryParse(leftValue));
+          return Specifier.parse(operator + rightValue)
+              .contains(leftValue, Version.tryParse(leftValue));
         } catch (IllegalArgumentException _) {
           // Not a version specifier, so fall back to comparing strings.
         }
@@ -168,8 +170,10 @@ public sealed interface Marker {
     /// Evaluates all operands without short-circuiting, so that an invalid comparison fails on
     /// every platform.
     @Override
-    public boolean evaluate(Map<String, String> environment, Map<String, Set<String>> setVariables) {
-      List<Boolean> values = operands.stream().map(operand -> operand.evaluate(environment, setVariables)).toList();
+    public boolean evaluate(
+        Map<String, String> environment, Map<String, Set<String>> setVariables) {
+      List<Boolean> values =
+          operands.stream().map(operand -> operand.evaluate(environment, setVariables)).toList();
       boolean disjunction = false;
       boolean conjunction = values.getFirst();
       for (int i = 0; i < operators.size(); i++) {
@@ -193,7 +197,10 @@ public sealed interface Marker {
     public String toString() {
       StringBuilder out = new StringBuilder(formatOperand(operands.getFirst()));
       for (int i = 0; i < operators.size(); i++) {
-        out.append(' ').append(operators.get(i)).append(' ').append(formatOperand(operands.get(i + 1)));
+        out.append(' ')
+            .append(operators.get(i))
+            .append(' ')
+            .append(formatOperand(operands.get(i + 1)));
       }
       return out.toString();
     }

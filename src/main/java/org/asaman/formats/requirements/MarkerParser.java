@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.asaman.formats.requirements.Marker.Comparison;
-import org.asaman.formats.requirements.Marker.Operand;
 import org.asaman.formats.requirements.Marker.Compound;
+import org.asaman.formats.requirements.Marker.Operand;
 
 /// A recursive-descent parser for PEP 508 environment markers.
 record MarkerParser(Pep508Scanner scanner) {
@@ -14,7 +14,8 @@ record MarkerParser(Pep508Scanner scanner) {
   private static final String WORD_START = "(?<![\\p{L}\\p{N}_])";
   private static final String WORD_END = "(?![\\p{L}\\p{N}_])";
 
-  private static final Pattern BOOLEAN_OPERATOR = Pattern.compile(WORD_START + "(?:or|and)" + WORD_END);
+  private static final Pattern BOOLEAN_OPERATOR =
+      Pattern.compile(WORD_START + "(?:or|and)" + WORD_END);
   private static final Pattern IN = Pattern.compile(WORD_START + "in" + WORD_END);
   private static final Pattern NOT = Pattern.compile(WORD_START + "not" + WORD_END);
   private static final Pattern COMPARISON_OPERATOR = Pattern.compile("===|==|~=|!=|<=|>=|<|>");
@@ -44,7 +45,9 @@ record MarkerParser(Pep508Scanner scanner) {
     }
     List<Marker> operands = new ArrayList<>(List.of(parseAtom(depth)));
     List<String> operators = new ArrayList<>();
-    for (Optional<String> operator = scanner.consume(BOOLEAN_OPERATOR); operator.isPresent(); operator = scanner.consume(BOOLEAN_OPERATOR)) {
+    for (Optional<String> operator = scanner.consume(BOOLEAN_OPERATOR);
+        operator.isPresent();
+        operator = scanner.consume(BOOLEAN_OPERATOR)) {
       operators.add(operator.get());
       operands.add(parseAtom(depth));
     }
@@ -84,8 +87,11 @@ record MarkerParser(Pep508Scanner scanner) {
           name.equals("python_implementation") ? "platform_python_implementation" : name);
     }
     String literal =
-        scanner.consume(QUOTED_STRING).orElseThrow(() -> scanner.expected("a variable or a quoted string"));
-    return Operand.literal(PythonStringLiteral.unescape(literal.substring(1, literal.length() - 1)));
+        scanner
+            .consume(QUOTED_STRING)
+            .orElseThrow(() -> scanner.expected("a variable or a quoted string"));
+    return Operand.literal(
+        PythonStringLiteral.unescape(literal.substring(1, literal.length() - 1)));
   }
 
   private String parseOperator() {

@@ -27,7 +27,9 @@ public record MetadataHeaders(List<Field> fields) {
         new String(content, StandardCharsets.UTF_8).replace("\r\n", "\n").replace('\r', '\n');
     List<Field> fields = new ArrayList<>();
     Matcher matcher = FIELD_PATTERN.matcher(text);
-    for (int position = 0; matcher.region(position, text.length()).lookingAt(); position = matcher.end()) {
+    for (int position = 0;
+        matcher.region(position, text.length()).lookingAt();
+        position = matcher.end()) {
       fields.add(new Field(matcher.group(1), matcher.group(2)));
     }
     return new MetadataHeaders(List.copyOf(fields));

@@ -8,4 +8,5 @@ import java.util.List;
 ///   secret
 /// @param options the parsed options, with variables expanded. A `--find-links` path that exists
 ///   relative to the file is made absolute.
-public record OptionLine(LineLocation origin, String rawText, List<RequirementsOption.Occurrence> options) {}
+public record OptionLine(
+    LineLocation origin, String rawText, List<RequirementsOption.Occurrence> options) {}

@@ -28,6 +28,8 @@ public final class PortablePath {
   /// Parses a path read from a file or from a program's output. Returns empty if the text is empty,
   /// contains control characters or is not a valid path.
   public static Optional<Path> parse(String text) {
-    return text.matches("\\P{Cc}+") ? ExceptionTranslator.tryParse(() -> Path.of(text)) : Optional.empty();
+    return text.matches("\\P{Cc}+")
+        ? ExceptionTranslator.tryParse(() -> Path.of(text))
+        : Optional.empty();
   }
 }

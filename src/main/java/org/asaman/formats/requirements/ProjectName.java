@@ -21,7 +21,9 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
   public ProjectName {
     if (value.length() > MAX_LENGTH || !NAME_PATTERN.matcher(value).matches()) {
       throw new IllegalArgumentException(
-          "'" + PrintableText.truncate(value, MAX_DISPLAY_LENGTH) + "' is not a project name (PEP 508)");
+          "'"
+              + PrintableText.truncate(value, MAX_DISPLAY_LENGTH)
+              + "' is not a project name (PEP 508)");
     }
     value = normalize(value);
   }

@@ -119,7 +119,12 @@ public record Requirement(
   public String toString() {
     String extrasText =
         extras.isEmpty() ? "" : extras.stream().collect(Collectors.joining(",", "[", "]"));
-    String urlText = url.map(location -> " @ " + location + (marker.isPresent() ? " " : "")).orElse("");
-    return name + extrasText + specifier + urlText + marker.map(condition -> "; " + condition).orElse("");
+    String urlText =
+        url.map(location -> " @ " + location + (marker.isPresent() ? " " : "")).orElse("");
+    return name
+        + extrasText
+        + specifier
+        + urlText
+        + marker.map(condition -> "; " + condition).orElse("");
   }
 }

@@ -20,7 +20,10 @@ public record RequirementLine(
     List<LockedFile> files,
     Optional<LockedIndex> index) {
   public RequirementLine(
-      LineLocation origin, RequirementTarget target, List<Hash> hashes, Map<String, List<String>> configSettings) {
+      LineLocation origin,
+      RequirementTarget target,
+      List<Hash> hashes,
+      Map<String, List<String>> configSettings) {
     this(origin, target, hashes, configSettings, List.of(), Optional.empty());
   }
 
@@ -49,7 +52,8 @@ public record RequirementLine(
   /// folders, for example, cannot.
   public boolean lacksHash() {
     return hashes.isEmpty()
-        && !(target instanceof RequirementTarget.Unbuildable || target instanceof RequirementTarget.Git);
+        && !(target instanceof RequirementTarget.Unbuildable
+            || target instanceof RequirementTarget.Git);
   }
 
   /// Returns the explicit project name, or else the one inferred from the archive's file name.
@@ -76,7 +80,8 @@ public record RequirementLine(
   /// sdist.
   public boolean listsOnlyWheels() {
     return target.fileName().filter(ArchiveExtensions::isWheel).isPresent()
-        || (!files.isEmpty() && files.stream().noneMatch(file -> ArchiveExtensions.isSdist(file.name())));
+        || (!files.isEmpty()
+            && files.stream().noneMatch(file -> ArchiveExtensions.isSdist(file.name())));
   }
 
   /// Returns the hashes of the listed wheels, or all hashes if the file names are unknown.
@@ -132,7 +137,8 @@ public record RequirementLine(
 
   /// Returns this requirement narrowed by a constraint on the same project. The specifiers are
   /// combined. If both list hashes, only the common ones remain.
-  RequirementLine withConstraint(Requirement constraint, LineLocation constraintOrigin, List<Hash> constraintHashes) {
+  RequirementLine withConstraint(
+      Requirement constraint, LineLocation constraintOrigin, List<Hash> constraintHashes) {
     RequirementTarget constrainedTarget =
         target instanceof RequirementTarget.Named(Requirement requirement)
             ? new RequirementTarget.Named(
@@ -152,6 +158,7 @@ public record RequirementLine(
             "see " + constraintOrigin);
       }
     }
-    return new RequirementLine(origin, constrainedTarget, mergedHashes, configSettings, files, index);
+    return new RequirementLine(
+        origin, constrainedTarget, mergedHashes, configSettings, files, index);
   }
 }

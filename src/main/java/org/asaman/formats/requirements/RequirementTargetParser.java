@@ -31,8 +31,12 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
   RequirementTarget parse(String text) {
     String separator = isUrl(text) ? "; " : ";";
     int separatorIndex = text.indexOf(separator);
-    String targetText = PythonWhitespace.strip(separatorIndex < 0 ? text : text.substring(0, separatorIndex));
-    String markerText = separatorIndex < 0 ? "" : PythonWhitespace.strip(text.substring(separatorIndex + separator.length()));
+    String targetText =
+        PythonWhitespace.strip(separatorIndex < 0 ? text : text.substring(0, separatorIndex));
+    String markerText =
+        separatorIndex < 0
+            ? ""
+            : PythonWhitespace.strip(text.substring(separatorIndex + separator.length()));
     Optional<Marker> marker =
         markerText.isEmpty() ? Optional.empty() : Optional.of(Marker.parse(markerText));
     if (isUrl(targetText)) {
@@ -83,8 +87,7 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
       if (atSign >= 0 && !looksLikePath(text.substring(0, atSign))) {
         return Optional.empty();
       }
-      throw origin.error(
-          "no such file: '" + name + "'", "paths are relative to where asaman runs");
+      throw origin.error("no such file: '" + name + "'", "paths are relative to where asaman runs");
     }
     SortedSet<String> extras =
         hasExtras
@@ -136,9 +139,14 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
       throw origin.error("only http, https and file URLs are taken", "");
     }
     int fragmentStart = text.indexOf('#');
-    Optional<ProjectName> eggName = parseFragment(fragmentStart < 0 ? "" : text.substring(fragmentStart + 1));
+    Optional<ProjectName> eggName =
+        parseFragment(fragmentStart < 0 ? "" : text.substring(fragmentStart + 1));
     Optional<ProjectName> project = name.isPresent() ? name : eggName;
-    URI uri = toUri(scheme + text.substring(scheme.length(), fragmentStart < 0 ? text.length() : fragmentStart));
+    URI uri =
+        toUri(
+            scheme
+                + text.substring(
+                    scheme.length(), fragmentStart < 0 ? text.length() : fragmentStart));
     if (!scheme.equals("file")) {
       if (uri.getHost() == null) {
         throw new IllegalArgumentException("the URL has no host");

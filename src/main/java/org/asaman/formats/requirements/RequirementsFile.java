@@ -47,7 +47,8 @@ public record RequirementsFile(
   }
 
   /// Narrows a requirement by each constraint on its project whose marker matches the environment.
-  public RequirementLine applyConstraints(RequirementLine line, Map<String, String> markerEnvironment) {
+  public RequirementLine applyConstraints(
+      RequirementLine line, Map<String, String> markerEnvironment) {
     RequirementLine result = line;
     for (RequirementLine constraint : constraints) {
       if (constraint.target() instanceof RequirementTarget.Named(Requirement requirement)
@@ -70,7 +71,8 @@ public record RequirementsFile(
         optionLines);
   }
 
-  private RequirementLine markIfInvalid(RequirementLine line, Map<String, String> markerEnvironment) {
+  private RequirementLine markIfInvalid(
+      RequirementLine line, Map<String, String> markerEnvironment) {
     try {
       if (line.appliesTo(markerEnvironment)) {
         RequirementLine _ = applyConstraints(line, markerEnvironment);

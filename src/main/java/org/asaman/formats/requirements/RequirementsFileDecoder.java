@@ -47,7 +47,8 @@ final class RequirementsFileDecoder {
     for (Map.Entry<String, Charset> bom : BYTE_ORDER_MARKS) {
       int length = bom.getKey().length();
       if (latin1Text.startsWith(bom.getKey())) {
-        return decodeStrictly(ByteBuffer.wrap(content, length, content.length - length), bom.getValue());
+        return decodeStrictly(
+            ByteBuffer.wrap(content, length, content.length - length), bom.getValue());
       }
     }
     Charset charset = fallbackCharset.apply(latin1Text);

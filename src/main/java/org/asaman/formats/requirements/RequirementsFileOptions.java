@@ -50,8 +50,10 @@ public record RequirementsFileOptions(
       for (RequirementsOption.Occurrence occurrence : optionLine.options()) {
         switch (occurrence.option()) {
           case PRE -> applyProjectList(prereleases, ALL_PROJECTS, PrereleaseMode.ALLOW);
-          case ALL_RELEASES -> applyProjectList(prereleases, occurrence.value(), PrereleaseMode.ALLOW);
-          case ONLY_FINAL -> applyProjectList(prereleases, occurrence.value(), PrereleaseMode.IF_NEEDED);
+          case ALL_RELEASES ->
+              applyProjectList(prereleases, occurrence.value(), PrereleaseMode.ALLOW);
+          case ONLY_FINAL ->
+              applyProjectList(prereleases, occurrence.value(), PrereleaseMode.IF_NEEDED);
           default -> {}
         }
       }
@@ -106,11 +108,19 @@ public record RequirementsFileOptions(
     Map<String, Boolean> noBinaryByProject = new TreeMap<>();
     lines.stream()
         .flatMap(line -> line.options().stream())
-        .filter(
-            occurrence -> occurrence.option() == RequirementsOption.NO_BINARY || occurrence.option() == RequirementsOption.ONLY_BINARY)
-        .forEach(occurrence -> applyProjectList(noBinaryByProject, occurrence.value(), occurrence.option() == RequirementsOption.NO_BINARY));
+        .filter(occurrence ->
+            occurrence.option() == RequirementsOption.NO_BINARY
+                || occurrence.option() == RequirementsOption.ONLY_BINARY)
+        .forEach(occurrence ->
+            applyProjectList(
+                noBinaryByProject,
+                occurrence.value(),
+                occurrence.option() == RequirementsOption.NO_BINARY));
     return name ->
         !onlyBinaryNames.contains(name)
-            && noBinaryByProject.getOrDefault(name, noBinaryByProject.getOrDefault(ALL_PROJECTS, false) && !onlyBinaryNames.contains(ALL_PROJECTS));
+            && noBinaryByProject.getOrDefault(
+                name,
+                noBinaryByProject.getOrDefault(ALL_PROJECTS, false)
+                    && !onlyBinaryNames.contains(ALL_PROJECTS));
   }
 }

@@ -75,7 +75,8 @@ public enum RequirementsOption {
       boolean isLong = argument.startsWith("--");
       int nameEnd = isLong ? argument.indexOf('=') : 2;
       boolean hasInlineValue = nameEnd >= 0 && nameEnd < argument.length();
-      RequirementsOption option = findByPrefix(hasInlineValue ? argument.substring(0, nameEnd) : argument);
+      RequirementsOption option =
+          findByPrefix(hasInlineValue ? argument.substring(0, nameEnd) : argument);
       String value = "";
       if (hasInlineValue) {
         value = argument.substring(isLong ? nameEnd + 1 : nameEnd);
@@ -103,7 +104,8 @@ public enum RequirementsOption {
             .filter(alias -> alias.startsWith(argument))
             .toList();
     if (candidates.size() > 1 && !candidates.contains(argument)) {
-      throw new IllegalArgumentException("'" + argument + "' could be " + String.join(" or ", candidates));
+      throw new IllegalArgumentException(
+          "'" + argument + "' could be " + String.join(" or ", candidates));
     }
     String fullName = candidates.size() == 1 ? candidates.getFirst() : argument;
     return Arrays.stream(values())

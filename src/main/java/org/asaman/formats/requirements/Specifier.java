@@ -114,12 +114,15 @@ public record Specifier(Operator operator, String version) {
       case NOT_EQUAL -> !matchesEquality(candidate, specVersion);
       case COMPATIBLE ->
           candidate.compareTo(specVersion) >= 0
-              && candidate.compareTo(specVersion.firstAfterPrefix(specVersion.release().size() - 1)) < 0;
+              && candidate.compareTo(specVersion.firstAfterPrefix(specVersion.release().size() - 1))
+                  < 0;
       case AT_LEAST -> candidate.compareTo(specVersion) >= 0;
       case AT_MOST -> candidate.withoutLocal().compareTo(specVersion) <= 0;
-      case LESS -> candidate.compareTo(specVersion) < 0 && !isExcludedPrerelease(candidate, specVersion);
+      case LESS ->
+          candidate.compareTo(specVersion) < 0 && !isExcludedPrerelease(candidate, specVersion);
       case GREATER ->
-          candidate.withoutLocal().compareTo(specVersion) > 0 && !isExcludedPostRelease(candidate, specVersion);
+          candidate.withoutLocal().compareTo(specVersion) > 0
+              && !isExcludedPostRelease(candidate, specVersion);
     };
   }
 
@@ -129,7 +132,8 @@ public record Specifier(Operator operator, String version) {
       return candidate.compareTo(specVersion.firstOfRelease()) >= 0
           && candidate.compareTo(specVersion.firstAfterPrefix(specVersion.release().size())) < 0;
     }
-    return (specVersion.local().isPresent() ? candidate : candidate.withoutLocal()).equals(specVersion);
+    return (specVersion.local().isPresent() ? candidate : candidate.withoutLocal())
+        .equals(specVersion);
   }
 
   /// Applies PEP 440's rule that `<V` excludes pre-releases of V, unless V is itself a pre-release.
@@ -140,7 +144,9 @@ public record Specifier(Operator operator, String version) {
   /// Applies PEP 440's rule that `>V` excludes post-releases of V, unless V is itself a
   /// post-release or a development release.
   private static boolean isExcludedPostRelease(Version candidate, Version specVersion) {
-    return specVersion.post() == null && specVersion.dev() == null && candidate.equalsIgnoringPostDevAndLocal(specVersion);
+    return specVersion.post() == null
+        && specVersion.dev() == null
+        && candidate.equalsIgnoringPostDevAndLocal(specVersion);
   }
 
   /// Returns a canonical string that is equal for equivalent clauses, such as `==1.0` and
@@ -151,7 +157,9 @@ public record Specifier(Operator operator, String version) {
     }
     Version specVersion = Version.parse(version);
     return operator.symbol
-        + (operator == Operator.COMPATIBLE ? specVersion.toString() : specVersion.withoutTrailingZeros());
+        + (operator == Operator.COMPATIBLE
+            ? specVersion.toString()
+            : specVersion.withoutTrailingZeros());
   }
 
   @Override

@@ -61,7 +61,8 @@ public record SpecifierSet(List<Specifier> clauses) {
 
   /// Returns the newest matching version. Pre-releases are considered only if `prereleaseMode`
   /// allows them, a clause mentions one, or no final release matches.
-  public Optional<Version> selectNewest(Collection<Version> versions, PrereleaseMode prereleaseMode) {
+  public Optional<Version> selectNewest(
+      Collection<Version> versions, PrereleaseMode prereleaseMode) {
     List<String> candidates = versions.stream().map(Version::toString).toList();
     return selectNewestString(candidates, prereleaseMode).map(Version::parse);
   }
@@ -69,15 +70,19 @@ public record SpecifierSet(List<Specifier> clauses) {
   /// Like [#selectNewest], but takes version strings and returns the selected one unnormalized.
   ///
   /// @throws IllegalArgumentException if `===` matches a string that is not a valid version
-  public Optional<String> selectNewestString(List<String> candidates, PrereleaseMode prereleaseMode) {
+  public Optional<String> selectNewestString(
+      List<String> candidates, PrereleaseMode prereleaseMode) {
     List<String> matches = candidates.stream().filter(this::contains).toList();
-    List<Version> versions = matches.stream().flatMap(candidate -> Version.tryParse(candidate).stream()).toList();
+    List<Version> versions =
+        matches.stream().flatMap(candidate -> Version.tryParse(candidate).stream()).toList();
     boolean allowPrereleases =
         prereleaseMode == PrereleaseMode.ALLOW
             || clauses.stream().anyMatch(Specifier::enablesPrereleases)
             || versions.stream().allMatch(Version::isPrerelease);
     return matches.stream()
-        .filter(candidate -> allowPrereleases || !Version.tryParse(candidate).map(Version::isPrerelease).orElse(false))
+        .filter(candidate ->
+            allowPrereleases
+                || !Version.tryParse(candidate).map(Version::isPrerelease).orElse(false))
         .map(candidate -> Map.entry(Version.parse(candidate), candidate))
         .max(Map.Entry.comparingByKey())
         .map(Map.Entry::getValue);

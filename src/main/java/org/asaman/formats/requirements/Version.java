@@ -47,8 +47,8 @@ public record Version(
   /// Orders the segments of a local version label. Alphanumeric segments sort before numeric ones.
   private static final Comparator<String> LOCAL_PART_ORDER =
       Comparator.comparing((String part) -> DIGITS_PATTERN.matcher(part).matches())
-          .thenComparing(
-              part -> DIGITS_PATTERN.matcher(part).matches() ? new BigInteger(part) : BigInteger.ZERO)
+          .thenComparing(part ->
+              DIGITS_PATTERN.matcher(part).matches() ? new BigInteger(part) : BigInteger.ZERO)
           .thenComparing(Comparator.naturalOrder());
 
   private static final Comparator<Version> ORDER =
@@ -75,17 +75,23 @@ public record Version(
     return tryParse(text)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "'" + PrintableText.truncate(text, MAX_DISPLAY_LENGTH) + "' is not a version (PEP 440)"));
+                "'"
+                    + PrintableText.truncate(text, MAX_DISPLAY_LENGTH)
+                    + "' is not a version (PEP 440)"));
   }
 
   public static Optional<Version> tryParse(String text) {
     Matcher matcher = VERSION_PATTERN.matcher(text);
     if (!matcher.matches()
         || (text.length() > MAX_DIGITS
-            && DIGITS_PATTERN.matcher(text).results().anyMatch(digits -> digits.group().length() > MAX_DIGITS))) {
+            && DIGITS_PATTERN
+                .matcher(text)
+                .results()
+                .anyMatch(digits -> digits.group().length() > MAX_DIGITS))) {
       return Optional.empty();
     }
-    String postNumber = matcher.group("postN") == null ? matcher.group("postM") : matcher.group("postN");
+    String postNumber =
+        matcher.group("postN") == null ? matcher.group("postM") : matcher.group("postN");
     BigInteger post = matcher.group("post") == null ? null : numberOrZero(postNumber);
     BigInteger dev = matcher.group("dev") == null ? null : numberOrZero(matcher.group("devN"));
     return Optional.of(
@@ -162,7 +168,8 @@ public record Version(
   /// Formats the version without trailing zeros in its release segment, so that equal versions give
   /// equal strings.
   String withoutTrailingZeros() {
-    return new Version(epoch, List.of(stripTrailingZeros(release)), pre, preNumber, post, dev, localParts)
+    return new Version(
+            epoch, List.of(stripTrailingZeros(release)), pre, preNumber, post, dev, localParts)
         .toString();
   }
 

@@ -20,7 +20,8 @@ public record UpstreamProject(
   private static final List<UpstreamProject> PROJECTS =
       Resource.lines("formats/sbom/libraries.tsv")
           .map(line -> line.split("\t", -1))
-          .map(row -> new UpstreamProject(row[0], parseList(row[1]), parseList(row[2]), parseList(row[3])))
+          .map(row ->
+              new UpstreamProject(row[0], parseList(row[1]), parseList(row[2]), parseList(row[3])))
           .toList();
 
   private static final Map<String, UpstreamProject> BY_NAME = indexByName();
@@ -28,7 +29,8 @@ public record UpstreamProject(
   private static Map<String, UpstreamProject> indexByName() {
     Map<String, UpstreamProject> projectsByName = new HashMap<>();
     for (UpstreamProject project : PROJECTS) {
-      project.condaPackages.forEach(name -> projectsByName.put(ProjectName.normalize(name), project));
+      project.condaPackages.forEach(
+          name -> projectsByName.put(ProjectName.normalize(name), project));
       projectsByName.putIfAbsent(ProjectName.normalize(project.name), project);
     }
     return projectsByName;
@@ -64,7 +66,9 @@ public record UpstreamProject(
   public static boolean matchesPackage(ProjectName requestedName, String packageName) {
     return ProjectName.normalize(packageName)
             .matches("(lib)?" + Pattern.quote(requestedName.value()) + "\\d*(-(libs|devel|\\d+))?")
-        || findByNameOrLibrary(requestedName).filter(project -> project.condaPackages.contains(packageName)).isPresent();
+        || findByNameOrLibrary(requestedName)
+            .filter(project -> project.condaPackages.contains(packageName))
+            .isPresent();
   }
 
   /// Returns the project's CPE 2.3 names for a version, with the name in current use first.

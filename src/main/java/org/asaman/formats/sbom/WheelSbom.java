@@ -26,7 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// so malformed values are dropped.
 ///
 /// @param dependencies the direct dependencies of each component, where the files declare them
-public record WheelSbom(List<SbomComponent> components, Map<SbomComponent, List<SbomComponent>> dependencies) {
+public record WheelSbom(
+    List<SbomComponent> components, Map<SbomComponent, List<SbomComponent>> dependencies) {
   private static final int MAX_FILES = 20;
   private static final int MAX_FILE_BYTES = 16 << 20;
   private static final int MAX_STRING_LENGTH = 1024;
@@ -66,7 +67,8 @@ public record WheelSbom(List<SbomComponent> components, Map<SbomComponent, List<
                   entry
                       .path("dependsOn")
                       .valueStream()
-                      .flatMap(reference -> Stream.ofNullable(componentsByRef.get(sanitizedString(reference))))
+                      .flatMap(reference ->
+                          Stream.ofNullable(componentsByRef.get(sanitizedString(reference))))
                       .toList()));
     }
   }
@@ -117,7 +119,9 @@ public record WheelSbom(List<SbomComponent> components, Map<SbomComponent, List<
         identifiers.stream().filter(CPE_PATTERN.asMatchPredicate()).toList(),
         Stream.concat(
                 node.path("licenses").valueStream().map(WheelSbom::parseLicense),
-                Stream.of(SbomComponent.License.expression(sanitizedString(node.path("licenseDeclared")))))
+                Stream.of(
+                    SbomComponent.License.expression(
+                        sanitizedString(node.path("licenseDeclared")))))
             .filter(license -> !license.text().isEmpty() && !license.text().equals("NOASSERTION"))
             .toList(),
         hashes,
@@ -128,7 +132,8 @@ public record WheelSbom(List<SbomComponent> components, Map<SbomComponent, List<
     return node.has("expression")
         ? SbomComponent.License.expression(sanitizedString(node.path("expression")))
         : new SbomComponent.License(
-            sanitizedString(node.at(node.path("license").has("id") ? "/license/id" : "/license/name")),
+            sanitizedString(
+                node.at(node.path("license").has("id") ? "/license/id" : "/license/name")),
             node.path("license").has("id"));
   }
 

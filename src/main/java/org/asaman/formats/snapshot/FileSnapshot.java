@@ -144,7 +144,11 @@ public final class FileSnapshot {
 
   /// Visits every file system query that this command made, with its first result.
   public static void forEachQuery(BiConsumer<FileSystemQuery, SortedMap<Path, String>> visitor) {
-    CURRENT.get().queryResults.forEach((serializedQuery, result) -> visitor.accept(FileSystemQuery.parse(serializedQuery), result));
+    CURRENT
+        .get()
+        .queryResults
+        .forEach((serializedQuery, result) ->
+            visitor.accept(FileSystemQuery.parse(serializedQuery), result));
   }
 
   /// Returns every file that this command has read or looked for.

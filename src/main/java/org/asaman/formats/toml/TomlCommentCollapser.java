@@ -28,7 +28,8 @@ final class TomlCommentCollapser {
       Pattern.compile("[ \t]*+(#[^\\x00-\\x08\\x0a-\\x1f\\x7f\\p{Cs}]*+)?\r?");
 
   /// The prefix is random, so that an input file cannot forge a placeholder.
-  private static final String PLACEHOLDER_PREFIX = "# " + ThreadLocalRandom.current().nextLong() + ":";
+  private static final String PLACEHOLDER_PREFIX =
+      "# " + ThreadLocalRandom.current().nextLong() + ":";
 
   private static final Pattern PLACEHOLDER_PATTERN = Pattern.compile(PLACEHOLDER_PREFIX + "(\\d+)");
 
@@ -76,7 +77,11 @@ final class TomlCommentCollapser {
 
   /// Returns the placeholder comments in `text`, without their leading `# `.
   static List<String> findPlaceholders(String text) {
-    return PLACEHOLDER_PATTERN.matcher(text).results().map(match -> match.group().substring(2)).toList();
+    return PLACEHOLDER_PATTERN
+        .matcher(text)
+        .results()
+        .map(match -> match.group().substring(2))
+        .toList();
   }
 
   /// Replaces each placeholder with its original text.
@@ -93,7 +98,9 @@ final class TomlCommentCollapser {
       if (token.getType() == TomlLexer.Comment) {
         String line = lines.get(token.getLine() - 1);
         int start = line.offsetByCodePoints(0, token.getCharPositionInLine());
-        lines.set(token.getLine() - 1, line.substring(0, start) + createPlaceholder(line.substring(start)));
+        lines.set(
+            token.getLine() - 1,
+            line.substring(0, start) + createPlaceholder(line.substring(start)));
       }
     }
   }
@@ -110,7 +117,9 @@ final class TomlCommentCollapser {
       }
       if (end - start > LEADING_LINES_TO_KEEP + 2) {
         outputLines.addAll(lines.subList(start, start + LEADING_LINES_TO_KEEP));
-        outputLines.add(createPlaceholder(String.join("\n", lines.subList(start + LEADING_LINES_TO_KEEP, end - 1))));
+        outputLines.add(
+            createPlaceholder(
+                String.join("\n", lines.subList(start + LEADING_LINES_TO_KEEP, end - 1))));
         start = end - 1;
         lineOffsets.put(outputLines.size() + 1, start - outputLines.size());
       }

@@ -99,7 +99,8 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
     return String.join("\n", lines);
   }
 
-  private String applyValue(String name, Object value, TomlCommentCollapser collapser, String text) {
+  private String applyValue(
+      String name, Object value, TomlCommentCollapser collapser, String text) {
     List<String> keyPath = Stream.concat(tablePath.stream(), Stream.of(name)).toList();
     List<String> commentPath = new ArrayList<>(keyPath);
     String editedText =
@@ -120,8 +121,8 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
                   } else {
                     root.set(keyPath, MutableTomlTable.createInline());
                   }
-                  sortedEntries.forEach(
-                      (entryKey, entryValue) -> root.getOrCreateTable(keyPath).set(List.of(entryKey), entryValue));
+                  sortedEntries.forEach((entryKey, entryValue) ->
+                      root.getOrCreateTable(keyPath).set(List.of(entryKey), entryValue));
                 }
                 case List<?> newElements when root.isArray(keyPath) ->
                     replaceElements(root.getOrCreateArray(keyPath), newElements);
@@ -183,7 +184,9 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
   }
 
   private static List<String> normalizeAll(List<?> values) {
-    return values.stream().map(TomlEdit::normalize).collect(Collectors.toCollection(ArrayList::new));
+    return values.stream()
+        .map(TomlEdit::normalize)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /// Normalizes an array element, so that equivalent package, group or extra names compare as
@@ -193,11 +196,19 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
   }
 
   private static void addComment(
-      MutableTomlTable root, List<String> keyPath, Set<String> commentLines, TomlCommentCollapser collapser) {
-    TomlComment existingComment = Objects.requireNonNull(root.entry(keyPath)).comment(Placement.ABOVE);
-    List<String> comment = new ArrayList<>(existingComment == null ? List.of() : existingComment.lines());
-    List<String> existingLines = comment.stream().map(line -> collapser.expand("# " + line)).toList();
-    commentLines.stream().filter(line -> !existingLines.contains("# " + line)).forEach(comment::add);
+      MutableTomlTable root,
+      List<String> keyPath,
+      Set<String> commentLines,
+      TomlCommentCollapser collapser) {
+    TomlComment existingComment =
+        Objects.requireNonNull(root.entry(keyPath)).comment(Placement.ABOVE);
+    List<String> comment =
+        new ArrayList<>(existingComment == null ? List.of() : existingComment.lines());
+    List<String> existingLines =
+        comment.stream().map(line -> collapser.expand("# " + line)).toList();
+    commentLines.stream()
+        .filter(line -> !existingLines.contains("# " + line))
+        .forEach(comment::add);
     root.setCommentAbove(keyPath, comment);
   }
 

@@ -68,7 +68,9 @@ public final class TomlLiterals {
   /// Formats hashes as a PEP 751 table: `{ sha256 = "…" }`.
   public static String hashes(Collection<Hash> hashes) {
     Map<String, String> values = new TreeMap<>();
-    hashes.stream().sorted().forEach(hash -> values.putIfAbsent(hash.algorithm(), string(hash.hex())));
+    hashes.stream()
+        .sorted()
+        .forEach(hash -> values.putIfAbsent(hash.algorithm(), string(hash.hex())));
     return inlineTable(values);
   }
 }

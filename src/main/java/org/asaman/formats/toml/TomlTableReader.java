@@ -31,8 +31,8 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.tomlj.Toml;
@@ -60,7 +60,8 @@ public final class TomlTableReader {
 
   private static final TomlTable EMPTY_TABLE = Toml.parse("");
   private static final TomlPosition FILE_START = TomlPosition.positionAt(1, 1);
-  private static final Pattern LINE_NUMBER_PATTERN = Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
+  private static final Pattern LINE_NUMBER_PATTERN =
+      Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
 
   /// Shorter documents need no truncation, because tomlj recovers from their syntax errors quickly.
   private static final int MIN_LENGTH_TO_TRUNCATE = 8000;
@@ -70,7 +71,8 @@ public final class TomlTableReader {
   private final TomlTable table;
   private final TomlPosition position;
 
-  private TomlTableReader(String file, TomlCommentCollapser collapser, TomlTable table, TomlPosition position) {
+  private TomlTableReader(
+      String file, TomlCommentCollapser collapser, TomlTable table, TomlPosition position) {
     this.file = file;
     this.collapser = collapser;
     this.table = table;
@@ -82,7 +84,9 @@ public final class TomlTableReader {
   /// @param hint the advice to print if the file cannot be read or parsed
   public static TomlTableReader read(Path file, long maxBytes, String hint) {
     String text = readText(file, maxBytes, hint);
-    TomlTableReader root = FileSnapshot.parseCached(file, TomlTableReader.class, () -> parse(file.toString(), text, hint));
+    TomlTableReader root =
+        FileSnapshot.parseCached(
+            file, TomlTableReader.class, () -> parse(file.toString(), text, hint));
     return new TomlTableReader(file.toString(), root.collapser, root.table, root.position);
   }
 
@@ -123,7 +127,8 @@ public final class TomlTableReader {
     return parse(file, text, hint, UnaryOperator.identity());
   }
 
-  private static TomlTableReader parse(String file, String text, String hint, UnaryOperator<String> truncator) {
+  private static TomlTableReader parse(
+      String file, String text, String hint, UnaryOperator<String> truncator) {
     TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
     TomlParseResult result;
     try {
@@ -163,14 +168,16 @@ public final class TomlTableReader {
   private String restoreLineNumbers(String message) {
     return LINE_NUMBER_PATTERN
         .matcher(message)
-        .replaceAll(line -> Integer.toString(collapser.originalLine(Integer.parseInt(line.group()))));
+        .replaceAll(
+            line -> Integer.toString(collapser.originalLine(Integer.parseInt(line.group()))));
   }
 
   /// Parses possibly corrupt TOML without throwing, and omits whatever cannot be parsed.
   public static TomlTableReader parseLeniently(String file, String text) {
     TomlCommentCollapser collapser = TomlCommentCollapser.forReading(text);
     try {
-      return new TomlTableReader(file, collapser, Toml.parse(collapser.text(), TomlVersion.V1_1_0), FILE_START);
+      return new TomlTableReader(
+          file, collapser, Toml.parse(collapser.text(), TomlVersion.V1_1_0), FILE_START);
     } catch (RuntimeException _) {
       return parse(file, "", "");
     }
@@ -198,8 +205,8 @@ public final class TomlTableReader {
   /// @param includedKeys the top-level keys to include
   /// @param excludedKeys the keys to omit, also from nested tables
   public String toToml(Set<String> includedKeys, Set<String> excludedKeys) {
-    return toToml(
-        (path, _) -> includedKeys.contains(path.getFirst()) && !excludedKeys.contains(path.getLast()));
+    return toToml((path, _) ->
+        includedKeys.contains(path.getFirst()) && !excludedKeys.contains(path.getLast()));
   }
 
   /// Serializes the keys that `filter` accepts as a TOML document.
@@ -209,7 +216,8 @@ public final class TomlTableReader {
     return collapser.expand(Toml.toToml(toFilteredMap(List.of(), filter)));
   }
 
-  private Map<String, Object> toFilteredMap(List<String> parentPath, BiPredicate<List<String>, TomlTableReader> filter) {
+  private Map<String, Object> toFilteredMap(
+      List<String> parentPath, BiPredicate<List<String>, TomlTableReader> filter) {
     Map<String, Object> values = new TreeMap<>();
     table
         .toMap()
@@ -306,7 +314,8 @@ public final class TomlTableReader {
 
   private AsamanException error(TomlPosition errorPosition, String message, String hint) {
     int line = collapser.originalLine(errorPosition.line());
-    return new AsamanException(new Problem.InvalidInput(file, line, errorPosition.column(), message, hint));
+    return new AsamanException(
+        new Problem.InvalidInput(file, line, errorPosition.column(), message, hint));
   }
 
   public String string(String key) {
@@ -356,7 +365,9 @@ public final class TomlTableReader {
   }
 
   public OptionalLong optionalNumber(String key) {
-    return optionalValue(key, Long.class, "a number").stream().mapToLong(Long::longValue).findFirst();
+    return optionalValue(key, Long.class, "a number").stream()
+        .mapToLong(Long::longValue)
+        .findFirst();
   }
 
   /// Returns the offset date-time at `key`, if present. A plain date means the start of that day in
@@ -422,7 +433,8 @@ public final class TomlTableReader {
 
   /// Returns the table at `key`, or an empty table if the key is missing.
   public TomlTableReader tableOrEmpty(String key) {
-    return optionalTable(key).orElseGet(() -> new TomlTableReader(file, collapser, EMPTY_TABLE, FILE_START));
+    return optionalTable(key)
+        .orElseGet(() -> new TomlTableReader(file, collapser, EMPTY_TABLE, FILE_START));
   }
 
   /// Returns the table at a dotted path such as `tool.hatch`, or an empty table if it is missing.
@@ -444,7 +456,11 @@ public final class TomlTableReader {
   /// Returns the array of tables at `key`, or an empty list if the key is missing.
   public List<TomlTableReader> tables(String key) {
     return mapElements(
-        key, TomlTable.class, "tables", (element, elementPosition) -> new TomlTableReader(file, collapser, element, elementPosition));
+        key,
+        TomlTable.class,
+        "tables",
+        (element, elementPosition) ->
+            new TomlTableReader(file, collapser, element, elementPosition));
   }
 
   /// Converts each element of an array that may contain both strings and tables.
@@ -457,7 +473,9 @@ public final class TomlTableReader {
         (element, elementPosition) ->
             switch (element) {
               case String text -> stringMapper.apply(text);
-              case TomlTable subtable -> tableMapper.apply(new TomlTableReader(file, collapser, subtable, elementPosition));
+              case TomlTable subtable ->
+                  tableMapper.apply(
+                      new TomlTableReader(file, collapser, subtable, elementPosition));
               default -> throw typeError(key, "an array of strings and tables");
             });
   }
@@ -472,7 +490,8 @@ public final class TomlTableReader {
         (array, elementPosition) ->
             array.toList().stream()
                 .filter(TomlTable.class::isInstance)
-                .map(element -> new TomlTableReader(file, collapser, (TomlTable) element, elementPosition))
+                .map(element ->
+                    new TomlTableReader(file, collapser, (TomlTable) element, elementPosition))
                 .toList());
   }
 
@@ -487,7 +506,8 @@ public final class TomlTableReader {
     optionalValue(key, TomlArray.class, "an array of " + typeDescription)
         .ifPresent(array -> {
           for (int i = 0; i < array.size(); i++) {
-            TomlPosition elementPosition = Objects.requireNonNullElse(array.inputPositionOf(i), position);
+            TomlPosition elementPosition =
+                Objects.requireNonNullElse(array.inputPositionOf(i), position);
             if (!type.isInstance(array.get(i))) {
               throw error(elementPosition, "'" + key + "' must hold " + typeDescription, "");
             }

@@ -21,7 +21,8 @@ public record BuildTag(BigInteger number, String suffix) implements Comparable<B
 
   /// A build tag configured for a package cannot contain capital letters, so the `X` marks a tag as
   /// automatic.
-  private static final Pattern AUTOMATIC_SUFFIX_PATTERN = Pattern.compile(".*X[0-9a-f]{" + HASH_DIGITS + "}");
+  private static final Pattern AUTOMATIC_SUFFIX_PATTERN =
+      Pattern.compile(".*X[0-9a-f]{" + HASH_DIGITS + "}");
 
   /// Returns the tag that `build-tag = "auto"` gives a wheel, such as `0X3f9a1c2b7d4e`. It starts
   /// with the wheel's existing build tag, if any.

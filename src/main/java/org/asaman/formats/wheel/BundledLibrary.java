@@ -18,7 +18,8 @@ public record BundledLibrary(String project, String stem) {
       "([^/$]{1,200}?)(?:-[0-9a-f]{8}){1,3}((?:\\.[^/$]{0,50})?\\.so(?:\\.[\\w.+-]{0,50}\\d[a-z]{0,3})?)";
 
   private static final Pattern FILE_NAME_PATTERN = Pattern.compile(FILE_NAME_REGEX);
-  private static final Pattern PATH_PATTERN = Pattern.compile("([\\w.-]+)\\.libs/" + FILE_NAME_REGEX);
+  private static final Pattern PATH_PATTERN =
+      Pattern.compile("([\\w.-]+)\\.libs/" + FILE_NAME_REGEX);
 
   /// Parses a path inside a wheel. Returns empty if it is not the path of a bundled library.
   public static Optional<BundledLibrary> fromPath(String path) {

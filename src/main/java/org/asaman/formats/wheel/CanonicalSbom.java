@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -75,7 +74,8 @@ public record CanonicalSbom(String text, List<String> changes) {
 
   /// Returns the canonical forms of the wheel's SBOMs by path, omitting SBOMs that are already
   /// canonical.
-  static SortedMap<String, CanonicalSbom> canonicalizeAll(ValidatedWheel wheel, long epochSecond) throws IOException {
+  static SortedMap<String, CanonicalSbom> canonicalizeAll(ValidatedWheel wheel, long epochSecond)
+      throws IOException {
     SortedMap<String, CanonicalSbom> sbomsByPath = new TreeMap<>(RecordFile.UTF8_ORDER);
     List<ZipMember> members =
         wheel.members().stream()
@@ -106,13 +106,20 @@ public record CanonicalSbom(String text, List<String> changes) {
       String timestamp = Instant.ofEpochSecond(epochSecond).toString();
       CanonicalSbom canonicalSbom;
       if (root.path("bomFormat").asString("").equals("CycloneDX")) {
-        canonicalSbom = canonicalizeDocument(root, root.path("metadata"), "timestamp", timestamp, "serialNumber");
+        canonicalSbom =
+            canonicalizeDocument(
+                root, root.path("metadata"), "timestamp", timestamp, "serialNumber");
       } else if (root.path("spdxVersion").asString("").startsWith("SPDX-2.")) {
-        canonicalSbom = canonicalizeDocument(root, root.path("creationInfo"), "created", timestamp, "documentNamespace");
+        canonicalSbom =
+            canonicalizeDocument(
+                root, root.path("creationInfo"), "created", timestamp, "documentNamespace");
       } else {
         return Optional.empty();
       }
-      return Optional.of(text.equals(canonicalSbom.text()) ? new CanonicalSbom(text, List.of()) : canonicalSbom)
+      return Optional.of(
+              text.equals(canonicalSbom.text())
+                  ? new CanonicalSbom(text, List.of())
+                  : canonicalSbom)
           .filter(sbom -> StandardCharsets.UTF_8.newEncoder().canEncode(sbom.text()));
     } catch (CharacterCodingException | JacksonException _) {
       return Optional.empty();
@@ -124,7 +131,11 @@ public record CanonicalSbom(String text, List<String> changes) {
   /// @param creationInfo the object that holds the field `timestampKey`
   /// @param serialKey the top-level field that holds the document's unique identifier
   private static CanonicalSbom canonicalizeDocument(
-      ObjectNode root, JsonNode creationInfo, String timestampKey, String timestamp, String serialKey) {
+      ObjectNode root,
+      JsonNode creationInfo,
+      String timestampKey,
+      String timestamp,
+      String serialKey) {
     List<String> changes = new ArrayList<>();
     if (replaceString(creationInfo, timestampKey, timestamp)) {
       changes.add("its time");
@@ -166,22 +177,29 @@ public record CanonicalSbom(String text, List<String> changes) {
         mapStrings(
             document,
             text -> {
-              FILE_URL_PATTERN.matcher(text).results().map(match -> match.group(1)).forEach(paths::add);
+              FILE_URL_PATTERN
+                  .matcher(text)
+                  .results()
+                  .map(match -> match.group(1))
+                  .forEach(paths::add);
               return text;
             });
     String buildFolder = paths.stream().reduce(CanonicalSbom::commonFolder).orElse("");
     return mapStrings(
         document,
         text ->
-            FILE_URL_PATTERN.matcher(text)
-                .replaceAll(match -> Matcher.quoteReplacement(toRelativeUrl(buildFolder, match.group(1)))));
+            FILE_URL_PATTERN
+                .matcher(text)
+                .replaceAll(
+                    match -> Matcher.quoteReplacement(toRelativeUrl(buildFolder, match.group(1)))));
   }
 
   private static String commonFolder(String left, String right) {
     List<String> leftParts = List.of(left.split("/"));
     List<String> rightParts = List.of(right.split("/"));
     int commonLength = 0;
-    while (commonLength < Math.min(leftParts.size(), rightParts.size()) && leftParts.get(commonLength).equals(rightParts.get(commonLength))) {
+    while (commonLength < Math.min(leftParts.size(), rightParts.size())
+        && leftParts.get(commonLength).equals(rightParts.get(commonLength))) {
       commonLength++;
     }
     return String.join("/", leftParts.subList(0, commonLength));
@@ -198,7 +216,10 @@ public record CanonicalSbom(String text, List<String> changes) {
       case StringNode text -> StringNode.valueOf(mapper.apply(text.asString()));
       case ObjectNode object -> {
         ObjectNode copy = object.objectNode();
-        object.properties().forEach(property -> copy.set(property.getKey(), mapStrings(property.getValue(), mapper)));
+        object
+            .properties()
+            .forEach(
+                property -> copy.set(property.getKey(), mapStrings(property.getValue(), mapper)));
         yield copy;
       }
       case ArrayNode array -> {

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
@@ -42,7 +42,8 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
   /// its WHEEL file.
   public static CanonicalWheel write(
       ValidatedWheel wheel, Path folder, long epochSecond, Optional<BuildTag> buildTag) {
-    Path file = folder.resolve(buildTag.map(wheel.name()::withBuildTag).orElse(wheel.name()).fileName());
+    Path file =
+        folder.resolve(buildTag.map(wheel.name()::withBuildTag).orElse(wheel.name()).fileName());
     try {
       Files.createDirectories(folder);
       Path tempFile = Files.createTempFile(folder, ".wheel-", ".tmp");
@@ -63,9 +64,11 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
                     .getBytes(UTF_8)));
         replacements.forEach((path, content) -> digests.put(path, Digest.of(content)));
         byte[] recordContent = RecordFile.renderCanonical(wheel.distInfo(), digests);
-        CanonicalZipWriter.write(tempFile, createZipItems(wheel, replacements, recordContent), epochSecond);
+        CanonicalZipWriter.write(
+            tempFile, createZipItems(wheel, replacements, recordContent), epochSecond);
         Digest digest = Digest.ofFile(tempFile);
-        List<CanonicalizationChange> changes = CanonicalizationDiff.between(wheel, tempFile, sboms, recordContent);
+        List<CanonicalizationChange> changes =
+            CanonicalizationDiff.between(wheel, tempFile, sboms, recordContent);
         Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         return new CanonicalWheel(file, digest, changes);
       } finally {
@@ -91,7 +94,9 @@ public record CanonicalWheel(Path file, Digest digest, List<CanonicalizationChan
         .forEach(member -> {
           byte[] replacement = replacements.get(member.name());
           CanonicalZipWriter.Content content =
-              replacement == null ? () -> wheel.read(member) : CanonicalZipWriter.Content.of(replacement);
+              replacement == null
+                  ? () -> wheel.read(member)
+                  : CanonicalZipWriter.Content.of(replacement);
           items.add(new CanonicalZipWriter.Item(member.name(), member.isExecutable(), content));
         });
     items.add(

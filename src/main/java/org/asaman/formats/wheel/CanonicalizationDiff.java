@@ -45,7 +45,10 @@ final class CanonicalizationDiff {
   /// Returns the changes from `wheel` to `canonicalFile`, or an empty list if they are
   /// byte-identical.
   static List<CanonicalizationChange> between(
-      ValidatedWheel wheel, Path canonicalFile, SortedMap<String, CanonicalSbom> sboms, byte[] newRecord)
+      ValidatedWheel wheel,
+      Path canonicalFile,
+      SortedMap<String, CanonicalSbom> sboms,
+      byte[] newRecord)
       throws IOException {
     if (Files.mismatch(wheel.file(), canonicalFile) < 0) {
       return List.of();
@@ -60,18 +63,20 @@ final class CanonicalizationDiff {
     diff.compareMembers(wheel.members(), newMembers.stream().map(ZipMember::name).toList());
     diff.compareHeaders(
         newMembers.stream()
-            .map(member -> new MemberPair(Objects.requireNonNull(oldMembersByName.get(member.name())), member))
+            .map(member ->
+                new MemberPair(Objects.requireNonNull(oldMembersByName.get(member.name())), member))
             .toList());
     sboms.forEach((path, sbom) ->
         diff.add(
-            "sbom", "wrote the SBOM " + path + " canonically: " + String.join(", ", sbom.changes())));
-    ZipMember oldRecord = Objects.requireNonNull(oldMembersByName.get(RecordFile.path(wheel.distInfo())));
+            "sbom",
+            "wrote the SBOM " + path + " canonically: " + String.join(", ", sbom.changes())));
+    ZipMember oldRecord =
+        Objects.requireNonNull(oldMembersByName.get(RecordFile.path(wheel.distInfo())));
     try (InputStream in = wheel.read(oldRecord)) {
       diff.compareRecord(in.readAllBytes(), newRecord, newMembers.size(), sboms.keySet());
     }
     if (diff.changes.isEmpty()) {
-      diff.add(
-          "encoding", "encoded the archive again; nothing that can be read from it changed");
+      diff.add("encoding", "encoded the archive again; nothing that can be read from it changed");
     }
     return diff.changes;
   }
@@ -83,7 +88,8 @@ final class CanonicalizationDiff {
   /// Records reordered files, and dropped folder entries and signatures.
   private void compareMembers(List<ZipMember> oldMembers, List<String> newNames) {
     Set<String> retainedNames = Set.copyOf(newNames);
-    if (!newNames.equals(namesMatching(oldMembers, member -> retainedNames.contains(member.name())))) {
+    if (!newNames.equals(
+        namesMatching(oldMembers, member -> retainedNames.contains(member.name())))) {
       add("order", "put the files in order: by name, .dist-info last, RECORD at the end");
     }
     List<String> folders = namesMatching(oldMembers, ZipMember::isDirectory);
@@ -92,10 +98,13 @@ final class CanonicalizationDiff {
       add("folders", "left out " + folders.size() + " folder " + noun + formatNames(folders));
     }
     List<String> signatures =
-        namesMatching(oldMembers, member -> member.isRegularFile() && !retainedNames.contains(member.name()));
+        namesMatching(
+            oldMembers, member -> member.isRegularFile() && !retainedNames.contains(member.name()));
     if (!signatures.isEmpty()) {
       String signatureCount = ProblemFormatter.pluralize(signatures.size(), "signature");
-      add("signatures", "left out " + signatureCount + " of the old RECORD" + formatNames(signatures));
+      add(
+          "signatures",
+          "left out " + signatureCount + " of the old RECORD" + formatNames(signatures));
     }
   }
 
@@ -103,7 +112,8 @@ final class CanonicalizationDiff {
   private void compareHeaders(List<MemberPair> pairs) {
     List<MemberPair> timeChanges = pairsDifferingIn(pairs, ZipMember::modifiedTime);
     if (!timeChanges.isEmpty()) {
-      List<LocalDateTime> oldTimes = timeChanges.stream().map(pair -> pair.original().modifiedTime()).sorted().toList();
+      List<LocalDateTime> oldTimes =
+          timeChanges.stream().map(pair -> pair.original().modifiedTime()).sorted().toList();
       String earliestTime = TIME_FORMAT.format(oldTimes.getFirst());
       String latestTime = TIME_FORMAT.format(oldTimes.getLast());
       add(
@@ -129,12 +139,15 @@ final class CanonicalizationDiff {
     }
     // Count only files with unchanged content. A rewritten RECORD is reported separately.
     List<MemberPair> recompressedFiles =
-        pairsDifferingIn(pairs, member -> List.of(member.method(), member.compressedSize())).stream()
+        pairsDifferingIn(pairs, member -> List.of(member.method(), member.compressedSize()))
+            .stream()
             .filter(pair -> pair.original().crc() == pair.canonical().crc())
             .toList();
     if (!recompressedFiles.isEmpty()) {
-      long oldSize = recompressedFiles.stream().mapToLong(pair -> pair.original().compressedSize()).sum();
-      long newSize = recompressedFiles.stream().mapToLong(pair -> pair.canonical().compressedSize()).sum();
+      long oldSize =
+          recompressedFiles.stream().mapToLong(pair -> pair.original().compressedSize()).sum();
+      long newSize =
+          recompressedFiles.stream().mapToLong(pair -> pair.canonical().compressedSize()).sum();
       add(
           "compression",
           "packed "
@@ -147,11 +160,13 @@ final class CanonicalizationDiff {
     List<String> droppedHeaders = new ArrayList<>();
     int extraFieldCount = pairsDifferingIn(pairs, ZipMember::hasExtraFields).size();
     if (extraFieldCount > 0) {
-      droppedHeaders.add("the extra fields of " + ProblemFormatter.pluralize(extraFieldCount, "file"));
+      droppedHeaders.add(
+          "the extra fields of " + ProblemFormatter.pluralize(extraFieldCount, "file"));
     }
     int descriptorCount = pairsDifferingIn(pairs, ZipMember::hasDataDescriptor).size();
     if (descriptorCount > 0) {
-      droppedHeaders.add("the data descriptors of " + ProblemFormatter.pluralize(descriptorCount, "file"));
+      droppedHeaders.add(
+          "the data descriptors of " + ProblemFormatter.pluralize(descriptorCount, "file"));
     }
     if (!droppedHeaders.isEmpty()) {
       add("headers", "left out " + String.join(" and ", droppedHeaders));
@@ -161,12 +176,14 @@ final class CanonicalizationDiff {
   /// Records how the original, valid RECORD differs from the canonical one.
   ///
   /// @param rewrittenPaths the files whose content changed
-  private void compareRecord(byte[] oldRecord, byte[] newRecord, int newEntryCount, Set<String> rewrittenPaths) {
+  private void compareRecord(
+      byte[] oldRecord, byte[] newRecord, int newEntryCount, Set<String> rewrittenPaths) {
     if (Arrays.equals(oldRecord, newRecord)) {
       return;
     }
     List<RecordFile.Entry> oldEntries = RecordFile.parse(oldRecord, Integer.MAX_VALUE);
-    List<RecordFile.Entry> hashedEntries = oldEntries.stream().filter(entry -> !entry.hash().isEmpty()).toList();
+    List<RecordFile.Entry> hashedEntries =
+        oldEntries.stream().filter(entry -> !entry.hash().isEmpty()).toList();
     Predicate<RecordFile.Entry> usesSha256 = entry -> entry.hash().startsWith("sha256=");
     List<String> differences = new ArrayList<>();
     List<String> paths = oldEntries.stream().map(RecordFile.Entry::path).toList();
@@ -182,17 +199,21 @@ final class CanonicalizationDiff {
     if (hashedEntries.stream().anyMatch(entry -> entry.size().isEmpty())) {
       differences.add("sizes added");
     }
-    if (hashedEntries.stream().filter(usesSha256).anyMatch(entry -> rewrittenPaths.contains(entry.path()))) {
+    if (hashedEntries.stream()
+        .filter(usesSha256)
+        .anyMatch(entry -> rewrittenPaths.contains(entry.path()))) {
       differences.add("hashes of rewritten files");
     }
     if (new String(oldRecord, StandardCharsets.ISO_8859_1).indexOf('\r') >= 0) {
       differences.add("lines end in a line feed");
     }
-    String summary = differences.isEmpty() ? "quotes and last line end" : String.join(", ", differences);
+    String summary =
+        differences.isEmpty() ? "quotes and last line end" : String.join(", ", differences);
     add("record", "rewrote RECORD: " + summary);
   }
 
-  private static List<MemberPair> pairsDifferingIn(List<MemberPair> pairs, Function<ZipMember, Object> property) {
+  private static List<MemberPair> pairsDifferingIn(
+      List<MemberPair> pairs, Function<ZipMember, Object> property) {
     return pairs.stream()
         .filter(pair -> !property.apply(pair.original()).equals(property.apply(pair.canonical())))
         .toList();

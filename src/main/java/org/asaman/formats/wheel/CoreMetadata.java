@@ -36,7 +36,10 @@ public record CoreMetadata(List<Interpretation> interpretations) {
   /// @param extras the `Provides-Extra` values that a requirement refers to; they matter because
   ///   pip ignores undeclared extras
   public record Interpretation(
-      Set<String> names, Set<String> requirements, Set<String> requiresPython, Set<String> extras) {}
+      Set<String> names,
+      Set<String> requirements,
+      Set<String> requiresPython,
+      Set<String> extras) {}
 
   public static CoreMetadata parse(byte[] content) {
     String headerText = new String(content, UTF_8).split("\n\r?\n", 2)[0];
@@ -72,7 +75,8 @@ public record CoreMetadata(List<Interpretation> interpretations) {
     extras.removeIf(extra ->
         !referencedNames.contains(extra)
             && !extra.startsWith(AMBIGUOUS_PREFIX)
-            && requirements.stream().noneMatch(requirement -> requirement.startsWith(AMBIGUOUS_PREFIX)));
+            && requirements.stream()
+                .noneMatch(requirement -> requirement.startsWith(AMBIGUOUS_PREFIX)));
     return new Interpretation(
         normalizedValues(headers, "Name", ProjectName::normalize),
         requirements,

@@ -41,7 +41,8 @@ final class CpuSpecificCodeDetector {
     InputStream in = new BufferedInputStream(content, 1 << 16);
     int matchedLength = 0;
     for (int b = in.read(); b >= 0; b = in.read()) {
-      matchedLength = b == PRODUCER_PREFIX[matchedLength] ? matchedLength + 1 : b == PRODUCER_PREFIX[0] ? 1 : 0;
+      matchedLength =
+          b == PRODUCER_PREFIX[matchedLength] ? matchedLength + 1 : b == PRODUCER_PREFIX[0] ? 1 : 0;
       if (matchedLength == PRODUCER_PREFIX.length) {
         matchedLength = 0;
         Optional<String> cpuFlag = findCpuFlag(readCString(in));
@@ -71,7 +72,8 @@ final class CpuSpecificCodeDetector {
     if (!producer.contains(CACHE_SIZE_FLAG)) {
       return Optional.empty();
     }
-    return CPU_FLAG_PATTERN.matcher(producer)
+    return CPU_FLAG_PATTERN
+        .matcher(producer)
         .results()
         .map(match -> match.group(1))
         .filter(flag -> !BASELINE_FLAGS.contains(flag))

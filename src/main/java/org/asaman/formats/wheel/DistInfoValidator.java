@@ -33,7 +33,8 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
     String formatVersion = headers.requiredValue("Metadata-Version");
     // Accept any 1.x or 2.x, because a new minor version only adds fields.
     if (!formatVersion.matches("[12]\\.[0-9]{1,9}")) {
-      throw new IllegalArgumentException("Metadata-Version '" + formatVersion + "' is none that is known");
+      throw new IllegalArgumentException(
+          "Metadata-Version '" + formatVersion + "' is none that is known");
     }
     // Reject a duplicate field, because an installer might use either value.
     Optional<String> _ = headers.optionalValue("Requires-Python");
@@ -60,7 +61,8 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
     SortedSet<WheelTag> tags = parseTags(headers.values("Tag"));
     Optional<BuildTag> buildTag = headers.optionalValue("Build").map(BuildTag::parse);
     checkMatchesFileName(path, "tags", tags, wheelName.tags());
-    checkMatchesFileName(path, "build number", formatBuildTag(buildTag), formatBuildTag(wheelName.build()));
+    checkMatchesFileName(
+        path, "build number", formatBuildTag(buildTag), formatBuildTag(wheelName.build()));
     return Boolean.parseBoolean(rootIsPurelib);
   }
 
@@ -87,7 +89,8 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
     return buildTag.map(BuildTag::toString).orElse("none");
   }
 
-  private void checkMatchesFileName(String path, String field, Object declaredValue, Object fileNameValue) {
+  private void checkMatchesFileName(
+      String path, String field, Object declaredValue, Object fileNameValue) {
     errors.addIf(
         !declaredValue.equals(fileNameValue),
         path,
@@ -107,10 +110,12 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
         if (!line.endsWith("]")) {
           throw new IllegalArgumentException("'" + line + "' is not a section");
         }
-        inScriptSection = SCRIPT_SECTIONS.contains(SECTION_BRACKETS_PATTERN.matcher(line).replaceAll("").strip());
+        inScriptSection =
+            SCRIPT_SECTIONS.contains(SECTION_BRACKETS_PATTERN.matcher(line).replaceAll("").strip());
       } else if (inScriptSection && equalsIndex >= 0 && !line.startsWith("#")) {
         String script = line.substring(0, equalsIndex).strip();
-        errors.addIf(!isSafeFileName(script), path, "names a script '" + script + "': not a file name");
+        errors.addIf(
+            !isSafeFileName(script), path, "names a script '" + script + "': not a file name");
       }
     }
   }

@@ -58,11 +58,17 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
   public static Stream<String> toLines(String group, Map<String, String> entries) {
     return entries.entrySet().stream()
         .map(entry ->
-            "[" + group + "] " + entry.getKey().strip() + " = " + normalizeTarget(entry.getValue()));
+            "["
+                + group
+                + "] "
+                + entry.getKey().strip()
+                + " = "
+                + normalizeTarget(entry.getValue()));
   }
 
   public static Stream<String> toLines(TomlTableReader groups) {
-    return groups.keys().stream().flatMap(group -> toLines(group, groups.table(group).toStringMap()));
+    return groups.keys().stream()
+        .flatMap(group -> toLines(group, groups.table(group).toStringMap()));
   }
 
   /// Replaces the Python minor version at the end of a script name with a newline as a placeholder,
@@ -78,7 +84,10 @@ public record EntryPoints(Map<String, Map<String, String>> groups) {
     Stream.Builder<String> entryPoints = Stream.builder();
     String group = "";
     for (String line :
-        text.lines().map(String::strip).filter(strippedLine -> !strippedLine.startsWith("#")).toList()) {
+        text.lines()
+            .map(String::strip)
+            .filter(strippedLine -> !strippedLine.startsWith("#"))
+            .toList()) {
       String[] parts = line.split("=", 2);
       if (line.startsWith("[") && line.endsWith("]")) {
         group = line.substring(1, line.length() - 1).strip();

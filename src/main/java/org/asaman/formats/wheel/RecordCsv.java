@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 final class RecordCsv {
   private static final String QUOTED_FIELD_REGEX = "\"(?<quoted>[^\"]*+(?:\"\"[^\"]*+)*+)\"";
   private static final Pattern FIELD_PATTERN =
-      Pattern.compile("\\G(?:" + QUOTED_FIELD_REGEX + "|(?<plain>[^\",\r\n]*+))(?<end>,|\r?\n|\\z)");
+      Pattern.compile(
+          "\\G(?:" + QUOTED_FIELD_REGEX + "|(?<plain>[^\",\r\n]*+))(?<end>,|\r?\n|\\z)");
 
   private RecordCsv() {}
 
@@ -31,7 +32,8 @@ final class RecordCsv {
         throw new IllegalArgumentException("has more than " + maxRows + " lines");
       }
       if (!matcher.find(offset)) {
-        throw new IllegalArgumentException("line " + line + ": " + describeSyntaxError(text.substring(offset)));
+        throw new IllegalArgumentException(
+            "line " + line + ": " + describeSyntaxError(text.substring(offset)));
       }
       String quotedValue = matcher.group("quoted");
       fields.add(quotedValue == null ? matcher.group("plain") : quotedValue.replace("\"\"", "\""));

@@ -105,7 +105,8 @@ public final class ValidatedWheel implements AutoCloseable {
     return open(file, parseName(file), limits, MAX_CACHED_BYTES);
   }
 
-  private static ValidatedWheel open(Path file, WheelName name, ArchiveLimits limits, long maxCachedBytes) {
+  private static ValidatedWheel open(
+      Path file, WheelName name, ArchiveLimits limits, long maxCachedBytes) {
     try {
       ZipArchive archive = ZipArchive.open(file, limits);
       try {
@@ -141,8 +142,10 @@ public final class ValidatedWheel implements AutoCloseable {
     if (membersByPath.containsKey(entryPointsPath)) {
       checkRequiredFile(entryPointsPath, MAX_METADATA_BYTES, validator::checkEntryPoints);
     }
-    membersByPath.forEach((path, member) -> files.put(path, read(member, in -> scanMember(member, in))));
-    checkRequiredFile(RecordFile.path(distInfo), MAX_RECORD_BYTES, (_, content) -> checkRecord(content));
+    membersByPath.forEach(
+        (path, member) -> files.put(path, read(member, in -> scanMember(member, in))));
+    checkRequiredFile(
+        RecordFile.path(distInfo), MAX_RECORD_BYTES, (_, content) -> checkRecord(content));
   }
 
   /// Passes a file to `validator`. Records an error if the file is missing, too large or malformed.
@@ -153,7 +156,8 @@ public final class ValidatedWheel implements AutoCloseable {
       return;
     }
     if (member.size() > maxBytes) {
-      errors.add(path, "is of " + member.size() + " bytes; more than " + maxBytes + " are not read");
+      errors.add(
+          path, "is of " + member.size() + " bytes; more than " + maxBytes + " are not read");
       return;
     }
     try {
@@ -171,7 +175,8 @@ public final class ValidatedWheel implements AutoCloseable {
   private void checkRecord(byte[] content) {
     Set<String> unhashedPaths = RecordFile.unhashedPaths(distInfo);
     Set<String> listedPaths = new HashSet<>();
-    for (RecordFile.Entry entry : RecordFile.parse(content, 2 * files.size() + EXTRA_RECORD_LINES)) {
+    for (RecordFile.Entry entry :
+        RecordFile.parse(content, 2 * files.size() + EXTRA_RECORD_LINES)) {
       String path = entry.path();
       if (!listedPaths.add(path)) {
         addRecordError(entry, "lists '" + path + "' a second time");
@@ -191,7 +196,8 @@ public final class ValidatedWheel implements AutoCloseable {
 
   private static String describeUnknownPath(String path) {
     boolean hasParentSegment = List.of(path.split("[/\\\\]", -1)).contains("..");
-    boolean isAbsolute = path.startsWith("/") || path.startsWith("\\") || path.matches("[A-Za-z]:.*");
+    boolean isAbsolute =
+        path.startsWith("/") || path.startsWith("\\") || path.matches("[A-Za-z]:.*");
     return hasParentSegment || isAbsolute ? "lies outside the wheel" : "is not a file of the wheel";
   }
 
@@ -202,7 +208,9 @@ public final class ValidatedWheel implements AutoCloseable {
       addRecordError(entry, "gives no hash of '" + entry.path() + "'");
     } else if (!hashMatcher.matches()) {
       addRecordError(entry, "'" + entry.hash() + "' is not a hash by sha256, sha384 or sha512");
-    } else if (!hashMatcher.group(2).equals(RecordFile.encodeHash(computeHash(entry.path(), hashMatcher.group(1))))) {
+    } else if (!hashMatcher
+        .group(2)
+        .equals(RecordFile.encodeHash(computeHash(entry.path(), hashMatcher.group(1))))) {
       errors.add(entry.path(), "its content does not have the hash that RECORD gives");
     } else if (!entry.size().isEmpty() && Long.parseLong(entry.size()) != size) {
       errors.add(entry.path(), "is of " + size + " bytes, but RECORD says " + entry.size());
@@ -303,7 +311,9 @@ public final class ValidatedWheel implements AutoCloseable {
   private Optional<String> cpuSpecificCodeWarning() {
     for (ZipMember member : members()) {
       Optional<String> cpuFlag =
-          elfFiles.contains(member.name()) ? read(member, CpuSpecificCodeDetector::detect) : Optional.empty();
+          elfFiles.contains(member.name())
+              ? read(member, CpuSpecificCodeDetector::detect)
+              : Optional.empty();
       if (cpuFlag.isPresent()) {
         return Optional.of(
             member.name()

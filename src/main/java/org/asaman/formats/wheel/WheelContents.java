@@ -17,7 +17,8 @@ public record WheelContents(SortedMap<String, String> files) {
       Pattern.compile(
           "[^/]*\\.(dist-info|libs)/.*|(.*/)?(\\.[^/]*|[^/]*\\.egg-info)(/.*)?|.*(\\.(pyc|c|cc|cpp|o)|-nspkg\\.pth|__mypyc\\.[^/]*)|(?!(.*/)?(include|headers)/).*\\.(h|hpp)|(.*/)?includes/.+/__init__\\.py|(.*/)?py\\.typed|(LICEN[CS]E|README|CHANGE|NOTICE|AUTHORS)[^/]*");
 
-  private static final Pattern DATA_PREFIX_PATTERN = Pattern.compile("^[^/]+\\.data/((purelib|platlib)/)?");
+  private static final Pattern DATA_PREFIX_PATTERN =
+      Pattern.compile("^[^/]+\\.data/((purelib|platlib)/)?");
   private static final Pattern EXTENSION_SUFFIX_PATTERN =
       Pattern.compile("(\\.(abi3t?(-[\\w-]+)?|cp[\\w-]+|pypy[\\w-]+))?\\.(so|pyd)$");
 
@@ -27,7 +28,10 @@ public record WheelContents(SortedMap<String, String> files) {
         .filter(path -> path.length() <= 1024 && !IGNORED_PATTERN.matcher(path).matches())
         .forEach(path ->
             files.put(
-                EXTENSION_SUFFIX_PATTERN.matcher(DATA_PREFIX_PATTERN.matcher(path).replaceFirst("")).replaceFirst(".so"), path));
+                EXTENSION_SUFFIX_PATTERN
+                    .matcher(DATA_PREFIX_PATTERN.matcher(path).replaceFirst(""))
+                    .replaceFirst(".so"),
+                path));
     return new WheelContents(files);
   }
 

@@ -11,7 +11,8 @@ import org.asaman.formats.requirements.Version;
 
 /// Validates the layout of a wheel: exactly one `.dist-info` folder, no `.data` folder of another
 /// release, and no symlinks.
-record WheelLayoutValidator(WheelName wheelName, List<ZipMember> members, WheelErrorCollector errors) {
+record WheelLayoutValidator(
+    WheelName wheelName, List<ZipMember> members, WheelErrorCollector errors) {
   private static final String DIST_INFO_SUFFIX = ".dist-info";
   private static final String DATA_SUFFIX = ".data";
 
@@ -30,7 +31,9 @@ record WheelLayoutValidator(WheelName wheelName, List<ZipMember> members, WheelE
     }
     errors.addIf(distInfoFolders.isEmpty(), "", "has no .dist-info folder");
     errors.addIf(
-        distInfoFolders.size() > 1, "", "has more than one .dist-info folder: " + String.join(", ", distInfoFolders));
+        distInfoFolders.size() > 1,
+        "",
+        "has more than one .dist-info folder: " + String.join(", ", distInfoFolders));
     errors.throwIfAny();
     String distInfo = distInfoFolders.iterator().next();
     errors.addIf(

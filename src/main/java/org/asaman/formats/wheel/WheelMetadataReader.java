@@ -23,7 +23,8 @@ public final class WheelMetadataReader {
 
   /// Matches characters that installers parse differently in RECORD. pip ends a row at some of
   /// them, even inside quotes, and uv treats a quote as an escape character.
-  private static final Pattern AMBIGUOUS_CHARACTER_PATTERN = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\"]");
+  private static final Pattern AMBIGUOUS_CHARACTER_PATTERN =
+      Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\"]");
 
   private WheelMetadataReader() {}
 
@@ -70,7 +71,10 @@ public final class WheelMetadataReader {
   public static Optional<List<String>> parseRecordPaths(byte[] record) {
     String csv = new String(record, UTF_8).replaceAll("[\r\n]+", "\n");
     return ExceptionTranslator.tryParse(() -> RecordCsv.parse(csv, MAX_RECORD_ROWS))
-        .filter(rows -> rows.stream().flatMap(List::stream).noneMatch(AMBIGUOUS_CHARACTER_PATTERN.asPredicate()))
+        .filter(rows ->
+            rows.stream()
+                .flatMap(List::stream)
+                .noneMatch(AMBIGUOUS_CHARACTER_PATTERN.asPredicate()))
         .map(rows -> rows.stream().map(List::getFirst).toList());
   }
 }

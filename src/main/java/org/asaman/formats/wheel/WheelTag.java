@@ -8,7 +8,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// A wheel compatibility tag (PEP 425): interpreter, ABI and platform, in lower case.
-public record WheelTag(String interpreter, String abi, String platform) implements Comparable<WheelTag> {
+public record WheelTag(String interpreter, String abi, String platform)
+    implements Comparable<WheelTag> {
 
   /// Limits the Cartesian product that a compressed tag set expands to. No legitimate set comes
   /// near it.

@@ -108,8 +108,10 @@ record Explainer(Budget budget, boolean functions) {
 
   /// Two single files that are packed by gzip.
   private boolean unzipped(String told, String path, byte[] left, byte[] right, int depth) {
-    try (StrictGzipInputStream leftInput = new StrictGzipInputStream(new ByteArrayInputStream(left));
-        StrictGzipInputStream rightInput = new StrictGzipInputStream(new ByteArrayInputStream(right))) {
+    try (StrictGzipInputStream leftInput =
+            new StrictGzipInputStream(new ByteArrayInputStream(left));
+        StrictGzipInputStream rightInput =
+            new StrictGzipInputStream(new ByteArrayInputStream(right))) {
       byte[] leftContent = leftInput.readNBytes(OpenArchive.MOST_BYTES);
       byte[] rightContent = rightInput.readNBytes(OpenArchive.MOST_BYTES);
       if (leftInput.read() >= 0 || rightInput.read() >= 0) {
@@ -127,7 +129,8 @@ record Explainer(Budget budget, boolean functions) {
         return !leftHeader.equals(rightHeader);
       }
       String inner = path.substring(path.lastIndexOf('/') + 1, path.length() - ".gz".length());
-      explain(told + "!/" + PrintableText.escape(inner), inner, leftContent, rightContent, depth + 1);
+      explain(
+          told + "!/" + PrintableText.escape(inner), inner, leftContent, rightContent, depth + 1);
       return true;
     } catch (IOException _) {
       return false;

@@ -13,10 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.formats.archive.StrictGzipInputStream;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.SourceArchiveReader;
+import org.asaman.formats.archive.StrictGzipInputStream;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
 
@@ -43,7 +43,8 @@ final class OpenTar extends OpenArchive implements ArchiveMemberSink {
         SourceArchiveReader.readCaseSensitive(file.toString(), file, limits, this);
       }
       if (format.equals("tar.gz")) {
-        try (StrictGzipInputStream in = new StrictGzipInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+        try (StrictGzipInputStream in =
+            new StrictGzipInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
           header = in.headerFields();
         }
       }

@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.LocalProjects;
@@ -83,12 +83,14 @@ public final class BillOfMaterials {
     shipped.forEach(wheel -> byReference.putIfAbsent(wheel.wheel().id(), wheel));
     List<ShippedWheel> sorted = List.copyOf(byReference.values());
     Iterator<EmbeddedComponents> contents =
-        ParallelTasks.map(Runtime.getRuntime().availableProcessors(), sorted, EmbeddedComponents::new)
+        ParallelTasks.map(
+                Runtime.getRuntime().availableProcessors(), sorted, EmbeddedComponents::new)
             .iterator();
     for (ShippedWheel wheel : sorted) {
       wheels.put(wheel, contents.next());
       declared.put(
-          wheel.wheel(), wheel.wheel().file().map(WheelMetadataReader::readRequirements).orElse(List.of()));
+          wheel.wheel(),
+          wheel.wheel().file().map(WheelMetadataReader::readRequirements).orElse(List.of()));
       Stream.concat(Stream.of(wheel.wheel()), wheel.tools().stream())
           .forEach(part -> packages.computeIfAbsent(part, BillOfMaterials::component));
     }
@@ -246,7 +248,8 @@ public final class BillOfMaterials {
 
   /// A marker that cannot be evaluated may hold.
   private static boolean mayApply(Requirement requirement, Set<String> extras) {
-    return ExceptionTranslator.tryParse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras)).orElse(true);
+    return ExceptionTranslator.tryParse(() -> requirement.appliesTo(Marker.ANY_PLATFORM, extras))
+        .orElse(true);
   }
 
   private void writeWheel(ObjectNode node, ShippedWheel wheel) {

@@ -14,8 +14,8 @@ import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.build.repair.RepairTools;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -185,7 +185,8 @@ public record BuildTools(
     return components.stream()
         .filter(
             part -> hasName(part.purl(), part.name(), wanted) && isMeant(part.version(), wanted))
-        .map(part -> (part.hasPurlType("cargo") ? "crate " : "") + part.name() + " " + part.version())
+        .map(part ->
+            (part.hasPurlType("cargo") ? "crate " : "") + part.name() + " " + part.version())
         .toList();
   }
 

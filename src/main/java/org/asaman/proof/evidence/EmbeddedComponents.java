@@ -285,7 +285,9 @@ final class EmbeddedComponents {
     List<SbomComponent> strings = mayBeNew ? linkedInto(content) : List.of();
     String stem = BundledLibrary.stemOf(member.name());
     String name =
-        UpstreamProject.findByLibrary(stem).map(UpstreamProject::name).orElse(PrintableText.escape(stem));
+        UpstreamProject.findByLibrary(stem)
+            .map(UpstreamProject::name)
+            .orElse(PrintableText.escape(stem));
     SbomComponent library =
         graft
             .flatMap(BuildRecord.Graft::owner)

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.JsonNode;
@@ -62,9 +62,11 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
     try {
       JsonNode predicate =
           InTotoStatement.readUnverified(Files.readAllBytes(folder.resolve(name))).predicate();
-      String result = InTotoStatement.stringAt(predicate, "/runDetails/byproducts/0/annotations/result");
+      String result =
+          InTotoStatement.stringAt(predicate, "/runDetails/byproducts/0/annotations/result");
       String repository =
-          InTotoStatement.stringAt(predicate, "/runDetails/byproducts/0/annotations/repository/result");
+          InTotoStatement.stringAt(
+              predicate, "/runDetails/byproducts/0/annotations/repository/result");
       return "<br>"
           + (name.startsWith(SUMMARY)
               ? "The published wheel matches its source distribution"
@@ -79,7 +81,8 @@ record EvidencePage(Path folder, List<String> parts, Optional<VerifyingKey> key)
   }
 
   private boolean isOwn(String name) {
-    return key.filter(own -> name.endsWith("-" + own.shortId() + InTotoStatement.SUFFIX)).isPresent();
+    return key.filter(own -> name.endsWith("-" + own.shortId() + InTotoStatement.SUFFIX))
+        .isPresent();
   }
 
   private static String settings(VerifyingKey key) {

@@ -1,7 +1,7 @@
 package org.asaman.proof.evidence;
 
-import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
 import static org.asaman.formats.evidence.InTotoStatement.stringAt;
+import static org.asaman.formats.evidence.StatementRejection.rejectUnless;
 
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.evidence.OssRebuildAttestation;
-import org.asaman.formats.evidence.StatementRejection;
-import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.OssRebuildAttestation;
+import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.StatementRejection;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.sbom.SbomComponent;
 import org.asaman.proof.model.Cause;
@@ -208,7 +208,11 @@ public record Provenance(
   }
 
   private static void add(ArrayNode files, BuildRecord.Requirement tool) {
-    add(files, tool.filename(), SbomComponent.purl("pypi", tool.name(), tool.version()), tool.sha256());
+    add(
+        files,
+        tool.filename(),
+        SbomComponent.purl("pypi", tool.name(), tool.version()),
+        tool.sha256());
   }
 
   private static void add(ArrayNode files, BuildRecord.Graft library) {
@@ -220,7 +224,8 @@ public record Provenance(
         ? SbomComponent.purl(owner.type(), owner.name(), owner.version())
             + "?channel="
             + owner.distribution()
-        : SbomComponent.purl(owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
+        : SbomComponent.purl(
+            owner.type(), owner.distribution() + "/" + owner.name(), owner.version());
   }
 
   /// @param crate as records name it: `NAME VERSION sha256:HASH`
@@ -246,12 +251,17 @@ public record Provenance(
   }
 
   /// Reads what a builder signed.
-  static Provenance read(byte[] content, VerifyingKey key, Kind kind) throws RejectedStatementException {
+  static Provenance read(byte[] content, VerifyingKey key, Kind kind)
+      throws RejectedStatementException {
     InTotoStatement statement = InTotoStatement.readVerified(content, key);
     rejectUnless(statement.predicateType().equals(TYPE), StatementRejection.PREDICATE);
     JsonNode predicate = statement.predicate();
-    rejectUnless(stringAt(predicate, "/buildDefinition/buildType").equals(kind.type()), StatementRejection.BUILD_TYPE);
-    rejectUnless(stringAt(predicate, "/runDetails/builder/id").equals(Author.id(key)), StatementRejection.BUILDER);
+    rejectUnless(
+        stringAt(predicate, "/buildDefinition/buildType").equals(kind.type()),
+        StatementRejection.BUILD_TYPE);
+    rejectUnless(
+        stringAt(predicate, "/runDetails/builder/id").equals(Author.id(key)),
+        StatementRejection.BUILDER);
     rejectUnless(
         predicate
             .at("/buildDefinition/resolvedDependencies")
@@ -274,7 +284,8 @@ public record Provenance(
   }
 
   /// Reads what OSS Rebuild signed.
-  static Provenance ofOssRebuild(byte[] content, VerifyingKey key) throws RejectedStatementException {
+  static Provenance ofOssRebuild(byte[] content, VerifyingKey key)
+      throws RejectedStatementException {
     OssRebuildAttestation said = OssRebuildAttestation.readVerified(content, key);
     return new Provenance(
         said.fileName(),

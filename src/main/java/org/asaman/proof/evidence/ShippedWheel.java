@@ -2,10 +2,10 @@ package org.asaman.proof.evidence;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.WrapFile;
 import org.asaman.formats.buildrecord.BuildRecord;

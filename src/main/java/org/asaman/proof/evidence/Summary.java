@@ -42,7 +42,8 @@ final class Summary {
     author.describe(predicate.putObject("verifier"));
     predicate.put("timeVerified", author.time().toString());
     predicate.put(
-        "resourceUri", SbomComponent.purl("pypi", wheel.name().value(), wheel.version().toString()));
+        "resourceUri",
+        SbomComponent.purl("pypi", wheel.name().value(), wheel.version().toString()));
     predicate.putObject("policy").put("uri", "urn:asaman:policy:matches-source:1");
     ArrayNode inputs = predicate.putArray("inputAttestations");
     for (Votes.File statement : statements) {

@@ -9,19 +9,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.evidence.OssRebuildAttestation;
-import org.asaman.formats.evidence.StatementRejection;
-import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.OssRebuildAttestation;
+import org.asaman.formats.evidence.RejectedStatementException;
+import org.asaman.formats.evidence.StatementRejection;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -155,7 +155,9 @@ public record Witnesses(
                   question.wheel(), question.kind().word, key.shortId(), InTotoStatement.SUFFIX);
       try {
         Optional<byte[]> content =
-            index.fetchBytes(IndexOptions.resolveUrl(builder.evidenceLocation(), path), InTotoStatement.MAX_FILE_BYTES);
+            index.fetchBytes(
+                IndexOptions.resolveUrl(builder.evidenceLocation(), path),
+                InTotoStatement.MAX_FILE_BYTES);
         if (content.isPresent()) {
           useful.add(name);
           Votes.File statement = new Votes.File(path, Digest.of(content.get()).hash());
@@ -206,7 +208,8 @@ public record Witnesses(
                 .flatMap(builder -> fetch(builder, wheel, store)));
   }
 
-  private Optional<Digest> fetch(TrustConfig.TrustedBuilder builder, Votes.File wheel, CacheStore store) {
+  private Optional<Digest> fetch(
+      TrustConfig.TrustedBuilder builder, Votes.File wheel, CacheStore store) {
     Hash hash = Hash.sha256(wheel.sha256());
     DistributionFile file =
         new DistributionFile(
@@ -221,7 +224,8 @@ public record Witnesses(
       TrustConfig.TrustedBuilder builder, Provenance said, Question asked, Votes.File statement)
       throws RejectedStatementException {
     rejectUnless(builder.isTrustedAt(said.time()), StatementRejection.NOT_VALID_THEN);
-    rejectUnless(said.source().orElse(asked.source()).equals(asked.source()), StatementRejection.SOURCE);
+    rejectUnless(
+        said.source().orElse(asked.source()).equals(asked.source()), StatementRejection.SOURCE);
     String file = said.published().map(Provenance.Published::file).orElse(said.file());
     rejectUnless(file.equals(asked.wheel().fileName()), StatementRejection.OTHER_FILE);
     Result result = Result.MATCH;
@@ -267,7 +271,9 @@ public record Witnesses(
                       && expected.findOverriddenSettings(inputs).isEmpty())
               .isPresent(),
           StatementRejection.SETTINGS);
-      rejectUnless(said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(), StatementRejection.RECORD_ALONE);
+      rejectUnless(
+          said.rules() >= RECORD_RULES || expected.lockedPins().isPresent(),
+          StatementRejection.RECORD_ALONE);
     }
     // A build from the repository, or one with notes, proves too little to be passed on.
     return new Vote(

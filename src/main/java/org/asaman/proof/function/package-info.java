@@ -21,4 +21,3 @@
 ///
 /// Whatever the checker does not know fails the proof, such as x87, MMX and AVX.
 package org.asaman.proof.function;
-

@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.git.AmbiguousRevisionCheck;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.source.git.LocalGitRevision;
-import org.asaman.engine.source.git.AmbiguousRevisionCheck;
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.Config;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.config.AcceptedFindingsFile;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
@@ -106,15 +106,24 @@ public record Baseline(String reference, Map<String, String> environment) {
   /// @param input its folder is a real path
   /// @param scratch an empty folder
   public Earlier of(Path input, Path scratch, ProgressListener listener) throws IOException {
-    return of(input, scratch, listener, folder -> LocalGitRevision.findMergeBase(folder, reference, environment));
+    return of(
+        input,
+        scratch,
+        listener,
+        folder -> LocalGitRevision.findMergeBase(folder, reference, environment));
   }
 
   /// The file as the revision itself has it, and not as its merge base with `HEAD` does.
   public Earlier atTip(Path input, Path scratch, ProgressListener listener) throws IOException {
-    return of(input, scratch, listener, folder -> LocalGitRevision.resolve(folder, reference, environment));
+    return of(
+        input,
+        scratch,
+        listener,
+        folder -> LocalGitRevision.resolve(folder, reference, environment));
   }
 
-  private Earlier of(Path input, Path scratch, ProgressListener listener, Function<Path, LocalGitRevision> finder)
+  private Earlier of(
+      Path input, Path scratch, ProgressListener listener, Function<Path, LocalGitRevision> finder)
       throws IOException {
     LocalGitRevision revision;
     try {
@@ -131,7 +140,8 @@ public record Baseline(String reference, Map<String, String> environment) {
       }
       throw new AsamanException(
           new Problem.Usage(
-              "--since needs a git revision or a regular file: " + ProblemFormatter.oneLine(e.problem()),
+              "--since needs a git revision or a regular file: "
+                  + ProblemFormatter.oneLine(e.problem()),
               ""),
           e);
     }
@@ -140,20 +150,25 @@ public record Baseline(String reference, Map<String, String> environment) {
     // The search for uv's settings must end here, even if the cache lies in the project.
     Files.createFile(scratch.resolve("pyproject.toml"));
     Path root = Files.createDirectory(scratch.resolve("repository"));
-    Path file = root.resolve(revision.findPathBeforeRename(revision.git().folder().relativize(input)));
+    Path file =
+        root.resolve(revision.findPathBeforeRename(revision.git().folder().relativize(input)));
     List<Path> files = new ArrayList<>(List.of(file));
     for (Path folder = file.getParent();
         folder != null && folder.startsWith(root);
         folder = folder.getParent()) {
       SETTINGS.stream().map(folder::resolve).forEach(files::add);
     }
-    InlineScript.readForLock(input).flatMap(_ -> InlineScript.scriptPath(file)).ifPresent(files::add);
+    InlineScript.readForLock(input)
+        .flatMap(_ -> InlineScript.scriptPath(file))
+        .ifPresent(files::add);
     revision.extractFiles(files, root);
     return new Earlier(file, root, Optional.of(revision));
   }
 
   private boolean isFile() {
-    return ExceptionTranslator.tryParse(() -> Path.of(reference)).filter(Files::isRegularFile).isPresent();
+    return ExceptionTranslator.tryParse(() -> Path.of(reference))
+        .filter(Files::isRegularFile)
+        .isPresent();
   }
 
   /// The change under review could add a file named `main` to a clone that lacks this branch.
@@ -161,7 +176,8 @@ public record Baseline(String reference, Map<String, String> environment) {
     Path file = Path.of(reference);
     return !file.isAbsolute()
         && !reference.matches("\\..*|.*\\.(txt|in|lock|toml|old|bak|orig)\\b[^/]*")
-        && (AmbiguousRevisionCheck.forRevision(reference).stream().anyMatch(AmbiguousRevisionCheck::looksLikeRevision)
+        && (AmbiguousRevisionCheck.forRevision(reference).stream()
+                .anyMatch(AmbiguousRevisionCheck::looksLikeRevision)
             || LocalGitRevision.mayBeCommitted(file, environment));
   }
 
@@ -186,7 +202,9 @@ public record Baseline(String reference, Map<String, String> environment) {
         "--since " + reference + " is the file to verify",
         "name an older copy or a git revision");
     boolean renamed =
-        DependencyFileReader.isLock(input) && !DependencyFileReader.isLock(older) && !reference.endsWith(".txt");
+        DependencyFileReader.isLock(input)
+            && !DependencyFileReader.isLock(older)
+            && !reference.endsWith(".txt");
     return new Earlier(
         renamed ? Files.copy(older, scratch.resolve(String.valueOf(input.getFileName()))) : older,
         scratch,

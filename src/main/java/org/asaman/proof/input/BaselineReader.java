@@ -17,31 +17,31 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.config.VerifyFlag;
-import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.SettingChange;
 import org.asaman.proof.model.Since;
@@ -133,7 +133,9 @@ public final class BaselineReader {
     listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision");
     RequirementsInput old =
-        read(older, FileOwnership.readConfigBeside(ProjectFiles.settingsLookupPath(input.path())).verify());
+        read(
+            older,
+            FileOwnership.readConfigBeside(ProjectFiles.settingsLookupPath(input.path())).verify());
     for (Path file : old.file().files()) {
       for (Path current : input.file().files()) {
         if (Files.exists(current) && Files.isSameFile(file, current)) {
@@ -164,7 +166,8 @@ public final class BaselineReader {
         var _ = compareIndexes(input, List.of(), indexes);
         return allNew(input, baseline + " does not have it");
       }
-      earlier.completeIncludes(new DependencyFileReader(baseline.environment(), python::markers, selection));
+      earlier.completeIncludes(
+          new DependencyFileReader(baseline.environment(), python::markers, selection));
       RequirementsInput old = read(earlier.file(), before.verify());
       if (!compareIndexes(
           input,
@@ -293,7 +296,8 @@ public final class BaselineReader {
   /// What a project says about its Python. Another Python installs other wheels of the same lock.
   private static List<String> pythons(Path file, Path top) throws IOException {
     List<String> stated = new ArrayList<>();
-    DependencyFileReader.requiresPython(file).ifPresent(versions -> stated.add(versions.toString()));
+    DependencyFileReader.requiresPython(file)
+        .ifPresent(versions -> stated.add(versions.toString()));
     DependencyFileReader.preferredPython(file).ifPresent(stated::add);
     for (Path folder = file.getParent();
         folder != null && folder.startsWith(top);

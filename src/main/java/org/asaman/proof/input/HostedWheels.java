@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexProjectListing;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -112,8 +112,9 @@ public record HostedWheels(CacheStore store, IndexClient index) {
         Hash.sha256(
             wheel
                 .source()
-                .orElseThrow(
-                    () -> AsamanException.notFound(Problem.NotFound.SDIST, index.describeLocations(), "")));
+                .orElseThrow(() ->
+                    AsamanException.notFound(
+                        Problem.NotFound.SDIST, index.describeLocations(), "")));
     List<DistributionFile> all = index.listFilesFromAllIndexes(name);
     String version = wheel.release().version().toString();
     SpecifierSet pin = SpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
@@ -157,7 +158,9 @@ public record HostedWheels(CacheStore store, IndexClient index) {
 
   /// The content of a published wheel.
   public Digest fetch(Original.Published wheel) {
-    return store.findBySha256(wheel.sha256()).orElseGet(() -> fetch(wheel.release().name(), file(wheel)));
+    return store
+        .findBySha256(wheel.sha256())
+        .orElseGet(() -> fetch(wheel.release().name(), file(wheel)));
   }
 
   /// The SHA-256 of the hosted wheel of a file's name, if there is one.
@@ -212,7 +215,9 @@ public record HostedWheels(CacheStore store, IndexClient index) {
         wheels.stream().filter(file -> file.filename().equals(name.fileName())).findFirst();
     try {
       SdistCandidate sdist =
-          new SdistFinder(index).findPinned(release.name(), release.version(), List.of()).getFirst();
+          new SdistFinder(index)
+              .findPinned(release.name(), release.version(), List.of())
+              .getFirst();
       boolean alsoNative = wheels.stream().anyMatch(file -> !isPure(file));
       return new Files(wheel, sdist.file(), alsoNative);
     } catch (AsamanException e) {

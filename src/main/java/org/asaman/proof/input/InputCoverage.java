@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.OmittedPackages;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.ResultText;
@@ -25,7 +25,10 @@ import org.asaman.proof.model.VerificationResult;
 
 /// Collects what an installer may take from the input files and a run does not verify.
 public record InputCoverage(
-    List<RequirementsInput> inputs, Interpreter python, HostedWheels hosted, ProgressListener listener) {
+    List<RequirementsInput> inputs,
+    Interpreter python,
+    HostedWheels hosted,
+    ProgressListener listener) {
   /// Refuses files that list nothing, as a failed export leaves them.
   static void requireContent(List<RequirementsInput> inputs) {
     if (lackContent(inputs)) {
@@ -43,7 +46,8 @@ public record InputCoverage(
             .allMatch(input ->
                 !DependencyFileReader.isLock(input.path())
                     && input.file().lines().isEmpty()
-                    && input.file().files().stream().noneMatch(RequirementsReader::isGeneratedByResolver));
+                    && input.file().files().stream()
+                        .noneMatch(RequirementsReader::isGeneratedByResolver));
   }
 
   /// Unlike a lock, a requirements file need not list what these projects depend on.

@@ -44,7 +44,8 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
         continue;
       }
       boolean renamed = files.stream().anyMatch(file -> file.hasAnyHash(hash));
-      boolean replaced = !named.isEmpty() && named.stream().noneMatch(file -> file.mayHaveAnyHash(hash));
+      boolean replaced =
+          !named.isEmpty() && named.stream().noneMatch(file -> file.mayHaveAnyHash(hash));
       if (renamed || (replaced && elsewhere.isEmpty())) {
         throw contradiction(dependency, locked.hash(), name);
       }
@@ -97,7 +98,8 @@ record LockBinding(List<MissingFile> missing, List<String> otherPlatforms, List<
   }
 
   private static boolean noneListed(List<DistributionFile> files, Dependency dependency) {
-    return !files.isEmpty() && files.stream().noneMatch(file -> file.hasAnyHash(dependency.hashes()));
+    return !files.isEmpty()
+        && files.stream().noneMatch(file -> file.hasAnyHash(dependency.hashes()));
   }
 
   private static AsamanException contradiction(Dependency dependency, Hash hash, String file) {

@@ -14,8 +14,8 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.model.Dependency;
 
 /// Finds the lines of an input that apply only to other systems or Pythons.
@@ -33,7 +33,8 @@ final class OtherPlatforms {
     Set<List<?>> here = input.lines().stream().map(OtherPlatforms::key).collect(Collectors.toSet());
     return file.lines().stream()
         .filter(line ->
-            !(line.target() instanceof RequirementTarget.WorkspaceProject) && line.appliesTo(Marker.ANY_PLATFORM))
+            !(line.target() instanceof RequirementTarget.WorkspaceProject)
+                && line.appliesTo(Marker.ANY_PLATFORM))
         .flatMap(line -> pinned(line, file))
         .filter(line -> !here.contains(key(line)))
         .toList();
@@ -52,7 +53,8 @@ final class OtherPlatforms {
         RequirementsFile limit =
             new RequirementsFile(file.path(), List.of(), List.of(), List.of(constraint), List.of());
         // After an error, no platform installs the line under this constraint.
-        ExceptionTranslator.tryGet(() -> limit.applyConstraints(line, Marker.ANY_PLATFORM)).ifPresent(pins::add);
+        ExceptionTranslator.tryGet(() -> limit.applyConstraints(line, Marker.ANY_PLATFORM))
+            .ifPresent(pins::add);
       }
     }
     pins.removeIf(pin -> Dependency.of(pin).isEmpty());

@@ -47,7 +47,9 @@ final class SettingsDiff {
     this.file = file;
     this.relocate = relocate;
     lessAccepted =
-        onlyIn(before.verify(), after.verify()).map(AcceptedFinding::name).collect(Collectors.toSet());
+        onlyIn(before.verify(), after.verify())
+            .map(AcceptedFinding::name)
+            .collect(Collectors.toSet());
     compareVerify(before.verify(), after.verify());
     compareRepositories(before.verify().repository(), after.verify().repository());
     compareTrust();
@@ -217,7 +219,8 @@ final class SettingsDiff {
     now.keys().stream()
         .filter(key -> !old.keys().contains(key))
         .forEach(key -> add(Kind.BUILDER_KEY, now.name(), "", key.id()));
-    if (!old.evidenceLocation().equals(now.evidenceLocation()) || old.ossRebuild() != now.ossRebuild()) {
+    if (!old.evidenceLocation().equals(now.evidenceLocation())
+        || old.ossRebuild() != now.ossRebuild()) {
       add(Kind.BUILDER_EVIDENCE, now.name(), evidence(old), evidence(now));
     }
     if (now.validFrom().orElse(Instant.MIN).isBefore(old.validFrom().orElse(Instant.MIN))
@@ -277,7 +280,8 @@ final class SettingsDiff {
   }
 
   private static String evidence(TrustConfig.TrustedBuilder builder) {
-    return withoutLogin(builder.evidenceLocation()) + (builder.ossRebuild() ? " as oss-rebuild" : "");
+    return withoutLogin(builder.evidenceLocation())
+        + (builder.ossRebuild() ? " as oss-rebuild" : "");
   }
 
   private static String period(TrustConfig.TrustedBuilder builder) {

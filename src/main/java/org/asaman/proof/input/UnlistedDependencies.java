@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
@@ -96,7 +96,8 @@ public record UnlistedDependencies(
     }
     Digest content =
         hosted.fetch(new Original.Published(wheel.filename(), wheel.sha256(), Optional.empty()));
-    return remember(store, wheel.sha256(), WheelMetadataReader.readHeaders(store.verifiedPath(content)));
+    return remember(
+        store, wheel.sha256(), WheelMetadataReader.readHeaders(store.verifiedPath(content)));
   }
 
   private static Digest key(String sha256) {

@@ -18,33 +18,33 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
-import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.plan.buildrecord.UserLockFinder;
-import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.FileArguments;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.PythonName;
+import org.asaman.engine.host.files.FileArguments;
+import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.requirements.RequirementsOption;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.DirectSource;
+import org.asaman.formats.requirements.RequirementsOption;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.model.Artifact;
@@ -115,7 +115,10 @@ public final class VerifyTargets {
 
   /// Call it after [#resolve].
   public void leaveOutUnchanged(
-      BuildService.RebuildSession builds, DependencySelection selection, CacheStore store, ProgressListener listener) {
+      BuildService.RebuildSession builds,
+      DependencySelection selection,
+      CacheStore store,
+      ProgressListener listener) {
     diff =
         baseline.map(earlier ->
             new BaselineReader(earlier, builds.python(), selection, behindMarkers, listener)
@@ -226,7 +229,8 @@ public final class VerifyTargets {
   public static List<Path> filesOf(Path folder) {
     boolean here = folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
     // Whoever built the wheels must not bring the files that judge them.
-    if (VirtualEnvironment.isEnvironment(folder) || (!here && UserLockFinder.isOutputFolder(folder))) {
+    if (VirtualEnvironment.isEnvironment(folder)
+        || (!here && UserLockFinder.isOutputFolder(folder))) {
       return List.of();
     }
     List<Path> found = DependencyFileFinder.find(folder);
@@ -237,7 +241,9 @@ public final class VerifyTargets {
         here
             || Files.exists(folder.resolve("pyproject.toml"))
             || found.stream().anyMatch(DependencyFileReader::isLock);
-    return project && found.stream().noneMatch(DependencyFileReader::isGenerated) ? found : List.of();
+    return project && found.stream().noneMatch(DependencyFileReader::isGenerated)
+        ? found
+        : List.of();
   }
 
   private static boolean hasWheels(Path folder) {
@@ -248,7 +254,8 @@ public final class VerifyTargets {
   public void addProject(Path folder) {
     List<Path> found = DependencyFileFinder.find(folder);
     if (found.isEmpty()) {
-      ProjectFiles.glob(folder, "{pixi.lock,environment.yml}").forEach(ProjectFiles::resolveDependencyFile);
+      ProjectFiles.glob(folder, "{pixi.lock,environment.yml}")
+          .forEach(ProjectFiles::resolveDependencyFile);
     }
     throwUsageIf(
         found.isEmpty(),
@@ -370,7 +377,8 @@ public final class VerifyTargets {
   private static boolean allowsWheels(RequirementsInput input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
-        .anyMatch(use -> use.option() == RequirementsOption.ONLY_BINARY || use.value().contains(":none:"));
+        .anyMatch(use ->
+            use.option() == RequirementsOption.ONLY_BINARY || use.value().contains(":none:"));
   }
 
   /// Adds the packages whose markers do not hold here.
@@ -442,7 +450,10 @@ public final class VerifyTargets {
               ProblemFormatter.oneLine(odd.problem()));
       case RequirementTarget.NonIndexDependency other ->
           VerificationResult.directReference(other.project(), other.version(), other.source());
-      case RequirementTarget.Url _, RequirementTarget.ArchivePath _, RequirementTarget.Git _, RequirementTarget.WorkspaceProject _ ->
+      case RequirementTarget.Url _,
+          RequirementTarget.ArchivePath _,
+          RequirementTarget.Git _,
+          RequirementTarget.WorkspaceProject _ ->
           target
               .name()
               .map(name ->

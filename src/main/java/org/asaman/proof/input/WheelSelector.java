@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.requirements.Hash;
@@ -102,7 +102,8 @@ public record WheelSelector(
     List<DistributionFile> chosen =
         taken.stream().filter(wheel -> MissingFile.isValidName(wheel.filename())).toList();
     if (complete && taken.isEmpty() && files.stream().allMatch(DistributionFile::isWheel)) {
-      List<SdistCandidate> _ = new SdistFinder(index).findPinned(release.name(), release.version(), List.of());
+      List<SdistCandidate> _ =
+          new SdistFinder(index).findPinned(release.name(), release.version(), List.of());
     }
     return new Selected(
         chosen.stream().map(wheel -> published(wheel, files, dependency)).distinct().toList(),
@@ -163,7 +164,8 @@ public record WheelSelector(
             .flatMap(wheel -> source(name(wheel).release(), files, dependency).stream())
             .collect(Collectors.toSet());
     return files.stream()
-        .filter(file -> !wheels.isEmpty() && !file.isWheel() && file.hasAnyHash(dependency.hashes()))
+        .filter(
+            file -> !wheels.isEmpty() && !file.isWheel() && file.hasAnyHash(dependency.hashes()))
         .filter(file ->
             SdistCandidate.of(file, dependency.release().name()).isPresent()
                 && compared.stream().noneMatch(one -> one.sha256().equals(file.sha256())))
@@ -262,7 +264,8 @@ public record WheelSelector(
     return permitted(files.stream().filter(file -> !file.isWheel()).toList(), dependency).stream()
         .flatMap(file -> SdistCandidate.of(file, release.name()).stream())
         .min(
-            Comparator.comparing((SdistCandidate sdist) -> !sdist.version().equals(release.version()))
+            Comparator.comparing(
+                    (SdistCandidate sdist) -> !sdist.version().equals(release.version()))
                 .thenComparingInt(SdistCandidate::formatRank))
         .map(SdistCandidate::file);
   }

@@ -17,7 +17,9 @@ public record Failure(Cause cause, boolean contradicts) {
     Cause cause =
         switch (problem) {
           case Problem.NotFound missing ->
-              missing.description().equals(Problem.NotFound.SDIST) ? Cause.NO_SDIST : Cause.NOT_IN_INDEX;
+              missing.description().equals(Problem.NotFound.SDIST)
+                  ? Cause.NO_SDIST
+                  : Cause.NOT_IN_INDEX;
           case Problem.InvalidPin _ -> Cause.OTHER_INPUTS;
           case Problem.Quarantined _ -> Cause.QUARANTINED;
           case Problem.StaleLock _, Problem.BuildFailed _ -> Cause.BUILD_FAILS;

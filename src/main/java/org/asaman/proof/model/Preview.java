@@ -71,7 +71,8 @@ public final class Preview {
   /// Padding must not push code out of sight.
   private static Line line(boolean published, String text) {
     return new Line(
-        published, PrintableText.truncate(text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
+        published,
+        PrintableText.truncate(text.replace("\t", "    ").replaceAll(" {25,}", " ... "), WIDTH));
   }
 
   private static List<String> codeFirst(List<String> lines) {

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.requirements.DirectSource;
 import org.asaman.proof.recipe.InputsUsed;
 import org.asaman.proof.recipe.RebuildAttempt;
 

@@ -60,7 +60,8 @@ public record Acceptance(Policy policy, Verification run) {
         run.coverage().leftOut().stream()
             .map(Coverage.LeftOut::project)
             .collect(Collectors.toSet());
-    Set<AcceptedFinding> used = run.results().stream().flatMap(this::used).collect(Collectors.toSet());
+    Set<AcceptedFinding> used =
+        run.results().stream().flatMap(this::used).collect(Collectors.toSet());
     return policy.config().acceptedFindings().stream()
         .filter(one ->
             !used.contains(one)

@@ -124,7 +124,8 @@ public record Objection(
         finding
             .identity()
             .map(file -> subject(finding.rule(), file, filename))
-            .orElse(new AcceptedFinding.Cause(finding.rule().toString(), finding.member(), archive));
+            .orElse(
+                new AcceptedFinding.Cause(finding.rule().toString(), finding.member(), archive));
     return new Objection(check, subject, filename, Optional.of(finding));
   }
 

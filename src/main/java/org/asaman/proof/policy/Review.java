@@ -21,12 +21,14 @@ import org.asaman.proof.model.VerificationResult;
 public record Review(List<Objection> open, Map<Objection, AcceptedFinding> accepted) {
   public static final Review NONE = new Review(List.of(), Map.of());
 
-  static Review of(VerificationResult wheel, List<Objection> objections, List<AcceptedFinding> decisions) {
+  static Review of(
+      VerificationResult wheel, List<Objection> objections, List<AcceptedFinding> decisions) {
     if (objections.isEmpty()) {
       return NONE;
     }
     String name = wheel.artifact().project();
-    List<AcceptedFinding> own = decisions.stream().filter(one -> one.name().value().equals(name)).toList();
+    List<AcceptedFinding> own =
+        decisions.stream().filter(one -> one.name().value().equals(name)).toList();
     Map<AcceptedFinding.Subject, List<AcceptedFinding>> bySubject =
         own.stream().collect(Collectors.groupingBy(one -> withoutSource(one.subject())));
     List<AcceptedFinding> patterns =

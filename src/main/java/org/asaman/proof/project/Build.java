@@ -22,7 +22,10 @@ record Build(
     BuildCode code) {
   /// The project's name as the settings spell it.
   String name() {
-    return pyproject.tableAt("project").optionalString("name").orElse(folder.release.name().value());
+    return pyproject
+        .tableAt("project")
+        .optionalString("name")
+        .orElse(folder.release.name().value());
   }
 
   Build withFiles(FileTree files) {

@@ -169,7 +169,8 @@ public final class BuildCode {
   private static boolean isWriting(PythonAstNode call) {
     PythonAstNode function = call.child(0);
     // A plain name may be imported from a module such as `os`.
-    String owner = function.kind() == PythonAstNode.Kind.ATTRIBUTE ? function.child(0).text() : "os";
+    String owner =
+        function.kind() == PythonAstNode.Kind.ATTRIBUTE ? function.child(0).text() : "os";
     // That of a string takes two arguments, that of a path one.
     if (function.text().equals("replace") && call.children().size() == 2) {
       return true;
@@ -177,9 +178,11 @@ public final class BuildCode {
     if (function.text().equals("open")) {
       return call.children().stream()
           .skip(1)
-          .map(argument -> argument.kind() == PythonAstNode.Kind.KEYWORD ? argument.child(0) : argument)
-          .anyMatch(
-              mode -> mode.kind() == PythonAstNode.Kind.STRING && mode.text().matches("[rbt]*[wax+][bt+]*"));
+          .map(argument ->
+              argument.kind() == PythonAstNode.Kind.KEYWORD ? argument.child(0) : argument)
+          .anyMatch(mode ->
+              mode.kind() == PythonAstNode.Kind.STRING
+                  && mode.text().matches("[rbt]*[wax+][bt+]*"));
     }
     return !owner.matches("std(out|err)")
         && (WRITES.matcher(function.text()).matches()

@@ -36,7 +36,8 @@ public record EggInfo(
         listed.isEmpty()
             ? Requires.ofEgg(folder.map(path -> files.text(path + "requires.txt")).orElse(""))
             : listed,
-        EntryPoints.parseLeniently(folder.map(path -> files.text(path + "entry_points.txt")).orElse(""))
+        EntryPoints.parseLeniently(
+                folder.map(path -> files.text(path + "entry_points.txt")).orElse(""))
             .toList());
   }
 

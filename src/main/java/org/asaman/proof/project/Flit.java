@@ -33,7 +33,8 @@ final class Flit implements Backend {
     flit.tableAt("external-data")
         .optionalString("directory")
         .ifPresent(data -> build.copy(data, ".data/data", file -> !file.contains("/__pycache__/")));
-    List<Glob> excluded = flit.tableAt("sdist").strings("exclude").stream().map(folder::pattern).toList();
+    List<Glob> excluded =
+        flit.tableAt("sdist").strings("exclude").stream().map(folder::pattern).toList();
     build.plan().unpacked = path -> excluded.stream().anyMatch(glob -> glob.covers(path));
 
     return Metadata.of(
@@ -52,11 +53,13 @@ final class Flit implements Backend {
                     .toList()),
             Declared.of(
                 Stream.of(
-                        EntryPoints.toLines("console_scripts", flit.tableAt("scripts").toStringMap()),
+                        EntryPoints.toLines(
+                            "console_scripts", flit.tableAt("scripts").toStringMap()),
                         EntryPoints.toLines(flit.tableAt("entrypoints")),
                         EntryPoints.parseLeniently(
                             folder.text(
-                                old.optionalString("entry-points-file").orElse("entry_points.txt"))))
+                                old.optionalString("entry-points-file")
+                                    .orElse("entry_points.txt"))))
                     .flatMap(Function.identity())
                     .toList())));
   }

@@ -56,7 +56,8 @@ final class Hatchling implements Backend {
         new Lazy<>(() ->
             new HashSet<>(new HatchSelection(build, settings, "sdist", false).selected().values()));
     plan.unpacked = path -> !packed.get().contains(path);
-    for (TomlTableReader hooks : List.of(settings.tableAt("hooks"), settings.tableAt("targets.wheel.hooks"))) {
+    for (TomlTableReader hooks :
+        List.of(settings.tableAt("hooks"), settings.tableAt("targets.wheel.hooks"))) {
       hooks.keys().forEach(name -> hook(build, name, hooks.table(name)));
     }
     plan.versionFiles.stream()
@@ -76,7 +77,8 @@ final class Hatchling implements Backend {
     Metadata metadata =
         Metadata.of(
             build.pyproject(),
-            Metadata.UNKNOWN.plus(listed(build, hooks.tableAt("requirements_txt")), Declared.unknown()));
+            Metadata.UNKNOWN.plus(
+                listed(build, hooks.tableAt("requirements_txt")), Declared.unknown()));
     // A build hook can add requirements too.
     return build.code().hasLiteral("dependencies")
         ? metadata.plus(Declared.unknown(), Declared.of(List.of()))
@@ -112,7 +114,8 @@ final class Hatchling implements Backend {
           .map(FilePaths::normal)
           .ifPresent(plan.versionFiles::add);
       if (name.equals("vcs")) {
-        plan.addVersionTemplate(hook.optionalString("version-file"), hook.optionalString("template"));
+        plan.addVersionTemplate(
+            hook.optionalString("version-file"), hook.optionalString("template"));
       }
       return;
     }
@@ -142,7 +145,8 @@ final class Hatchling implements Backend {
     Function<String, Stream<Requires>> lines = file -> Requires.lines(build.folder().text(file));
     return Declared.of(
         Stream.concat(
-                Stream.concat(hook.strings("files").stream(), hook.stringOrStrings("filename").stream())
+                Stream.concat(
+                        hook.strings("files").stream(), hook.stringOrStrings("filename").stream())
                     .flatMap(lines),
                 Requires.ofExtras(hook.tableAt("optional-dependencies"), lines))
             .toList());

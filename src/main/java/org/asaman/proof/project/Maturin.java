@@ -133,7 +133,10 @@ final class Maturin implements Backend {
         .forEach(path -> plan.compiled.programs.add(FilePaths.topName(FilePaths.name(path))));
     build.code().add(crate + "build.rs");
     // These generate their Python, and name their library, while they build.
-    if (settings.optionalString("bindings").filter(kind -> kind.matches("cffi|uniffi")).isPresent()) {
+    if (settings
+        .optionalString("bindings")
+        .filter(kind -> kind.matches("cffi|uniffi"))
+        .isPresent()) {
       plan.open();
       plan.compiled.unnamed = true;
     }
@@ -159,7 +162,8 @@ final class Maturin implements Backend {
             path -> path,
             entry ->
                 entry.has("from")
-                        || (entry.has("format") && !entry.stringOrStrings("format").contains(format))
+                        || (entry.has("format")
+                            && !entry.stringOrStrings("format").contains(format))
                     ? ""
                     : entry.string("path"))
         .stream()

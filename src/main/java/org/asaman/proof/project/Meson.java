@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.formats.python.PythonToken;
+import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 

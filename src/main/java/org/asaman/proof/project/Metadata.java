@@ -54,8 +54,10 @@ public record Metadata(
     Declared<String> entryPoints =
         Declared.of(
             Stream.of(
-                    EntryPoints.toLines("console_scripts", project.tableAt("scripts").toStringMap()),
-                    EntryPoints.toLines("gui_scripts", project.tableAt("gui-scripts").toStringMap()),
+                    EntryPoints.toLines(
+                        "console_scripts", project.tableAt("scripts").toStringMap()),
+                    EntryPoints.toLines(
+                        "gui_scripts", project.tableAt("gui-scripts").toStringMap()),
                     EntryPoints.toLines(project.tableAt("entry-points")))
                 .flatMap(Function.identity())
                 .toList());

@@ -65,7 +65,8 @@ final class Pdm implements Backend {
       data.mapStringsAndTables(
               scheme,
               path -> List.of(path, ""),
-              entry -> List.of(entry.string("path"), entry.optionalString("relative-to").orElse("")))
+              entry ->
+                  List.of(entry.string("path"), entry.optionalString("relative-to").orElse("")))
           .forEach(entry ->
               folder
                   .globFiles(entry.getFirst(), true)

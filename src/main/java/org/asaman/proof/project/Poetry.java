@@ -44,7 +44,8 @@ final class Poetry implements Backend {
           .filter(path -> !excluded.contains(path))
           .forEach(path -> {
             plan.install(
-                entry.optionalString("to").orElse("") + "/" + ProjectFolder.inside(from, path), path);
+                entry.optionalString("to").orElse("") + "/" + ProjectFolder.inside(from, path),
+                path);
             if (!isFor("sdist", entry)) {
               wheelOnly.add(path);
             }
@@ -81,7 +82,9 @@ final class Poetry implements Backend {
         .map(script -> FilePaths.normal(script.string("reference")))
         .filter(folder::has)
         .forEach(path -> plan.install(".data/scripts/" + FilePaths.name(path), path));
-    (poetry.isString("build") ? poetry.optionalString("build") : poetry.tableAt("build").optionalString("script"))
+    (poetry.isString("build")
+            ? poetry.optionalString("build")
+            : poetry.tableAt("build").optionalString("script"))
         .ifPresent(script -> {
           build.code().add(script);
           plan.open();

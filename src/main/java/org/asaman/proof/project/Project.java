@@ -146,10 +146,13 @@ public record Project(
 
   private static void readScm(Build build) {
     TomlTableReader tool = build.pyproject().tableAt("tool");
-    TomlTableReader scm = tool.tableAt(tool.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
+    TomlTableReader scm =
+        tool.tableAt(tool.has("setuptools_scm") ? "setuptools_scm" : "vcs-versioning");
     // This path starts at the root of the repository.
     int depth =
-        scm.isString("root") ? FilePaths.normal(scm.string("root")).split("\\.\\.", -1).length - 1 : 0;
+        scm.isString("root")
+            ? FilePaths.normal(scm.string("root")).split("\\.\\.", -1).length - 1
+            : 0;
     Optional<String> written =
         scm.optionalString("write_to")
             .map(path -> path.replaceFirst("^([^/]+/){" + Math.min(depth, 20) + "}", ""));

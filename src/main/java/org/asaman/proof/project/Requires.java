@@ -73,7 +73,8 @@ public record Requires(
   /// The requirements of a table of extras.
   ///
   /// @param reader gives those of one item of an extra's list
-  static Stream<Requires> ofExtras(TomlTableReader extras, Function<String, Stream<Requires>> reader) {
+  static Stream<Requires> ofExtras(
+      TomlTableReader extras, Function<String, Stream<Requires>> reader) {
     return extras.keys().stream()
         .flatMap(extra ->
             extras.strings(extra).stream().flatMap(reader).map(line -> line.forExtra(extra)));

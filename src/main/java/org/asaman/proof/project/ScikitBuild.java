@@ -44,7 +44,8 @@ final class ScikitBuild implements Backend {
         .code()
         .add(
             FilePaths.join(
-                settings.tableAt("cmake").optionalString("source-dir").orElse(""), "CMakeLists.txt"));
+                settings.tableAt("cmake").optionalString("source-dir").orElse(""),
+                "CMakeLists.txt"));
     build.folder().tree.paths().stream()
         .filter(path -> path.endsWith("/CMakeLists.txt") && !FileRole.isTestOrSample(path))
         .forEach(build.code()::addHelper);

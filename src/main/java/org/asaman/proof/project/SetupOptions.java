@@ -36,7 +36,8 @@ final class SetupOptions {
     script = PythonParser.parse(folder.text("setup.py"));
     arguments =
         folder.has("setup.py")
-            ? SetupScript.arguments(script.orElse(new PythonAstNode(PythonAstNode.Kind.BLOCK, "", List.of())), folder)
+            ? SetupScript.arguments(
+                script.orElse(new PythonAstNode(PythonAstNode.Kind.BLOCK, "", List.of())), folder)
             : Value.mapping(Map.of());
     // These plug-ins take their options from sections of their own.
     if (arguments.entries().containsKey("pbr") || arguments.entries().containsKey("d2to1")) {
@@ -232,7 +233,8 @@ final class SetupOptions {
               extras.keys().stream()
                   .collect(
                       Collectors.toMap(
-                          key -> key, key -> contents(extras.table(key).stringOrStrings("file"))))));
+                          key -> key,
+                          key -> contents(extras.table(key).stringOrStrings("file"))))));
     }
     if (dynamic.has("version")) {
       ofProject.put("version", Constants.UNKNOWN);

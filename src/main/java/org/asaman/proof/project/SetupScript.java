@@ -114,7 +114,9 @@ final class SetupScript {
           scope.put(
               node.text(),
               new Symbol(
-                  node.child(0).text().replaceFirst("^distutils\\.(core|extension)", "setuptools")));
+                  node.child(0)
+                      .text()
+                      .replaceFirst("^distutils\\.(core|extension)", "setuptools")));
       case FUNCTION -> scope.put(node.text(), new Value.Procedure(node));
       case CLASS -> scope.put(node.text(), new Symbol("class." + node.text()));
       case IF -> {
@@ -273,7 +275,9 @@ final class SetupScript {
   private Value assignment(PythonAstNode node) {
     Value value = eval(node.children().getLast());
     if (node.text().isEmpty()) {
-      node.children().subList(0, node.children().size() - 1).forEach(target -> assign(target, value));
+      node.children()
+          .subList(0, node.children().size() - 1)
+          .forEach(target -> assign(target, value));
       return value;
     }
     Value old = eval(node.child(0));
@@ -348,7 +352,8 @@ final class SetupScript {
         .options().stream()
             .map(function ->
                 switch (function) {
-                  case Value.Procedure(PythonAstNode definition) when !running.contains(definition) ->
+                  case Value.Procedure(PythonAstNode definition)
+                      when !running.contains(definition) ->
                       call(definition, arguments, keywords);
                   case Symbol(String name) when name.matches("(.*\\.)?setup") -> {
                     // Another `setup` is a wrapper, which may pass on anything.

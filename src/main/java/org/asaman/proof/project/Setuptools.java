@@ -54,7 +54,11 @@ final class Setuptools implements Backend {
     versionFiles(build, options);
     options.script.filter(_ -> custom).ifPresent(script -> startFiles(build, script));
     Stream.concat(
-            build.pyproject().tableAt("tool.setuptools.dynamic.version").optionalString("attr").stream(),
+            build
+                .pyproject()
+                .tableAt("tool.setuptools.dynamic.version")
+                .optionalString("attr")
+                .stream(),
             options
                 .config
                 .option("metadata", "version")
@@ -82,7 +86,8 @@ final class Setuptools implements Backend {
     options.script.stream()
         .flatMap(script -> script.walk().stream())
         .filter(node ->
-            node.kind() == PythonAstNode.Kind.STRING && node.text().matches("(?i)[\\w./-]*version[\\w.-]*"))
+            node.kind() == PythonAstNode.Kind.STRING
+                && node.text().matches("(?i)[\\w./-]*version[\\w.-]*"))
         .forEach(node -> files.add(FilePaths.normal(node.text())));
   }
 
@@ -100,7 +105,8 @@ final class Setuptools implements Backend {
                   build
                       .plan()
                       .install(FilePaths.name(path), FilePaths.normal(path), Plan.Need.OPTIONAL));
-        } else if (node.kind() == PythonAstNode.Kind.ASSIGN && node.child(0).text().startsWith("_pth_")) {
+        } else if (node.kind() == PythonAstNode.Kind.ASSIGN
+            && node.child(0).text().startsWith("_pth_")) {
           node.walk().stream()
               .filter(part -> part.kind() == PythonAstNode.Kind.STRING)
               .findFirst()
@@ -142,15 +148,16 @@ final class Setuptools implements Backend {
                             (group, lines) ->
                                 values
                                     .strings(lines)
-                                    .flatMap(
-                                        text -> EntryPoints.parseLeniently("[" + group + "]\n" + text))))
+                                    .flatMap(text ->
+                                        EntryPoints.parseLeniently("[" + group + "]\n" + text))))
                 .toList(),
             String::equals);
     // pbr reads a section of its own.
     List<String> ofPlugIn =
         options.config.section("entry_points").entrySet().stream()
             .filter(_ -> options.isOpen())
-            .flatMap(group -> EntryPoints.parseLeniently("[" + group.getKey() + "]\n" + group.getValue()))
+            .flatMap(group ->
+                EntryPoints.parseLeniently("[" + group.getKey() + "]\n" + group.getValue()))
             .toList();
     boolean tagged =
         options.names("use_scm_version")

@@ -192,7 +192,8 @@ final class SetuptoolsFiles {
             && options.script.stream()
                 .flatMap(script -> script.walk().stream())
                 .anyMatch(node ->
-                    node.kind() == PythonAstNode.Kind.ATTRIBUTE && node.text().equals("package_data"));
+                    node.kind() == PythonAstNode.Kind.ATTRIBUTE
+                        && node.text().equals("package_data"));
     packages.forEach((source, name) -> {
       // setuptools 69 began to add type information.
       Map<String, Need> own =

@@ -31,7 +31,10 @@ final class UvBuild implements Backend {
     modules.stream()
         .map(name -> name.replace('.', '/'))
         .forEach(path -> build.copy(root + "/" + path, path, wanted));
-    settings.tableAt("data").toStringMap().forEach((kind, from) -> build.copy(from, ".data/" + kind, wanted));
+    settings
+        .tableAt("data")
+        .toStringMap()
+        .forEach((kind, from) -> build.copy(from, ".data/" + kind, wanted));
     return Metadata.of(build.pyproject(), Metadata.UNKNOWN);
   }
 }

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
-import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.platform.Platform;
 
 /// How a rebuild imitates the publisher's compiler. The values come from a published file or a
 /// recipe, so each is checked.
@@ -136,7 +136,9 @@ public record Compilation(
   /// @param asOf the moment of the publisher's build
   public BuildVariant applyTo(BuildVariant plain, CargoFilePaths cargo, Optional<Instant> asOf) {
     BuildVariant variant =
-        cargo.lacksLock() ? plain.withCrateConstraints(new CrateVersionConstraints(crateVersions, asOf)) : plain;
+        cargo.lacksLock()
+            ? plain.withCrateConstraints(new CrateVersionConstraints(crateVersions, asOf))
+            : plain;
     Map<String, String> facts = new TreeMap<>();
     Map.of("source", source, "headers", headers, "crates", crates, "python", python)
         .forEach((name, value) -> value.ifPresent(text -> facts.put(name, text)));

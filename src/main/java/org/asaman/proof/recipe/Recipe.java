@@ -10,11 +10,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -177,7 +177,10 @@ public record Recipe(
 
   /// Builds a source in this way, with these tools.
   public RecipeRebuilder.RebuiltWheel build(
-      RecipeRebuilder builds, SourcePackage source, SdistListing listing, RecipeRebuilder.ToolSelection with)
+      RecipeRebuilder builds,
+      SourcePackage source,
+      SdistListing listing,
+      RecipeRebuilder.ToolSelection with)
       throws InterruptedException {
     return hermetic.isPresent()
         ? hermetic

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Requirement;
 

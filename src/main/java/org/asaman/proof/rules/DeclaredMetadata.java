@@ -139,7 +139,12 @@ final class DeclaredMetadata {
     Stream<String> extras =
         Stream.concat(
                 sides.generated.get().pkgInfo().values("Provides-Extra").stream(),
-                sides.project().pyproject().tableAt("project.optional-dependencies").keys().stream())
+                sides
+                    .project()
+                    .pyproject()
+                    .tableAt("project.optional-dependencies")
+                    .keys()
+                    .stream())
             .map(ProjectName::normalize)
             .distinct()
             .filter(extra -> !reading.extras().contains(extra))
@@ -220,7 +225,9 @@ final class DeclaredMetadata {
             ? Declared.of(read.apply(sides.expected).orElse(List.of("?")))
             : declared(sides).entryPoints();
     Set<String> possible =
-        declared.possible().stream().map(EntryPoints::maskPythonMinorVersion).collect(Collectors.toSet());
+        declared.possible().stream()
+            .map(EntryPoints::maskPythonMinorVersion)
+            .collect(Collectors.toSet());
     // A target with declared extras also stands for the one without.
     Set<String> present =
         found.get().stream()

@@ -68,7 +68,8 @@ public final class Excerpts {
       return Optional.empty();
     }
     // Python runs the other lines of a .pth file that holds a NUL byte.
-    return ExceptionTranslator.read(finding.member(), () -> source.firstBytes(finding.member(), count))
+    return ExceptionTranslator.read(
+            finding.member(), () -> source.firstBytes(finding.member(), count))
         .filter(bytes ->
             (FileRole.isSiteFile(finding.member()) && finding.role() == FileRole.STARTUP)
                 || Content.text(bytes).indexOf(0) < 0);

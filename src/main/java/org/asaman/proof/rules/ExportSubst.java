@@ -59,7 +59,8 @@ record ExportSubst(CommitTree commit) {
       case "%d" -> "(?: \\(" + refs() + "\\))?+";
       case "%D" -> "(?:" + refs() + ")?+";
       case "%h", "%t", "%p" ->
-          Stream.of(commit.expandPlaceholder(part.toUpperCase(Locale.ROOT)).orElseThrow().split(" "))
+          Stream.of(
+                  commit.expandPlaceholder(part.toUpperCase(Locale.ROOT)).orElseThrow().split(" "))
               .map(ExportSubst::shortened)
               .collect(Collectors.joining(" "));
       // Git 2.45 changed how it writes UTC.
@@ -69,7 +70,8 @@ record ExportSubst(CommitTree commit) {
               .orElseThrow()
               .replaceFirst("(Z|\\+00:00)$", "(?:Z|+00:00)")
               .replace("+", "\\+");
-      default -> Pattern.quote(part.startsWith("%") ? commit.expandPlaceholder(part).orElse(part) : part);
+      default ->
+          Pattern.quote(part.startsWith("%") ? commit.expandPlaceholder(part).orElse(part) : part);
     };
   }
 

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.PrintableText;
-import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.formats.python.PythonToken;
+import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.tree.FilePaths;
 import org.asaman.proof.tree.FileTree;
 
@@ -98,7 +98,10 @@ final class Imports {
       PythonToken token = tokens.get(i);
       boolean ends = token.kind() == PythonToken.Kind.NEWLINE || token.is(";");
       if (token.is("import") || token.is("from")) {
-        from = name.toString().contains(word) ? PrintableText.truncate(name.toString(), 300) + "." : "";
+        from =
+            name.toString().contains(word)
+                ? PrintableText.truncate(name.toString(), 300) + "."
+                : "";
         importing = token.is("import");
         name.setLength(0);
       } else if (ends || token.is(",") || token.is("as")) {

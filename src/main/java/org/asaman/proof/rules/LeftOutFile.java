@@ -3,8 +3,8 @@ package org.asaman.proof.rules;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.formats.python.PythonToken;
+import org.asaman.formats.python.PythonTokenizer;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.tree.FilePaths;
 

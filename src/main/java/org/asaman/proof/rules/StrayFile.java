@@ -49,7 +49,8 @@ final class StrayFile implements FileRule {
     boolean text = sides.foundIs(path, Content::isPlainText);
     boolean described =
         project.pyproject().tableAt("project").isString("readme")
-            && FilePaths.normal(project.pyproject().tableAt("project").string("readme")).equals(path);
+            && FilePaths.normal(project.pyproject().tableAt("project").string("readme"))
+                .equals(path);
     if (!sides.isAdded(path)
         && (described
             || !text

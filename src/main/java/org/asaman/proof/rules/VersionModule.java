@@ -91,7 +91,8 @@ final class VersionModule implements FileRule {
         && sides.project().plan().isOpen()
         && sides.project().code().names(FilePaths.name(path))
         && found.keySet().stream().allMatch(DESCRIBES.asMatchPredicate())
-        && old.get().children().stream().noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
+        && old.get().children().stream()
+            .noneMatch(statement -> statement.kind() == PythonAstNode.Kind.CALL)
         && sides.imports.get().takenFrom(path).stream()
             .filter(name -> !found.containsKey(name))
             .noneMatch(bound(old.get())::contains);
@@ -126,7 +127,8 @@ final class VersionModule implements FileRule {
     List<Optional<Version>> stated =
         names.entrySet().stream()
             .filter(entry ->
-                isVersionName(entry.getKey()) && entry.getValue().kind() == PythonAstNode.Kind.STRING)
+                isVersionName(entry.getKey())
+                    && entry.getValue().kind() == PythonAstNode.Kind.STRING)
             .map(entry -> Version.tryParse(entry.getValue().text()))
             .distinct()
             .toList();
@@ -156,8 +158,10 @@ final class VersionModule implements FileRule {
         return Optional.empty();
       }
       PythonAstNode last = statement.children().getLast();
-      PythonAstNode value = last.kind() == PythonAstNode.Kind.NAME ? names.getOrDefault(last.text(), last) : last;
-      for (PythonAstNode target : statement.children().subList(0, statement.children().size() - 1)) {
+      PythonAstNode value =
+          last.kind() == PythonAstNode.Kind.NAME ? names.getOrDefault(last.text(), last) : last;
+      for (PythonAstNode target :
+          statement.children().subList(0, statement.children().size() - 1)) {
         // Python evaluates an annotation too.
         PythonAstNode name =
             target.kind() == PythonAstNode.Kind.BLOCK

@@ -15,7 +15,8 @@ public record Clash(String earlier, String later) {
     Map<String, String> byDestination = new HashMap<>();
     List<Clash> found = new ArrayList<>();
     for (String member : wheel.pathsInArchiveOrder()) {
-      String path = destination(wheel.isCaseSensitive() ? member : FileNameNormalizer.foldPath(member));
+      String path =
+          destination(wheel.isCaseSensitive() ? member : FileNameNormalizer.foldPath(member));
       String earlier = byDestination.put(path, member);
       if (earlier != null) {
         found.add(new Clash(earlier, member));

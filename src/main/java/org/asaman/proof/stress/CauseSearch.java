@@ -40,7 +40,8 @@ final class CauseSearch {
   /// only then the time of files or chance can matter.
   ///
   /// @param stopped whether the clock can stand still
-  CauseSearch(VariedRebuilds rebuilds, RebuildComparer comparer, RebuildResult build, boolean stopped)
+  CauseSearch(
+      VariedRebuilds rebuilds, RebuildComparer comparer, RebuildResult build, boolean stopped)
       throws InterruptedException {
     this.rebuilds = rebuilds;
     this.comparer = comparer;

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.build.rebuild.VariantRebuilder;
 import org.asaman.engine.build.rebuild.VariantRebuilder.RebuildResult;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.compare.Influence;
 import org.asaman.proof.compare.InputDifference;
@@ -156,9 +156,11 @@ public record Rebuilder(
     }
 
     /// What is built of the record's inputs is not the wheel that was given.
-    private Verdict otherThan(WheelWithBuildRecord wheel, String fileName) throws InterruptedException {
+    private Verdict otherThan(WheelWithBuildRecord wheel, String fileName)
+        throws InterruptedException {
       RebuildResult.Wheel then =
-          new RebuildResult.Wheel(fileName, rebuilds.store().putFile(wheel.wheel()), ready.rawDigest());
+          new RebuildResult.Wheel(
+              fileName, rebuilds.store().putFile(wheel.wheel()), ready.rawDigest());
       made.add(new Rebuild("nothing", ready.digest().hash()));
       made.add(comparer.told("nothing", rebuilds.rebuildUnchanged(ready)));
       List<StressFinding> causes =
@@ -180,7 +182,8 @@ public record Rebuilder(
         made.add(comparer.told(on, rebuilt));
         causes.addAll(
             explained(
-                RecordInputs.between(rebuilds.createRecord(ready), rebuilds.createRecord(ready, cluster)),
+                RecordInputs.between(
+                    rebuilds.createRecord(ready), rebuilds.createRecord(ready, cluster)),
                 Influence.MACHINE,
                 comparer.differences(base, rebuilt)));
       }
@@ -315,7 +318,8 @@ public record Rebuilder(
 
     private void phase(String name) {
       listener.onEvent(
-          new ProgressEvent.Phase(release.displayName(), ready.source().isFolder() ? "sdist: " + name : name));
+          new ProgressEvent.Phase(
+              release.displayName(), ready.source().isFolder() ? "sdist: " + name : name));
     }
   }
 }

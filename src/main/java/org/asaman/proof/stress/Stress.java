@@ -3,11 +3,11 @@ package org.asaman.proof.stress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.BuildService;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
 
 /// Builds, and builds again.
 ///

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.proof.compare.Influence;
 
 /// One thing that a rebuild has otherwise than the build, and that must not change a wheel.
@@ -23,7 +23,10 @@ public enum Variation {
   /// The clock: 400 days later, or standing still.
   CLOCK("+400d", "2031-07-08T09:10:11Z", Variation::withClock),
   /// The number of processors that are seen.
-  CPU_COUNT("1", "7", (build, count) -> build.withExecutionProperty(ExecutionProperties.PROCESSORS, count)),
+  CPU_COUNT(
+      "1",
+      "7",
+      (build, count) -> build.withExecutionProperty(ExecutionProperties.PROCESSORS, count)),
   /// How many jobs build tools are told to run at once.
   JOBS(
       "1",
@@ -36,9 +39,13 @@ public enum Variation {
               .withVariable("CARGO_BUILD_JOBS", jobs)
               .withVariable("NPY_NUM_BUILD_JOBS", jobs)),
   /// What the kernel calls itself.
-  KERNEL("2.6", "2.6", (build, name) -> build.withExecutionProperty(ExecutionProperties.KERNEL, name)),
+  KERNEL(
+      "2.6", "2.6", (build, name) -> build.withExecutionProperty(ExecutionProperties.KERNEL, name)),
   /// Who starts the build: umask, folder, priority and environment outside the sandbox.
-  CALLER("other", "other", (build, caller) -> build.withExecutionProperty(ExecutionProperties.CALLER, caller)),
+  CALLER(
+      "other",
+      "other",
+      (build, caller) -> build.withExecutionProperty(ExecutionProperties.CALLER, caller)),
   /// The folder in which the build runs.
   PATH(
       "/tmp/elsewhere",
@@ -50,7 +57,10 @@ public enum Variation {
       (build, folder) -> build.withVariable("HOME", folder)),
   /// Name and number of the user and the group.
   USER("someone:4321", "other:98", Variation::withUser),
-  HOSTNAME("elsewhere", "host-2.example", (build, name) -> build.withExecutionProperty(ExecutionProperties.HOST_NAME, name)),
+  HOSTNAME(
+      "elsewhere",
+      "host-2.example",
+      (build, name) -> build.withExecutionProperty(ExecutionProperties.HOST_NAME, name)),
   /// The permissions that new files do not get.
   UMASK("077", "002", BuildVariant::withUmask),
   /// The language and the encoding.
@@ -77,7 +87,10 @@ public enum Variation {
       "xterm-256color",
       "vt100",
       (build, type) ->
-          build.withRunnerOption("terminal", true).withVariable("TERM", type).withVariable("COLUMNS", "99")),
+          build
+              .withRunnerOption("terminal", true)
+              .withVariable("TERM", type)
+              .withVariable("COLUMNS", "99")),
   /// Environment variables that have nothing to do with a build.
   ENVIRONMENT(
       "CI",

@@ -1,11 +1,11 @@
 package org.asaman.proof.stress;
 
 import java.util.Collection;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.VariantRebuilder;
 import org.asaman.engine.build.rebuild.VariantRebuilder.RebuildResult;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.execution.action.ExecutionProperties;
 
 /// Rebuilds one wheel with variations.
 ///
@@ -39,7 +39,8 @@ record VariedRebuilds(VariantRebuilder rebuilds, BuiltWheel ready, boolean freeN
   /// A rebuild with one more environment variable, which means nothing to anyone.
   RebuildResult withAnyVariable(boolean stopped) throws InterruptedException {
     BuildVariant variant = plain().withVariable("ASAMAN_MEANS_NOTHING", "1");
-    return rebuilds.rebuild(ready, stopped ? Variation.withClockStopped(variant, STOPPED) : variant);
+    return rebuilds.rebuild(
+        ready, stopped ? Variation.withClockStopped(variant, STOPPED) : variant);
   }
 
   private BuildVariant plain() {

@@ -225,7 +225,9 @@ public final class CommitFiles implements FileTree {
 
   /// The text of a link, if the commit has one at this path.
   public Optional<String> link(String path) {
-    return tree.findEntry(top + path).filter(entry -> entry.mode() == Mode.LINK).flatMap(this::target);
+    return tree.findEntry(top + path)
+        .filter(entry -> entry.mode() == Mode.LINK)
+        .flatMap(this::target);
   }
 
   public boolean isSubmodule(String path) {

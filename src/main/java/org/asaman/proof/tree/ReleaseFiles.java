@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.MetadataHeaders;
 
@@ -57,11 +57,14 @@ public final class ReleaseFiles implements AutoCloseable {
     Map<Fingerprint, String> known = new HashMap<>();
     if (files instanceof SdistTree sdist) {
       sdist.pass((path, in) ->
-          known.put(files.fingerprint(path), GitBlobId.compute(like, files.fingerprint(path).size(), in)));
+          known.put(
+              files.fingerprint(path),
+              GitBlobId.compute(like, files.fingerprint(path).size(), in)));
     } else {
       for (String path : files.paths()) {
         try (InputStream in = files.open(path)) {
-          known.put(files.fingerprint(path), GitBlobId.compute(like, files.fingerprint(path).size(), in));
+          known.put(
+              files.fingerprint(path), GitBlobId.compute(like, files.fingerprint(path).size(), in));
         } catch (IOException e) {
           throw AsamanException.unreadable(fileName, e);
         }

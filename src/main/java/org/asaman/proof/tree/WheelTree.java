@@ -32,7 +32,10 @@ public final class WheelTree implements FileTree, AutoCloseable {
 
   /// Files are streamed, so a wheel may be larger than one that is rebuilt.
   private static final ArchiveLimits LIMITS =
-      new ArchiveLimits(16L << 30, ArchiveLimits.DEFAULT.maxMembers(), ArchiveLimits.DEFAULT.maxCompressionRatio());
+      new ArchiveLimits(
+          16L << 30,
+          ArchiveLimits.DEFAULT.maxMembers(),
+          ArchiveLimits.DEFAULT.maxCompressionRatio());
 
   private static final Pattern LIBRARY = Pattern.compile("(?s)(purelib|platlib)/([^./].*)");
 

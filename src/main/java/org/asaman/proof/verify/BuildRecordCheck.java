@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -65,8 +65,8 @@ record BuildRecordCheck(
 
   private static final int MOST_SHOWN = 20;
 
-  IdentityHashMap<RecordedWheelRebuild, VerificationResult> rebuild(List<RecordedWheelRebuild> builds)
-      throws InterruptedException {
+  IdentityHashMap<RecordedWheelRebuild, VerificationResult> rebuild(
+      List<RecordedWheelRebuild> builds) throws InterruptedException {
     IdentityHashMap<RecordedWheelRebuild, VerificationResult> results = new IdentityHashMap<>();
     IdentityHashMap<RecordedWheelRebuild, Votes> votes = new IdentityHashMap<>();
     Map<RecordedWheelRebuild.BatchKey, List<RecordedWheelRebuild>> batches = new LinkedHashMap<>();
@@ -99,7 +99,9 @@ record BuildRecordCheck(
   }
 
   private VerificationResult withVotes(
-      RecordedWheelRebuild build, Verdict verdict, IdentityHashMap<RecordedWheelRebuild, Votes> all) {
+      RecordedWheelRebuild build,
+      Verdict verdict,
+      IdentityHashMap<RecordedWheelRebuild, Votes> all) {
     VerificationResult result = rebuilt(build, verdict);
     Votes votes = all.get(build);
     return votes == null
@@ -121,7 +123,10 @@ record BuildRecordCheck(
                     expected.findOverriddenSettings(inputs).stream())
                 .toList())
         .map(problem -> {
-          String what = problem.message() + ": " + ProblemFormatter.abbreviateList(problem.differences(), MOST_SHOWN);
+          String what =
+              problem.message()
+                  + ": "
+                  + ProblemFormatter.abbreviateList(problem.differences(), MOST_SHOWN);
           if (!pinned && wheel.explicitlyNamed()) {
             throw AsamanException.badFile(wheel.wheel(), what, problem.hint());
           }
@@ -168,7 +173,8 @@ record BuildRecordCheck(
         : Optional.empty();
   }
 
-  private List<List<Verdict>> verdicts(List<RecordedWheelRebuild> batch) throws InterruptedException {
+  private List<List<Verdict>> verdicts(List<RecordedWheelRebuild> batch)
+      throws InterruptedException {
     Map<Release, WheelWithBuildRecord> given =
         batch.stream()
             .map(RecordedWheelRebuild::wheel)
@@ -231,7 +237,8 @@ record BuildRecordCheck(
         verdict
             .problem()
             .map(problem ->
-                ProblemFormatter.lines(problem instanceof Problem.AtLine at ? at.problem() : problem))
+                ProblemFormatter.lines(
+                    problem instanceof Problem.AtLine at ? at.problem() : problem))
             .orElseGet(() ->
                 verdict.causes().stream()
                     .map(cause ->

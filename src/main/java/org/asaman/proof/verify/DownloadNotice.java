@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.input.Original;
@@ -43,7 +43,8 @@ final class DownloadNotice {
         unstated == sizes.size()
             ? "the index states no sizes"
             : (unstated > 0 ? "at least " : "") + bytes / MEGABYTE + " MB";
-    return Optional.of(new ProgressEvent.Note("files to download: " + sizes.size() + " (" + size + ")"));
+    return Optional.of(
+        new ProgressEvent.Note("files to download: " + sizes.size() + " (" + size + ")"));
   }
 
   private static Stream<DistributionFile> files(Original wheel, HostedWheels hosted) {

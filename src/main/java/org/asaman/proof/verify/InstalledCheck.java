@@ -186,7 +186,8 @@ record InstalledCheck(
         ofBuild.or(
             one -> one.member().startsWith("../") && installed.get().contains(one.member())));
     String files =
-        ProblemFormatter.abbreviateList(changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
+        ProblemFormatter.abbreviateList(
+            changes.stream().sorted(Finding.WORST_FIRST).map(Finding::member).toList(), 5);
     return VerificationResult.unknown(
             wheel.artifact(),
             "is installed from another wheel than the published one (see "

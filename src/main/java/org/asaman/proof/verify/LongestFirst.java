@@ -4,8 +4,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 
@@ -17,7 +17,10 @@ final class LongestFirst {
 
   /// Returns the results in the order of the plans.
   static <R> List<R> run(
-      int jobs, List<ReleasePlan> plans, CacheStore store, ParallelTasks.InterruptibleFunction<ReleasePlan, R> work)
+      int jobs,
+      List<ReleasePlan> plans,
+      CacheStore store,
+      ParallelTasks.InterruptibleFunction<ReleasePlan, R> work)
       throws InterruptedException {
     List<Job> queue =
         IntStream.range(0, plans.size())

@@ -148,7 +148,8 @@ final class OwnWheelsCheck {
   }
 
   private void failAsUnlocked(Release release, LockedPackages locked) {
-    String files = ProblemFormatter.abbreviateList(locked.files().stream().map(Path::toString).toList(), 3);
+    String files =
+        ProblemFormatter.abbreviateList(locked.files().stream().map(Path::toString).toList(), 3);
     List<String> pins = locked.pins(release.name()).stream().map(String::valueOf).toList();
     fail(
         release,
@@ -203,7 +204,11 @@ final class OwnWheelsCheck {
     if (!unused.isEmpty()) {
       check
           .listener()
-          .note("in " + folder.location() + ", and not installed: " + ProblemFormatter.abbreviateList(unused, 10));
+          .note(
+              "in "
+                  + folder.location()
+                  + ", and not installed: "
+                  + ProblemFormatter.abbreviateList(unused, 10));
     }
   }
 
@@ -214,7 +219,9 @@ final class OwnWheelsCheck {
             environment.asInstalled(release).orElse(Set.of()).stream()
                 .filter(path -> !path.startsWith("../"))
                 .toList());
-    return !WheelContents.of(ZipArchive.listFileNames(wheel).orElse(List.of())).findMissingPaths(installed).isEmpty();
+    return !WheelContents.of(ZipArchive.listFileNames(wheel).orElse(List.of()))
+        .findMissingPaths(installed)
+        .isEmpty();
   }
 
   private VerificationResult equal(WheelFolder.CheckedWheel wheel) {

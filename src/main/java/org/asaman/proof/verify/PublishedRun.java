@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.service.BuildService;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -112,7 +112,8 @@ final class PublishedRun {
         .filter(ReleasePlan::isEmpty)
         .forEach(plan ->
             listener.onEvent(
-                new ProgressEvent.Finished(plan.release().displayName(), ProgressEvent.Outcome.CACHED, "unchanged")));
+                new ProgressEvent.Finished(
+                    plan.release().displayName(), ProgressEvent.Outcome.CACHED, "unchanged")));
     plans.removeIf(ReleasePlan::isEmpty);
     List<VerificationResult> results =
         new ArrayList<>(withNews(plans, checks.run(plans, this::depth, listener)));
@@ -203,7 +204,9 @@ final class PublishedRun {
   private ProgressListener rebuilding(ProgressListener shown) {
     return event ->
         shown.onEvent(
-            event instanceof ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)
+            event
+                        instanceof
+                        ProgressEvent.Finished(String subject, ProgressEvent.Outcome outcome, _)
                     && outcome == ProgressEvent.Outcome.REPRODUCIBLE
                 ? new ProgressEvent.Finished(subject, outcome, options.quick() ? "read" : "rebuilt")
                 : event);

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -115,11 +115,15 @@ final class QuickCheck {
     Source source =
         new Source(
             sdist.filename(),
-            sdist.sha256().flatMap(store::findBySha256).orElseGet(() -> hosted.fetch(project, sdist)));
+            sdist
+                .sha256()
+                .flatMap(store::findBySha256)
+                .orElseGet(() -> hosted.fetch(project, sdist)));
     if (original instanceof Original.OnDisk wheel) {
       // A copy cannot change between hashing and comparing.
       Digest copy = store.putFile(wheel.path());
-      return new Fetched(wheel.name(), store.verifiedPath(copy), copy.hash(), hosted.sha256(wheel), source);
+      return new Fetched(
+          wheel.name(), store.verifiedPath(copy), copy.hash(), hosted.sha256(wheel), source);
     }
     DistributionFile wheel = files.wheel().orElseThrow();
     Digest content = hosted.fetch(project, wheel);

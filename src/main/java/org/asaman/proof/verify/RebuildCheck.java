@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.proof.check.rebuild.Pythons;
 import org.asaman.proof.check.rebuild.Reproducer;
 import org.asaman.proof.check.rebuild.Siblings;
@@ -46,7 +46,9 @@ record RebuildCheck(
     String conditions =
         List.of(
                     options.program(),
-                    builds.rebuilders().stream().map(one -> one.interpreter().fingerprint()).toList(),
+                    builds.rebuilders().stream()
+                        .map(one -> one.interpreter().fingerprint())
+                        .toList(),
                     options.tries(),
                     first.rootfs().map(RootfsDirectory::digest),
                     places)
@@ -63,7 +65,8 @@ record RebuildCheck(
         new ResultCache(
             hosted.store(),
             options.machineCode() ? conditions + " with machine code" : conditions,
-            List.of(options.program(), first.rootfs().map(RootfsDirectory::digest), places).toString(),
+            List.of(options.program(), first.rootfs().map(RootfsDirectory::digest), places)
+                .toString(),
             new Lazy<>(first::toolchainFingerprint)),
         witnesses,
         options.rebuild(),

@@ -55,7 +55,8 @@ record ReleasePlan(
           dependency, wheels, Optional.empty(), settled, selected.leftOut(), selected.yanked());
     } catch (AsamanException e) {
       return settledBy(
-          dependency, Failure.of(e.problem()).resultOf(release, ProblemFormatter.lines(e.problem())));
+          dependency,
+          Failure.of(e.problem()).resultOf(release, ProblemFormatter.lines(e.problem())));
     }
   }
 

@@ -4,8 +4,8 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.model.Cause;
@@ -20,8 +20,7 @@ import org.asaman.proof.model.VerificationResult;
 record ResultCache(CacheStore store, String conditions, String scope, Supplier<String> toolchain) {
   Optional<VerificationResult> find(Original wheel) {
     return identity(wheel)
-        .flatMap(
-            text -> store.findText(key(text, true)).or(() -> store.findText(key(text, false))))
+        .flatMap(text -> store.findText(key(text, true)).or(() -> store.findText(key(text, false))))
         .map(ResultJson::read);
   }
 

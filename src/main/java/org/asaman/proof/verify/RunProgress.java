@@ -23,8 +23,8 @@ record RunProgress(ProgressListener listener, Policy policy) {
         .map(DecidedWheel::result)
         .filter(wheel -> wheel.outcome().word() == ResultLabel.UNEXPLAINED)
         .findFirst()
-        .map(
-            wheel -> new ProgressEvent.Note(wheel.subject() + " is unexplained so far: " + wheel.summary()))
+        .map(wheel ->
+            new ProgressEvent.Note(wheel.subject() + " is unexplained so far: " + wheel.summary()))
         .ifPresent(listener::onEvent);
   }
 

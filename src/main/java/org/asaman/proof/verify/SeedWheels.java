@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
@@ -50,8 +50,7 @@ record SeedWheels(InstalledCheck check) {
             python.basePrefix().resolve(python.sitePackages()).resolveSibling("ensurepip/_bundled"),
             Path.of("/usr/share/python-wheels"))
         .flatMap(place ->
-            ProjectFiles.glob(place, release.name() + "-" + release.version() + "-*.whl")
-                .stream())
+            ProjectFiles.glob(place, release.name() + "-" + release.version() + "-*.whl").stream())
         .map(this::repacked)
         .filter(wheel -> check.isInstalled(release, wheel))
         .findFirst();
@@ -60,13 +59,18 @@ record SeedWheels(InstalledCheck check) {
   /// A patched wheel may have gaps between its files, which asaman's own reader refuses.
   private Path repacked(Path wheel) {
     Path copy =
-        check.hosted().store().createTempFolder("seed").resolve(String.valueOf(wheel.getFileName()));
+        check
+            .hosted()
+            .store()
+            .createTempFolder("seed")
+            .resolve(String.valueOf(wheel.getFileName()));
     try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(wheel.toFile())) {
       CanonicalZipWriter.write(
           copy,
           zip.stream()
               .filter(entry -> !entry.isDirectory())
-              .map(entry -> new CanonicalZipWriter.Item(entry.getName(), () -> zip.getInputStream(entry)))
+              .map(entry ->
+                  new CanonicalZipWriter.Item(entry.getName(), () -> zip.getInputStream(entry)))
               .toList(),
           BuildSettings.DEFAULT_EPOCH);
       return copy;

@@ -2,8 +2,8 @@ package org.asaman.proof.verify;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.evidence.Provenance;
@@ -55,7 +55,8 @@ public record SignedResults(
               Optional.of(wheel.result()).filter(result -> result != strict.result()),
               wheel.notes().stream()
                   .limit(MAX_NOTES)
-                  .map(note -> PrintableText.truncate(note.member() + " " + ResultText.what(note), 500))
+                  .map(note ->
+                      PrintableText.truncate(note.member() + " " + ResultText.what(note), 500))
                   .toList(),
               wheel.has(Cause.OTHER_INSTRUCTIONS),
               Rule.VERSION,

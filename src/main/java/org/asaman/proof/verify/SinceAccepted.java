@@ -32,8 +32,8 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
     String name = wheel.artifact().project();
     Map<String, List<AcceptedFinding>> byPath =
         policy.config().acceptedFindings().stream()
-            .filter(
-                one -> one.name().value().equals(name) && one.subject() instanceof AcceptedFinding.File)
+            .filter(one ->
+                one.name().value().equals(name) && one.subject() instanceof AcceptedFinding.File)
             .collect(Collectors.groupingBy(AcceptedFinding::describeSubject));
     if (byPath.isEmpty()) {
       return wheel;
@@ -51,7 +51,8 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
           Finding finding = objection.finding().orElseThrow();
           byPath.getOrDefault(now.path(), List.of()).stream()
               .filter(old ->
-                  old.check().appliesTo(objection.check()) && old.check() != AcceptedFinding.Check.UPDATE)
+                  old.check().appliesTo(objection.check())
+                      && old.check() != AcceptedFinding.Check.UPDATE)
               .flatMap(old ->
                   compare(
                       finding,
@@ -116,6 +117,8 @@ record SinceAccepted(HostedWheels hosted, Policy policy) {
             .findFirst()
             .map(file ->
                 ReleaseFiles.read(
-                    filename, hosted.store().verifiedPath(hosted.fetch(project, file)), hosted.store())));
+                    filename,
+                    hosted.store().verifiedPath(hosted.fetch(project, file)),
+                    hosted.store())));
   }
 }

@@ -56,7 +56,8 @@ record TakenWheel(SyncedWheels.Published wheel) {
       return plan(dependency, selector.select(dependency), withCommit);
     } catch (AsamanException e) {
       return settled(
-          Failure.of(e.problem()).resultOf(dependency.release(), ProblemFormatter.lines(e.problem())));
+          Failure.of(e.problem())
+              .resultOf(dependency.release(), ProblemFormatter.lines(e.problem())));
     }
   }
 
@@ -75,7 +76,8 @@ record TakenWheel(SyncedWheels.Published wheel) {
     // A hash without a name may be that of an sdist which the index has dropped.
     boolean lost =
         source.filter(sha256 -> dependency.hashes().contains(Hash.sha256(sha256))).isEmpty()
-            && selected.missing().stream().anyMatch(file -> !ArchiveExtensions.isWheel(file.filename()));
+            && selected.missing().stream()
+                .anyMatch(file -> !ArchiveExtensions.isWheel(file.filename()));
     if (lost) {
       return refused(
           "cannot be compared: your index lacks the source distribution of "

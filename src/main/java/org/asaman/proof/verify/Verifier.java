@@ -12,27 +12,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.plan.VerificationInterpreters;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.plan.buildrecord.UserLockFinder;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.BuildService;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.plan.VerificationInterpreters;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.check.installed.BasePython;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.evidence.Witnesses;
@@ -93,7 +93,9 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         service.requireSandbox(request);
       }
       try (BuildService.RebuildSession builds =
-          builds(VerificationInterpreters.Scope.allIf(!options.quick() || !targets.environments.isEmpty()))) {
+          builds(
+              VerificationInterpreters.Scope.allIf(
+                  !options.quick() || !targets.environments.isEmpty()))) {
         targets.resolve(builds, listener);
         if (options.allPlatforms()) {
           targets.addOtherPlatforms(builds.inputs(), selection());
@@ -121,7 +123,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     }
     for (SyncedWheels wheels : synced.wheels()) {
       results.addAll(
-          new Verifier(service, options, BuildService.deduplicateMessages(listener)).verifySynced(wheels));
+          new Verifier(service, options, BuildService.deduplicateMessages(listener))
+              .verifySynced(wheels));
     }
     return options.policy().decide(onceEach(results), coverage);
   }
@@ -165,10 +168,12 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   /// `--quick` does.
   public List<DecidedWheel> screen(SyncedWheels wheels) throws InterruptedException {
     try (BuildService.RebuildSession builds =
-        service.openRebuildSession(wheels.request(), wheels.input(), VerificationInterpreters.Scope.TARGET, listener)) {
+        service.openRebuildSession(
+            wheels.request(), wheels.input(), VerificationInterpreters.Scope.TARGET, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans =
-          ParallelTasks.mapIo(wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
+          ParallelTasks.mapIo(
+              wheels.published(), wheel -> new TakenWheel(wheel).plan(selector, false));
       return checks(builds).screen(plans).stream().map(options.policy()::decide).toList();
     }
   }
@@ -184,16 +189,18 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     List<UnrecordedWheel> found = new ArrayList<>();
     for (Original original : targets.originals) {
       if (original instanceof Original.OnDisk wheel
-          && outputs.computeIfAbsent(wheel.path().resolveSibling(""), UserLockFinder::containsBuiltWheels)
+          && outputs.computeIfAbsent(
+              wheel.path().resolveSibling(""), UserLockFinder::containsBuiltWheels)
           && !locks.get().isEmpty()) {
-        found.add(new UnrecordedWheel(wheel, locks.get().expectedInputs(wheel.name(), Optional.empty())));
+        found.add(
+            new UnrecordedWheel(wheel, locks.get().expectedInputs(wheel.name(), Optional.empty())));
       }
     }
     return found;
   }
 
-  private List<VerificationResult> verifyRecorded(List<WheelWithBuildRecord> wheels, UserLockFinder locks)
-      throws InterruptedException {
+  private List<VerificationResult> verifyRecorded(
+      List<WheelWithBuildRecord> wheels, UserLockFinder locks) throws InterruptedException {
     try (BuildService.RebuildSession builds =
         builds(VerificationInterpreters.Scope.allIf(options.policy().requiresRepository()))) {
       return checks(builds)
@@ -219,7 +226,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   /// The default interpreter does not count as named: an activated environment chooses it.
-  private BasePython basePython(VirtualEnvironment environment, BuildService.RebuildSession builds) {
+  private BasePython basePython(
+      VirtualEnvironment environment, BuildService.RebuildSession builds) {
     Stream<Interpreter> named =
         builds.rebuilders().stream()
             .map(RecipeRebuilder::interpreter)
@@ -257,7 +265,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
       CheckSequence checks = checks(builds);
       Digest content =
           checks.index().fetch(new Original.Published(name.fileName(), sha256, Optional.empty()));
-      ReleasePlan plan = ReleasePlan.of(new Original.OnDisk(service.store().verifiedPath(content), name));
+      ReleasePlan plan =
+          ReleasePlan.of(new Original.OnDisk(service.store().verifiedPath(content), name));
       Depth depth =
           name.tags().stream().noneMatch(Verifier::isMadeHere)
               ? Depth.OTHER_SYSTEM
@@ -298,7 +307,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     VerifyConfig settings = options.policy().config();
     return options
         .selection()
-        .withAll(settings.isEnabled(VerifyFlag.ALL_GROUPS), settings.isEnabled(VerifyFlag.ALL_EXTRAS));
+        .withAll(
+            settings.isEnabled(VerifyFlag.ALL_GROUPS), settings.isEnabled(VerifyFlag.ALL_EXTRAS));
   }
 
   private CheckSequence checks(BuildService.RebuildSession builds) {
@@ -306,7 +316,8 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   private CheckSequence checks(
-      BuildService.RebuildSession builds, IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own) {
+      BuildService.RebuildSession builds,
+      IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own) {
     HostedWheels hosted = new HostedWheels(service.store(), builds.index());
     return new CheckSequence(
         hosted,

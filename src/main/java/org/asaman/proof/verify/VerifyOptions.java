@@ -2,8 +2,8 @@ package org.asaman.proof.verify;
 
 import java.util.Optional;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.config.TrustConfig;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.model.Strictness;
 import org.asaman.proof.policy.Policy;

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.build.frontend.BuildDurationCache;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -51,7 +51,10 @@ final class BuildAnnouncer implements ProgressListener {
   private final Set<ProjectName> announced = ConcurrentHashMap.newKeySet();
 
   BuildAnnouncer(
-      SyncPlan plan, PublishedWheelFinder publishedWheels, CacheStore store, ProgressListener listener) {
+      SyncPlan plan,
+      PublishedWheelFinder publishedWheels,
+      CacheStore store,
+      ProgressListener listener) {
     this.plan = plan;
     this.publishedWheels = publishedWheels;
     this.store = store;
@@ -73,7 +76,8 @@ final class BuildAnnouncer implements ProgressListener {
             .filter(planned -> planned.action() == PlannedWheel.Action.BUILD)
             .toList();
     List<PlannedWheel> compiled =
-        ParallelTasks.mapIo(built, planned -> Optional.of(planned).filter(publishedWheels::compiles))
+        ParallelTasks.mapIo(
+                built, planned -> Optional.of(planned).filter(publishedWheels::compiles))
             .stream()
             .flatMap(Optional::stream)
             .toList();
@@ -108,7 +112,9 @@ final class BuildAnnouncer implements ProgressListener {
   /// them.
   void rememberFinished(List<PackageOutcome> outcomes) {
     Set<String> done =
-        PackageOutcome.builtWheels(outcomes).stream().map(PackageOutcome.Wheel::name).collect(Collectors.toSet());
+        PackageOutcome.builtWheels(outcomes).stream()
+            .map(PackageOutcome.Wheel::name)
+            .collect(Collectors.toSet());
     plan.wheels(PlannedWheel.Action.BUILD).stream()
         .filter(planned ->
             planned

@@ -5,14 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.lock.TargetBuildResult;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -44,7 +44,8 @@ public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose 
       return new LockUpdater(engine, planner)
           .run(start, request -> purpose.beforeBuilds(project, request), true);
     }
-    planner.warnAboutUnusedSettings(project.request().build(), project.committedLock().orElseThrow());
+    planner.warnAboutUnusedSettings(
+        project.request().build(), project.committedLock().orElseThrow());
     purpose.beforeBuilds(project, project.request());
     return start;
   }

@@ -1,10 +1,10 @@
 package org.asaman.sync.build;
 
 import java.util.List;
-import org.asaman.engine.build.wheel.CanonicalWheelCache;
 import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.build.wheel.CanonicalWheelCache;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.project.RealPath;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -16,7 +16,8 @@ import org.asaman.sync.read.WheelFile;
 record BuildTagStep(CacheStore store) {
   /// Returns the plan with the tagged wheels, which are in the cache.
   SyncPlan run(SyncPlan plan) throws InterruptedException {
-    CanonicalWheelCache forms = new CanonicalWheelCache(store, plan.request().build().settings().epoch());
+    CanonicalWheelCache forms =
+        new CanonicalWheelCache(store, plan.request().build().settings().epoch());
     SyncPlan result = plan;
     for (SyncTarget target : plan.project().targets()) {
       List<WheelFile> untagged =

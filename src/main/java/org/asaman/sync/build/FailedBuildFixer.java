@@ -11,13 +11,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.loadtest.LoadTestResult;
-import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageSettingsFile;
-import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlEdit;
@@ -78,8 +78,8 @@ final class FailedBuildFixer {
     }
     List<PackageOutcome> outcomes = new ArrayList<>(givenUp.values());
     last.outcomes().stream()
-        .filter(
-            outcome -> !(outcome instanceof PackageOutcome.Failed failed && failed.project().isPresent()))
+        .filter(outcome ->
+            !(outcome instanceof PackageOutcome.Failed failed && failed.project().isPresent()))
         .forEach(outcomes::add);
     return new BuildResults(last.plan(), outcomes, failedOn);
   }
@@ -115,7 +115,8 @@ final class FailedBuildFixer {
 
   private static Set<ProjectName> withWheels(BuildResults attempt) {
     return Stream.concat(
-            PackageOutcome.builtWheels(attempt.outcomes()).stream().map(wheel -> ProjectName.of(wheel.name())),
+            PackageOutcome.builtWheels(attempt.outcomes()).stream()
+                .map(wheel -> ProjectName.of(wheel.name())),
             attempt.plan().wheels(PlannedWheel.Action.KEEP).stream()
                 .flatMap(planned -> planned.release().stream())
                 .map(Release::name))
@@ -131,7 +132,8 @@ final class FailedBuildFixer {
             .filter(name -> !givenUp.containsKey(name))
             .ifPresent(name -> pending.putIfAbsent(name, failed)));
     pending.forEach((name, failed) -> {
-      List<SuggestedBuildSettings> adviceSoFar = tried.computeIfAbsent(name, _ -> new ArrayList<>());
+      List<SuggestedBuildSettings> adviceSoFar =
+          tried.computeIfAbsent(name, _ -> new ArrayList<>());
       Optional<SuggestedBuildSettings> next =
           adviceFor(failed)
               .filter(

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.read.SyncRequest;
 
@@ -98,7 +98,8 @@ record FailureSummary(
           case Problem.BuildFailed build when build.hint().isEmpty() ->
               build.message() + ": " + build.logExcerpt().getLast().strip();
           case Problem.BuildFailed build -> build.hint().replaceFirst("(?s)[;\n].*", "");
-          case Problem.NotFound missing when missing.isMissingSdist() -> "no " + Problem.NotFound.SDIST;
+          case Problem.NotFound missing when missing.isMissingSdist() ->
+              "no " + Problem.NotFound.SDIST;
           default -> ProblemFormatter.oneLine(problem).replaceFirst("; .*", "");
         };
     return PrintableText.truncate(text.replace(failed.subject() + ": ", ""), LONGEST_CAUSE);

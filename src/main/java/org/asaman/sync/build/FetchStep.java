@@ -8,16 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.Wheelhouse;
-import org.asaman.engine.plan.IndexClients;
-import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.Wheelhouse;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.sync.plan.PlanRestrictions;
@@ -148,7 +148,10 @@ public final class FetchStep {
             WheelFile.inCache(
                 store,
                 file.filename(),
-                indexes.get().sdistIndex().downloadPinned(planned.lockedRelease().name(), file, store),
+                indexes
+                    .get()
+                    .sdistIndex()
+                    .downloadPinned(planned.lockedRelease().name(), file, store),
                 WheelFile.Origin.DOWNLOADED));
   }
 
@@ -165,7 +168,8 @@ public final class FetchStep {
     }
     return subjects.entrySet().stream()
         .map(entry ->
-            ProblemFormatter.abbreviateList(List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)
+            ProblemFormatter.abbreviateList(
+                    List.copyOf(entry.getValue()), PlanRestrictions.MOST_NAMED)
                 + ": "
                 + text(entry.getKey()))
         .toList();

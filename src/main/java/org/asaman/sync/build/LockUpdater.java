@@ -10,18 +10,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.lock.TargetBuildResult;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.plan.LockPlan;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -39,7 +39,8 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
   /// Returns the plan with the updated lock, for `--dry-run`. It builds no wheel of the project.
   public SyncPlan preview(SyncPlan plan) throws InterruptedException {
     BuildResults results = run(BuildResults.start(plan), _ -> {}, false);
-    AsamanException.throwIfAny(results.failures().stream().map(PackageOutcome.Failed::problem).toList());
+    AsamanException.throwIfAny(
+        results.failures().stream().map(PackageOutcome.Failed::problem).toList());
     return results.plan();
   }
 
@@ -59,7 +60,9 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
             upgrade);
     SyncRequest request =
         pythons.withFullVersions(
-            plans.stream().map(plan -> LockedInterpreter.of(plan.unlockedPlan().python())).toList());
+            plans.stream()
+                .map(plan -> LockedInterpreter.of(plan.unlockedPlan().python()))
+                .toList());
     beforeBuilds.accept(request);
 
     BuildResults results = before;

@@ -7,26 +7,26 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.IndexClients;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
+import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -60,7 +60,8 @@ final class Prefetch implements AutoCloseable {
         plan.wheels(PlannedWheel.Action.BUILD).stream()
             .findFirst()
             .filter(_ -> plan.request().kind().hermetic() && !plan.request().upgrade().isUpgrade())
-            .flatMap(first -> ExceptionTranslator.tryGet(() -> new Downloads(plan, first.target(), planner)));
+            .flatMap(first ->
+                ExceptionTranslator.tryGet(() -> new Downloads(plan, first.target(), planner)));
     downloads.ifPresent(Downloads::resolve);
   }
 

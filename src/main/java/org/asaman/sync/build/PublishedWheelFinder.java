@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.OnlyBinary;
@@ -76,7 +76,8 @@ final class PublishedWheelFinder {
             wheel.isForAnyPlatform()
                 || plan.project().targets().stream()
                     .anyMatch(target ->
-                        !target.key().isCoveredBy(name) && target.python().matchesAbiAndPlatform(wheel));
+                        !target.key().isCoveredBy(name)
+                            && target.python().matchesAbiAndPlatform(wheel));
     return !fitting.isEmpty() && fitting.stream().allMatch(fitsOthers)
         ? OnlyBinary.of(name.name())
         : name;
@@ -118,7 +119,8 @@ final class PublishedWheelFinder {
       for (PlannedWheel planned : wheelsOf(name)) {
         if (planned.action() == PlannedWheel.Action.DOWNLOAD
             && publishedFor(planned.line())
-                .filter(all -> all.stream().noneMatch(planned.target().python()::matchesAbiAndPlatform))
+                .filter(
+                    all -> all.stream().noneMatch(planned.target().python()::matchesAbiAndPlatform))
                 .isPresent()) {
           throw AsamanException.notFound(
               "a wheel of " + planned.subject() + " for Python " + planned.target().key(),

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.formats.archive.ZipArchive;
@@ -55,7 +55,8 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
     return failures;
   }
 
-  private static Optional<PackageOutcome.Failed> checkModuleNames(WheelFile wheel, SyncTarget target) {
+  private static Optional<PackageOutcome.Failed> checkModuleNames(
+      WheelFile wheel, SyncTarget target) {
     String python = target.key().python();
     if (PythonName.OLDEST_FIRST.compare(python, "3.15") >= 0) {
       return Optional.empty();

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -47,7 +47,8 @@ record WheelSdistComparison(BuildService engine, ProgressListener log) {
     Policy policy =
         Policy.of(
             Optional.of(ResultLabel.COMPILED),
-            FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(plan.request().input())).verify());
+            FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(plan.request().input()))
+                .verify());
     try {
       new Verifier(
               engine,

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
@@ -100,7 +100,8 @@ public record BuildInventory(
         synced, files.stream().flatMap(file -> BuildTools.read(file).stream()).toList(), outdated);
   }
 
-  private static void warnOfUnlisted(List<Path> files, List<SyncPlan> plans, ProgressListener listener) {
+  private static void warnOfUnlisted(
+      List<Path> files, List<SyncPlan> plans, ProgressListener listener) {
     Set<Path> listed =
         plans.stream()
             .flatMap(plan -> plan.project().allWheels().stream())

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
@@ -29,7 +29,8 @@ import org.asaman.sync.verified.VerifiedFileCheck;
 /// proves, so a file in the wheel folder cannot add one.
 ///
 /// @param needsFiles whether each wheel must also be in the folder
-record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener) implements HashSource {
+record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener)
+    implements HashSource {
   @Override
   public DependencyFileReader.ParsedFile input() {
     return plan.project().input();

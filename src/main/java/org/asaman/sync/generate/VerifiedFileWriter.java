@@ -12,17 +12,17 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.formats.config.TrustConfig;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.OmittedPackages;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.OmittedPackages;
+import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -65,10 +65,12 @@ public record VerifiedFileWriter(
   /// Writes the verified file for a lock or requirements file.
   ///
   /// @param options applies `--group` and `--extra` to the groups and extras in the settings
-  public Generated write(Path input, UnaryOperator<DependencySelection> options) throws InterruptedException {
+  public Generated write(Path input, UnaryOperator<DependencySelection> options)
+      throws InterruptedException {
     HashSource source =
         source(input, format == OutputFormat.PYLOCK || wheels.isPresent() || quorum.isPresent());
-    DependencySelection selection = options.apply(source.savedSelection().orElse(DependencySelection.BUILD_DEFAULTS));
+    DependencySelection selection =
+        options.apply(source.savedSelection().orElse(DependencySelection.BUILD_DEFAULTS));
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFile content = generate(source, targets, selection, source::wheels);
@@ -175,7 +177,8 @@ public record VerifiedFileWriter(
           folders
               .apply(target.environment())
               .without(release ->
-                  !release.equals(release.withoutLocal()) && target.omissions().isOmittedByGroupOrExtra(release));
+                  !release.equals(release.withoutLocal())
+                      && target.omissions().isOmittedByGroupOrExtra(release));
       files.add(
           new VerifiedFileGenerator(folder, skipped, target.environment().markers(), listener)
               .generate(target.file(), path(target.file())));

@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.plan.IndexClients;
 import org.asaman.engine.plan.OutputFolderGuard;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -191,7 +191,8 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
     Path folder = host.store().createTempFolder("setuptools").toAbsolutePath();
     Path file = folder.resolve("extra.cfg");
     String text = "[build]\nbuild_base = " + folder.toString().replace("%", "%%") + "\n";
-    ExceptionTranslator.write(file, "choose another --cache-dir", () -> Files.writeString(file, text));
+    ExceptionTranslator.write(
+        file, "choose another --cache-dir", () -> Files.writeString(file, text));
     return file;
   }
 
@@ -209,7 +210,9 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
   /// Whether the user's uv settings list asaman's wheel folder under `find-links`.
   private boolean searchesOutputFolder(SyncRequest request) {
     UvConfigFiles files =
-        new UvConfigFiles(ManagerSettingsReader.forInputFile(request.input(), host.environment(), python.markers()));
+        new UvConfigFiles(
+            ManagerSettingsReader.forInputFile(
+                request.input(), host.environment(), python.markers()));
     List<String> locations = new ArrayList<>();
     files.readAll(files.readProjectSettings()).stream()
         .flatMap(uv -> Stream.of(uv, uv.tableOrEmpty("pip")))
@@ -252,7 +255,8 @@ record EnvironmentInstaller(BuildContext host, ProjectEnvironment environment, I
     }
   }
 
-  static void requireSuccess(ChildProcess.ProcessResult result, Path subject, String failure, String hint) {
+  static void requireSuccess(
+      ChildProcess.ProcessResult result, Path subject, String failure, String hint) {
     if (result.exitCode() != 0) {
       List<String> lines = result.stderr().lines().filter(line -> !line.isBlank()).toList();
       throw new AsamanException(

@@ -15,7 +15,11 @@ public record EnvironmentReport(
     return "; installed and verified in "
         + folder
         + (packages.isEmpty() ? "" : "; unchecked: " + ProblemFormatter.abbreviateList(packages, 4))
-        + (startup.isEmpty() ? "" : " (Python starts with " + ProblemFormatter.abbreviateList(startup, 10) + ")")
-        + (dataFiles.isEmpty() ? "" : "; data of no package: " + ProblemFormatter.abbreviateList(dataFiles, 3));
+        + (startup.isEmpty()
+            ? ""
+            : " (Python starts with " + ProblemFormatter.abbreviateList(startup, 10) + ")")
+        + (dataFiles.isEmpty()
+            ? ""
+            : "; data of no package: " + ProblemFormatter.abbreviateList(dataFiles, 3));
   }
 }

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.applock.PackageManager;
@@ -186,7 +186,8 @@ final class ExtraneousPackages {
   private Set<String> extras(ProjectName name) {
     return locked.get().lines().stream()
         .flatMap(line ->
-            line.target() instanceof RequirementTarget.Named(Requirement named) && named.name().equals(name)
+            line.target() instanceof RequirementTarget.Named(Requirement named)
+                    && named.name().equals(name)
                 ? named.extras().stream()
                 : Stream.empty())
         .collect(Collectors.toSet());

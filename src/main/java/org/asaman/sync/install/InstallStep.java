@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
@@ -130,7 +130,9 @@ public final class InstallStep {
       planner.context().store().awaitDiscards();
       log.memory().recordWrite(venv.folder());
       log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG));
-      venv.tool().stream().flatMap(tool -> tool.files(venv.folder())).forEach(log.memory()::recordWrite);
+      venv.tool().stream()
+          .flatMap(tool -> tool.files(venv.folder()))
+          .forEach(log.memory()::recordWrite);
       return report;
     } catch (AsamanException e) {
       environment = readEnvironment();
@@ -275,8 +277,8 @@ public final class InstallStep {
     differing.stream()
         .map(WheelFile::release)
         .filter(release -> !drift.changed().containsKey(release))
-        .forEach(
-            release -> errors.add(release.displayName() + ": is not installed as its wheel has it"));
+        .forEach(release ->
+            errors.add(release.displayName() + ": is not installed as its wheel has it"));
     strays.stream().limit(10).map(InstallStep::describe).forEach(errors::add);
     failIfAny(errors);
   }

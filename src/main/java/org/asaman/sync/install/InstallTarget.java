@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.problem.AsamanException;
@@ -38,7 +38,8 @@ public record InstallTarget(
     LocalPackages local) {
 
   /// Finds the environment and the packages to install. Returns empty with `--no-install`.
-  public static Optional<InstallTarget> of(SyncPlan plan, BuildService engine, ProgressListener listener) {
+  public static Optional<InstallTarget> of(
+      SyncPlan plan, BuildService engine, ProgressListener listener) {
     return plan.request()
         .install()
         .map(_ -> of(plan, engine.newPlanner(plan.project().files(), listener)));
@@ -53,7 +54,8 @@ public record InstallTarget(
         request
             .install()
             .orElseThrow()
-            .resolveMembers(input, cwd.startsWith(RealPath.of(request.root())) ? cwd : request.root());
+            .resolveMembers(
+                input, cwd.startsWith(RealPath.of(request.root())) ? cwd : request.root());
     PythonFinder finder = new PythonFinder(request, planner);
     Interpreter python =
         python(
@@ -108,8 +110,13 @@ public record InstallTarget(
     BuildContext host = finder.planner().context();
     Function<Path, Interpreter> probe =
         program ->
-            Interpreter.probe(program.toString(), host.environment(), ExecutionContext.HOST, host.hostFileCache());
-    List<String> chosen = finder.planner().resolveLockOptions(request.build(), request.upgrade()).minorVersions();
+            Interpreter.probe(
+                program.toString(),
+                host.environment(),
+                ExecutionContext.HOST,
+                host.hostFileCache());
+    List<String> chosen =
+        finder.planner().resolveLockOptions(request.build(), request.upgrade()).minorVersions();
     List<LockedInterpreter> pythons =
         locked.stream()
             .filter(python -> !request.kind().hermetic() || chosen.contains(python.minor()))
@@ -124,7 +131,8 @@ public record InstallTarget(
           .or(() ->
               finder
                   .uvProgram()
-                  .filter(named -> pythons.stream().anyMatch(LockedInterpreter.of(named)::isCompatibleWith)))
+                  .filter(named ->
+                      pythons.stream().anyMatch(LockedInterpreter.of(named)::isCompatibleWith)))
           .orElseGet(() -> finder.installed(pythons, ", or add --no-install"));
     }
     if (!Files.exists(environment.python())) {

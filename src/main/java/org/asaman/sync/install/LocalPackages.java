@@ -32,7 +32,8 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
       SyncRequest request, InstallFilter part, List<RequirementLine> lines, boolean editable) {
     List<LocalFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
-      if (line.target() instanceof RequirementTarget.WorkspaceProject project && !part.isExcludedProject(line, request.root())) {
+      if (line.target() instanceof RequirementTarget.WorkspaceProject project
+          && !part.isExcludedProject(line, request.root())) {
         project.folder().ifPresent(folders::add);
       }
     }

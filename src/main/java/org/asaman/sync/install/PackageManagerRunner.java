@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.LocalProjects;
@@ -38,7 +38,8 @@ public record PackageManagerRunner(
   /// without running it.
   static Optional<PackageManagerRunner> of(SyncRequest request, BuildContext host) {
     PackageManager kind = request.installer();
-    Optional<Path> executable = ExecutableSearchPath.of(host.environment()).find(kind.executableName());
+    Optional<Path> executable =
+        ExecutableSearchPath.of(host.environment()).find(kind.executableName());
     return EnvironmentAdapter.of(kind)
         .executable(executable, request, host)
         .map(program -> new PackageManagerRunner(kind, program, request.root(), host));
@@ -56,7 +57,8 @@ public record PackageManagerRunner(
 
   /// Lists the files that affect which environment the package manager selects.
   Stream<Path> files(Path venv) {
-    ManagerSettingsReader settings = new ManagerSettingsReader(project, host.environment(), Map.of());
+    ManagerSettingsReader settings =
+        new ManagerSettingsReader(project, host.environment(), Map.of());
     List<Path> files = new ArrayList<>(List.of(program, venv.resolve(VirtualEnvironment.CONFIG)));
     EnvironmentAdapter.all()
         .forEach(adapter -> files.addAll(adapter.locationFiles(settings, venv)));

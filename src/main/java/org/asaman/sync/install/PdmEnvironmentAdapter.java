@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.project.ProjectFiles;
 
 /// The virtual environment of a PDM project.

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The virtual environment of a Poetry project.
@@ -39,7 +39,9 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   public List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
     List<Path> files = new ArrayList<>();
     files.add(venv.resolveSibling("envs.toml")); // Poetry records its active environment here.
-    Stream.of(settings.environmentVariable("POETRY_CONFIG_DIR").map(Path::of), settings.userConfigFolder("pypoetry"))
+    Stream.of(
+            settings.environmentVariable("POETRY_CONFIG_DIR").map(Path::of),
+            settings.userConfigFolder("pypoetry"))
         .flatMap(Optional::stream)
         .forEach(folder -> files.add(folder.resolve("config.toml")));
     return files;

@@ -22,7 +22,9 @@ record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToIns
   /// Returns the warning, unless it was already shown for these packages. `uv sync` removes the
   /// packages that it does not select, and `uv run` installs any that are missing or outdated.
   Optional<ProgressEvent> showOnce(
-      DependencyFileReader.ParsedFile input, Map<String, String> markers, InstallManifest manifest) {
+      DependencyFileReader.ParsedFile input,
+      Map<String, String> markers,
+      InstallManifest manifest) {
     if (!settings.runSyncs()) {
       return Optional.empty();
     }

@@ -19,8 +19,8 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectUrlJson;
@@ -90,7 +90,8 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         "the wheels are for %s, and those of %s do not fit the environment (%s%s)"
             .formatted(
                 lock.interpreter(),
-                ProblemFormatter.abbreviateList(missing.stream().map(line -> line.target().toString()).toList(), 5),
+                ProblemFormatter.abbreviateList(
+                    missing.stream().map(line -> line.target().toString()).toList(), 5),
                 LockedInterpreter.of(python),
                 python.libc().isEmpty() ? "" : " with " + python.libc()),
         python.platform().equals(lock.interpreter().platform())

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.requirements.Release;
 
 /// Shows the messages of a sync, and caches them so that an identical next run can exit early.
@@ -22,7 +22,8 @@ public final class SyncLog implements ProgressListener {
   private volatile boolean worked;
   private volatile boolean warned;
 
-  public SyncLog(LastRunCache memory, ProgressListener console, Consumer<SyncChange> changes, boolean quiet) {
+  public SyncLog(
+      LastRunCache memory, ProgressListener console, Consumer<SyncChange> changes, boolean quiet) {
     this.memory = memory;
     this.console = console;
     this.changes = changes;
@@ -61,7 +62,8 @@ public final class SyncLog implements ProgressListener {
 
   /// Whether this sync built the package, including in an earlier attempt of `--fix`.
   public boolean wasBuilt(Release release) {
-    return built.contains(release.displayName()) || built.contains(release.withoutLocal().displayName());
+    return built.contains(release.displayName())
+        || built.contains(release.withoutLocal().displayName());
   }
 
   @Override

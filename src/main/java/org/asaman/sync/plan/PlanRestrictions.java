@@ -73,7 +73,9 @@ public final class PlanRestrictions {
     if (!request.sources().mayBuild() && !packages.isEmpty()) {
       throw AsamanException.outdated(
           request.output(),
-          "lacks " + ProblemFormatter.abbreviateList(packages, MOST_NAMED) + ", and --no-build builds nothing",
+          "lacks "
+              + ProblemFormatter.abbreviateList(packages, MOST_NAMED)
+              + ", and --no-build builds nothing",
           reasons,
           request.sources().hasWheelhouse()
               ? "run asaman sync without --no-build, commit what it changes, and upload the wheels"

@@ -6,17 +6,17 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedSettingsCheck;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.plan.PublishedWheelCheck;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -146,12 +146,15 @@ public record PlannedWheel(
         .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
         .allMatch(entry ->
             LockedSettingsCheck.findMismatch(
-                    lockFile(false), entry, target.input().installer().forPackage(entry.release().name()))
+                    lockFile(false),
+                    entry,
+                    target.input().installer().forPackage(entry.release().name()))
                 .isEmpty());
   }
 
   private PinFile lockFile(boolean strict) {
-    return new PinFile(BuildLockFile.pathFor(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
+    return new PinFile(
+        BuildLockFile.pathFor(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
   }
 
   /// Whether a build tool comes from a local folder or git. Such a tool can change without a new

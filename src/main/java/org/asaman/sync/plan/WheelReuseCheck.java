@@ -143,7 +143,9 @@ public final class WheelReuseCheck {
       } else if (keepsPins(planned)) {
         String seal = seal(planned, hash);
         if (listed.assumedSeals().contains(seal)) {
-          files.add(new Wheelhouse.WheelRequest(release, hash, Optional.empty(), Wheelhouse.MAX_WHEEL_BYTES));
+          files.add(
+              new Wheelhouse.WheelRequest(
+                  release, hash, Optional.empty(), Wheelhouse.MAX_WHEEL_BYTES));
         }
         listed.notesOf(release).stream()
             .filter(note -> note.seal().equals(Optional.of(seal)))
@@ -177,8 +179,10 @@ public final class WheelReuseCheck {
         && record
             .inputs()
             .repair()
-            .map(repair -> new WheelRepairSettings(repair.asked(), repair.strip()).equals(request.repair()))
+            .map(repair ->
+                new WheelRepairSettings(repair.asked(), repair.strip()).equals(request.repair()))
             .orElse(record.wheel().pure() || settings.repair().isNone())
-        && (!settings.buildsToolsFromSource() || wheel.buildDepsMode(expected) == BuildDepsMode.SOURCE);
+        && (!settings.buildsToolsFromSource()
+            || wheel.buildDepsMode(expected) == BuildDepsMode.SOURCE);
   }
 }

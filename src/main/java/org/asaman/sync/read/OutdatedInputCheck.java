@@ -4,15 +4,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.packagemanager.UvConfigFiles;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.OutdatedLockCheck;
-import org.asaman.formats.applock.OmittedPackages;
-import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.OmittedPackages;
+import org.asaman.formats.applock.OutdatedLockCheck;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.InlineScript;
@@ -49,11 +49,16 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
   /// Checks that the application's lock satisfies the file that it was made from.
   private void checkInput(SyncRequest request) {
     OutdatedLockCheck drift =
-        new OutdatedLockCheck(project.input(), project.targets().getFirst().markers(), this::workspace);
+        new OutdatedLockCheck(
+            project.input(), project.targets().getFirst().markers(), this::workspace);
     String manifest = drift.manifestName();
     String problem;
     if (!drift.unmetDependencies().isEmpty()) {
-      problem = "lacks what " + manifest + " requires of " + ProblemFormatter.abbreviateList(drift.unmetDependencies(), 3);
+      problem =
+          "lacks what "
+              + manifest
+              + " requires of "
+              + ProblemFormatter.abbreviateList(drift.unmetDependencies(), 3);
     } else if (!drift.unneededPackages().isEmpty()) {
       problem =
           "has "
@@ -62,9 +67,14 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
               + manifest
               + " no longer requires";
     } else if (!drift.changedSettings().isEmpty()) {
-      problem = "was made before " + manifest + " changed " + ProblemFormatter.abbreviateList(drift.changedSettings(), 3);
+      problem =
+          "was made before "
+              + manifest
+              + " changed "
+              + ProblemFormatter.abbreviateList(drift.changedSettings(), 3);
     } else {
-      if (request.locked() && drift.detectableChanges() != OutdatedLockCheck.DetectableChanges.ALL) {
+      if (request.locked()
+          && drift.detectableChanges() != OutdatedLockCheck.DetectableChanges.ALL) {
         listener.note(
             "asaman cannot tell whether "
                 + request.input()
@@ -94,7 +104,8 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
 
   /// The folders of the uv workspace whose root has the lock.
   private List<Path> workspace() {
-    ManagerSettingsReader settings = ManagerSettingsReader.forInputFile(project.request().input(), Map.of(), Map.of());
+    ManagerSettingsReader settings =
+        ManagerSettingsReader.forInputFile(project.request().input(), Map.of(), Map.of());
     List<Path> folders = new UvConfigFiles(settings).workspaceProjects();
     return folders.getFirst().equals(settings.folder()) ? folders : List.of();
   }
@@ -149,7 +160,9 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
         && !dropped.isEmpty()) {
       throw AsamanException.badFile(
           request.lockFile(),
-          "pins " + ProblemFormatter.abbreviateList(dropped, 3) + " for a group or an extra that it does not name",
+          "pins "
+              + ProblemFormatter.abbreviateList(dropped, 3)
+              + " for a group or an extra that it does not name",
           "name it once with --group or --extra, or drop these pins with asaman lock "
               + request.input());
     }

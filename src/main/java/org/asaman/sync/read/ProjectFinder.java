@@ -5,13 +5,13 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
+import org.asaman.formats.config.Config;
+import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.LocalProjects;
@@ -56,7 +56,8 @@ public final class ProjectFinder {
       throwUsageIf(
           files.size() > 1,
           "this folder has several requirements files",
-          "name one of " + ProblemFormatter.abbreviateList(files.stream().map(Path::toString).toList(), 5));
+          "name one of "
+              + ProblemFormatter.abbreviateList(files.stream().map(Path::toString).toList(), 5));
       if (!files.isEmpty()) {
         FileOwnership.requireTrusted(files.getFirst(), start);
         return ProjectLayout.of(files.getFirst());
@@ -73,8 +74,11 @@ public final class ProjectFinder {
     boolean unpinned =
         files.stream()
             .noneMatch(file ->
-                DependencyFileReader.isLock(file) || ProjectFiles.readPrefix(file, 1 << 20).contains("--hash"));
-    return unpinned ? DependencyFileFinder.findFallbackLock(folder).map(List::of).orElse(files) : files;
+                DependencyFileReader.isLock(file)
+                    || ProjectFiles.readPrefix(file, 1 << 20).contains("--hash"));
+    return unpinned
+        ? DependencyFileFinder.findFallbackLock(folder).map(List::of).orElse(files)
+        : files;
   }
 
   /// Returns the folder's lock and requirements files that `asaman sync` manages.

@@ -24,13 +24,14 @@ public record ProjectGit(Path root, Map<String, String> environment) {
     files.forEach(file -> byName.put(file.toAbsolutePath().normalize().toString(), file));
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     try {
-      git().runStreaming(
-          String.join("\0", byName.keySet()) + "\0",
-          in -> in.transferTo(output),
-          "check-ignore",
-          "-z",
-          "--verbose",
-          "--stdin");
+      git()
+          .runStreaming(
+              String.join("\0", byName.keySet()) + "\0",
+              in -> in.transferTo(output),
+              "check-ignore",
+              "-z",
+              "--verbose",
+              "--stdin");
     } catch (AsamanException _) {
       // git also fails if it ignores nothing, or if this is no repository.
     }
@@ -66,6 +67,7 @@ public record ProjectGit(Path root, Map<String, String> environment) {
   }
 
   private GitRunner git() {
-    return new GitRunner(root.toAbsolutePath(), environment, Duration.ofMinutes(1), TomlTableReader.MAX_LOCK_BYTES);
+    return new GitRunner(
+        root.toAbsolutePath(), environment, Duration.ofMinutes(1), TomlTableReader.MAX_LOCK_BYTES);
   }
 }

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
@@ -71,7 +71,8 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
       case LOCK ->
           FileSnapshot.exists(BuildLockFile.pathFor(input))
                   && !VerifiedNotes.inputs(
-                          ProjectFiles.readPrefix(OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
+                          ProjectFiles.readPrefix(
+                              OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
                       .isEmpty()
               ? ChoiceSource.LOCK
               : ChoiceSource.NONE;
@@ -102,7 +103,9 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   /// Whether a requirement leaves its version to asaman's lock, although this project makes all its
   /// choices in reviewed files.
   public boolean lacksPin(RequirementLine line) {
-    return hasTable() && line.target() instanceof RequirementTarget.Named && Dependency.of(line).isEmpty();
+    return hasTable()
+        && line.target() instanceof RequirementTarget.Named
+        && Dependency.of(line).isEmpty();
   }
 
   /// Whether another revision of the project keeps its choices in the same file: the settings, or
@@ -130,7 +133,8 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
 
   /// The default folder of the wheels. Older asaman versions kept them in the current folder.
   public Path output() {
-    Path atRoot = (source == ChoiceSource.LOCK ? root() : ProjectRoot.find(input)).resolve("wheels");
+    Path atRoot =
+        (source == ChoiceSource.LOCK ? root() : ProjectRoot.find(input)).resolve("wheels");
     Path here = Path.of("wheels");
     boolean olderLayout =
         source == ChoiceSource.LOCK
@@ -161,7 +165,8 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
         : files
             .lockOf(input)
             .tryRead()
-            .filter(lock -> lock.locks().stream().anyMatch(target -> !target.publishedWheels().isEmpty()))
+            .filter(lock ->
+                lock.locks().stream().anyMatch(target -> !target.publishedWheels().isEmpty()))
             .map(lock -> recorded.withOnlyBinaryFrom(lock.locks(), files.parse(input).allEntries()))
             .orElse(recorded);
   }

@@ -12,9 +12,9 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.PackageSelection;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
@@ -90,11 +90,14 @@ public final class ProjectReader {
   static VerifiedFileIndex verifiedFile(SyncRequest request) {
     Supplier<VerifiedFileIndex> file =
         () -> VerifiedFileIndex.read(request.verifiedFile(), request.input());
-    return request.verifies() ? ExceptionTranslator.tryGet(file).orElse(VerifiedFileIndex.NONE) : file.get();
+    return request.verifies()
+        ? ExceptionTranslator.tryGet(file).orElse(VerifiedFileIndex.NONE)
+        : file.get();
   }
 
   /// Returns a copy of the project that uses an updated lock, which is not written to disk yet.
-  public static SyncProject withLock(SyncProject project, PythonFinder pythons, MultiTargetLock lock) {
+  public static SyncProject withLock(
+      SyncProject project, PythonFinder pythons, MultiTargetLock lock) {
     SyncRequest request = pythons.request();
     Optional<MultiTargetLock> newLock =
         Optional.of(BuildLockFile.roundTrip(lock, request.build().packages(), request.lockFile()));
@@ -147,7 +150,8 @@ public final class ProjectReader {
         throw e;
       }
       return List.of(
-          new LockStatus.Difference(LockStatus.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
+          new LockStatus.Difference(
+              LockStatus.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
     }
     Set<LockStatus.Difference> differences = new LinkedHashSet<>();
     PackageSelection recorded = lock.header().get().selection();

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.VerificationInterpreters;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -80,8 +80,10 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
     BuildContext host = planner.context();
     return uvPython()
         .filter(name -> PythonRequest.parse(Path.of(""), name).isEmpty())
-        .flatMap(
-            name -> ExecutableSearchPath.of(host.environment()).find(name).or(() -> PortablePath.parse(name)))
+        .flatMap(name ->
+            ExecutableSearchPath.of(host.environment())
+                .find(name)
+                .or(() -> PortablePath.parse(name)))
         .map(path ->
             FileSnapshot.isDirectory(path)
                 ? path.resolve(OperatingSystem.current().scriptPath("python"))
@@ -89,7 +91,10 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
         .filter(FileSnapshot::isRegularFile)
         .map(program ->
             Interpreter.probe(
-                RealPath.of(program).toString(), host.environment(), ExecutionContext.HOST, host.hostFileCache()));
+                RealPath.of(program).toString(),
+                host.environment(),
+                ExecutionContext.HOST,
+                host.hostFileCache()));
   }
 
   private Optional<String> uvPython() {
@@ -99,7 +104,10 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   }
 
   Interpreter defaultPython() {
-    return planner.systemFactory().findVerificationPythons(request.build(), VerificationInterpreters.Scope.TARGET).getFirst();
+    return planner
+        .systemFactory()
+        .findVerificationPythons(request.build(), VerificationInterpreters.Scope.TARGET)
+        .getFirst();
   }
 
   SpecifierSet requiresPython() {

@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 
@@ -35,11 +35,14 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
     boolean noHash =
         !layout.hasTable() || base.noHash() || layout.settings().option("--no-hash").isPresent();
     BuildRequest build =
-        base.withRequirementsAndSettings(List.of(layout.input()), base.settings().withConfig(layout.settings()))
+        base.withRequirementsAndSettings(
+                List.of(layout.input()), base.settings().withConfig(layout.settings()))
             .withPackages(choice)
             .withNoHash(noHash);
     return new SavedOptions(
-        SyncRequest.of(layout, build, mode), new InputFileCache(variables, choice.selection()), host);
+        SyncRequest.of(layout, build, mode),
+        new InputFileCache(variables, choice.selection()),
+        host);
   }
 
   @Override
@@ -101,6 +104,8 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
                     .findFirst()
                     .orElse(WheelRepairSettings.NONE));
     return SyncRequest.of(
-        request.layout(), build.withRequirementsAndSettings(build.requirements(), settings), request.mode());
+        request.layout(),
+        build.withRequirementsAndSettings(build.requirements(), settings),
+        request.mode());
   }
 }

@@ -10,24 +10,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetLock;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.SyncTable;
-import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlEdit;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// The options of this sync that the settings file lacks, and that must be saved to it.
 ///
@@ -96,7 +96,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     LockOptions kind = request.kind();
     Optional<LockOptions> stated = stored.map(entry -> LockOptions.of(entry, settings));
     DependencySelection now = request.build().packages().selection();
-    DependencySelection before = stored.map(SyncTable::selection).orElse(DependencySelection.BUILD_DEFAULTS);
+    DependencySelection before =
+        stored.map(SyncTable::selection).orElse(DependencySelection.BUILD_DEFAULTS);
     set(
         "python",
         kind.pythons(),
@@ -161,7 +162,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   private static String relative(Path file, Path path) {
-    return PortablePath.relativize(RealPath.resolveParent(file).resolveSibling(""), RealPath.resolveParent(path));
+    return PortablePath.relativize(
+        RealPath.resolveParent(file).resolveSibling(""), RealPath.resolveParent(path));
   }
 
   /// Warns if the settings lack `[tool.asaman.sync]`, because an older version synced the project.
@@ -193,6 +195,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
 
   /// The text that a settings file would have after these edits.
   public static String edited(Path file, List<TomlEdit> edits) {
-    return TomlEdit.applyAll(edits, file, Files.exists(file) ? TomlTableReader.readText(file, LIMIT, "") : "");
+    return TomlEdit.applyAll(
+        edits, file, Files.exists(file) ? TomlTableReader.readText(file, LIMIT, "") : "");
   }
 }

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.checkout.GeneratedDirectories;
-import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.plan.buildrecord.UserLockFinder;
 import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.source.checkout.GeneratedDirectories;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
@@ -85,7 +85,8 @@ public record SyncOutputFolder(
     boolean mayBeShared =
         isLikelyOutput
             || (Files.isDirectory(folder)
-                && Files.exists(ProjectRoot.ancestorsInRepository(parent).getLast().resolve(".git")));
+                && Files.exists(
+                    ProjectRoot.ancestorsInRepository(parent).getLast().resolve(".git")));
     return currentRoot
         .flatMap(root -> withTables(folder, root))
         .or(() ->
@@ -104,7 +105,8 @@ public record SyncOutputFolder(
                     .filter(ProjectRoot::hasSettings)
                     // Ignore errors here, as the invalid settings may belong to another project in
                     // the repository.
-                    .flatMap(root -> ExceptionTranslator.tryFind(() -> withTables(folder, root)).stream())
+                    .flatMap(root ->
+                        ExceptionTranslator.tryFind(() -> withTables(folder, root)).stream())
                     .findFirst()
                 : Optional.empty());
   }
@@ -127,7 +129,8 @@ public record SyncOutputFolder(
     Path parent = folder.resolve("..").normalize();
     return Stream.of(ancestors(Path.of(""), folder), ancestors(parent, folder))
         .flatMap(roots -> roots.stream().takeWhile(root -> !hasSyncTable(root)))
-        .filter(root -> !verifiedFiles(root).isEmpty() || !BuildLockFile.findLockedInputs(root).isEmpty())
+        .filter(root ->
+            !verifiedFiles(root).isEmpty() || !BuildLockFile.findLockedInputs(root).isEmpty())
         .flatMap(root -> withoutTables(folder, root).stream())
         .findFirst()
         .or(() -> isLikelyOutput ? findInSubprojects(folder, parent) : Optional.empty());
@@ -282,8 +285,8 @@ public record SyncOutputFolder(
 
   private static List<Path> verifiedFiles(Path root) {
     return Stream.of(root, root.resolve("requirements"))
-        .flatMap(parent ->
-            ProjectFiles.glob(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
+        .flatMap(
+            parent -> ProjectFiles.glob(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
         .toList();
   }
 

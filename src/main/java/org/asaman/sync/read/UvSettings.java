@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.engine.plan.packagemanager.UvConfigFiles;
-import org.asaman.engine.plan.packagemanager.UnappliedSettings;
 import org.asaman.engine.plan.InputFileCache;
+import org.asaman.engine.plan.packagemanager.UnappliedSettings;
+import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
@@ -42,9 +42,12 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
               "UV_MALWARE_CHECK", "run uv audit"));
 
   public static UvSettings of(Path input, Map<String, String> variables) {
-    UvConfigFiles uv = new UvConfigFiles(ManagerSettingsReader.forInputFile(input, variables, Map.of()));
+    UvConfigFiles uv =
+        new UvConfigFiles(ManagerSettingsReader.forInputFile(input, variables, Map.of()));
     return new UvSettings(
-        input, variables, PackageManager.UV.isProjectLock(input) ? uv.readAll(uv.readProjectSettings()) : List.of());
+        input,
+        variables,
+        PackageManager.UV.isProjectLock(input) ? uv.readAll(uv.readProjectSettings()) : List.of());
   }
 
   /// Adds the variables that count like `--no-dev` and `--no-install-project`.
@@ -60,13 +63,17 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       noGroups.add("dev");
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
-      InstallFilter.defaultGroups(new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS).parse(input))
+      InstallFilter.defaultGroups(
+              new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS).parse(input))
           .stream()
           .filter(group -> !named.hasGroup(group))
           .forEach(noGroups::add);
     }
     return new InstallFilter(
-        part.selectionOverride(), noGroups, part.noInstallProject() || isOn("UV_NO_INSTALL_PROJECT"), part.members());
+        part.selectionOverride(),
+        noGroups,
+        part.noInstallProject() || isOn("UV_NO_INSTALL_PROJECT"),
+        part.members());
   }
 
   /// The value of `UV_PYTHON`.
@@ -88,7 +95,10 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   ///
   /// @param createsEnvironment whether this run chooses the Python of a new environment
   public List<String> warnings(
-      DependencyFileReader.ParsedFile lock, InstallFilter part, DependencySelection built, boolean createsEnvironment) {
+      DependencyFileReader.ParsedFile lock,
+      InstallFilter part,
+      DependencySelection built,
+      boolean createsEnvironment) {
     UnappliedSettings unapplied = new UnappliedSettings();
     BiConsumer<String, String> variable =
         (name, instead) -> unapplied.warn("the environment", name, instead);
@@ -126,7 +136,8 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
         unapplied.warn(file.file(), "managed = false", "remove uv.lock if uv no longer keeps it");
       }
     }
-    List<TomlTableReader> naming = files.stream().filter(file -> file.has("default-groups")).toList();
+    List<TomlTableReader> naming =
+        files.stream().filter(file -> file.has("default-groups")).toList();
     List<String> missing =
         naming.isEmpty()
             ? List.of()

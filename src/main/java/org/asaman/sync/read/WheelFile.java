@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -53,12 +53,20 @@ public record WheelFile(
   }
 
   public WheelFile(Path file, Digest digest, Optional<BuildRecord> record, Origin origin) {
-    this(file, digest, record, record.map(build -> build.inputs().lockedInputsDigest()), origin, false);
+    this(
+        file,
+        digest,
+        record,
+        record.map(build -> build.inputs().lockedInputsDigest()),
+        origin,
+        false);
   }
 
   /// Refers to a downloaded wheel in the cache.
-  public static WheelFile inCache(CacheStore store, String fileName, Digest content, Origin origin) {
-    return new WheelFile(store.materializeTempFile(content, fileName), content, Optional.empty(), origin);
+  public static WheelFile inCache(
+      CacheStore store, String fileName, Digest content, Origin origin) {
+    return new WheelFile(
+        store.materializeTempFile(content, fileName), content, Optional.empty(), origin);
   }
 
   /// Hashes the wheels of a folder, and groups them by release, without local version labels.
@@ -75,10 +83,13 @@ public record WheelFile(
   }
 
   private static WheelFile read(Path file) {
-    Optional<WheelWithBuildRecord> recorded = ExceptionTranslator.tryGet(() -> WheelWithBuildRecord.read(file));
+    Optional<WheelWithBuildRecord> recorded =
+        ExceptionTranslator.tryGet(() -> WheelWithBuildRecord.read(file));
     return new WheelFile(
         file,
-        recorded.map(WheelWithBuildRecord::digest).orElseGet(() -> WheelWithBuildRecord.hashWheel(file)),
+        recorded
+            .map(WheelWithBuildRecord::digest)
+            .orElseGet(() -> WheelWithBuildRecord.hashWheel(file)),
         recorded.map(WheelWithBuildRecord::record),
         recorded.map(wheel -> wheel.record().inputs().lockedInputsDigest()),
         Origin.KEPT,

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.Hash;
@@ -50,7 +50,8 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
     Path file = project.request().lockFile();
     String text =
         project.newLock().isPresent()
-            ? BuildLockFile.render(project.newLock().get(), project.request().build().packages(), file)
+            ? BuildLockFile.render(
+                project.newLock().get(), project.request().build().packages(), file)
             : BuildLockFile.render(
                 project.committedLock().orElseThrow(), project.recordedChoice(), file);
     return new GeneratedFile(file, Optional.empty(), text, () -> text);

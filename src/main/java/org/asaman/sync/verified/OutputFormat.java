@@ -90,7 +90,8 @@ public enum OutputFormat {
           || switch (this) {
             case REQUIREMENTS ->
                 HashPinnedRequirements.parse(text)
-                    .filter(pins -> HashPinnedRequirements.parse(expected).equals(Optional.of(pins)))
+                    .filter(
+                        pins -> HashPinnedRequirements.parse(expected).equals(Optional.of(pins)))
                     .isPresent();
             case PYLOCK ->
                 TomlTableReader.parseLock("", text, "")
@@ -131,6 +132,7 @@ public enum OutputFormat {
 
   /// Whether the text parses back to the same entries. It may not if a marker contains ` #`.
   private boolean roundTrips(VerifiedFile file, Path target, String text) {
-    return ExceptionTranslator.tryGet(() -> listed(target, text)).equals(Optional.of(PackageEntry.of(file)));
+    return ExceptionTranslator.tryGet(() -> listed(target, text))
+        .equals(Optional.of(PackageEntry.of(file)));
   }
 }

@@ -40,7 +40,9 @@ public record PackageEntry(Release release, Optional<Marker> marker, Set<Hash> h
     Set<Hash> hashes = new TreeSet<>();
     table.tables("wheels").stream().map(TomlTableReader::hashes).forEach(hashes::addAll);
     return new PackageEntry(
-        new Release(table.parseRequired("name", ProjectName::of), table.parseRequired("version", Version::parse)),
+        new Release(
+            table.parseRequired("name", ProjectName::of),
+            table.parseRequired("version", Version::parse)),
         table.parseOptional("marker", Marker::parse),
         hashes);
   }

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.index.SdistCandidate;
 import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
@@ -28,7 +28,8 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
   /// the name has none, to the only version in the folder.
   ///
   /// @throws IllegalArgumentException if the package or its version cannot be determined
-  static ResolvedRequirement of(RequirementLine line, WheelFolder wheels, PrereleaseMode prereleases) {
+  static ResolvedRequirement of(
+      RequirementLine line, WheelFolder wheels, PrereleaseMode prereleases) {
     if (line.target() instanceof RequirementTarget.Git git) {
       return ofCommit(git, wheels);
     }
@@ -78,7 +79,9 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
             .map(Stream::of)
             .orElseGet(() -> possibleNames(fileName))
             .flatMap(name ->
-                SdistCandidate.parseVersion(fileName, name).map(version -> new Release(name, version)).stream())
+                SdistCandidate.parseVersion(fileName, name)
+                    .map(version -> new Release(name, version))
+                    .stream())
             .findFirst();
     ProjectName name =
         declaredName
@@ -93,7 +96,8 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           name,
           Optional.of(version)
               .filter(versions::contains)
-              .or(() -> SpecifierSet.pinnedTo(version).selectNewest(versions, PrereleaseMode.ALLOW)),
+              .or(() ->
+                  SpecifierSet.pinnedTo(version).selectNewest(versions, PrereleaseMode.ALLOW)),
           name + "==" + version);
     }
     if (versions.size() > 1) {

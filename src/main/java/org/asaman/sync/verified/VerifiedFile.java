@@ -75,7 +75,9 @@ public record VerifiedFile(
   ///
   /// @param markers returns the marker variables for the file at an index
   public static VerifiedFile join(
-      List<VerifiedFile> files, IntFunction<Map<String, String>> markers, DependencySelection selection) {
+      List<VerifiedFile> files,
+      IntFunction<Map<String, String>> markers,
+      DependencySelection selection) {
     SortedSet<Line> lines = new TreeSet<>(ORDER);
     List<String> varying =
         Stream.of("python_version", "platform_machine")
@@ -196,7 +198,8 @@ public record VerifiedFile(
       text.append("\n[[packages]]\n");
       text.append("name = " + TomlLiterals.string(line.release().name()) + "\n");
       text.append("version = " + TomlLiterals.string(line.release().version()) + "\n");
-      line.marker().ifPresent(marker -> text.append("marker = " + TomlLiterals.string(marker) + "\n"));
+      line.marker()
+          .ifPresent(marker -> text.append("marker = " + TomlLiterals.string(marker) + "\n"));
       List<String> wheels =
           line.wheels().stream().map(wheel -> toTomlTable(wheel, folder)).sorted().toList();
       text.append("wheels = " + TomlLiterals.multilineArray(wheels) + "\n");

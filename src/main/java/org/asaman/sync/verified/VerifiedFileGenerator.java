@@ -11,21 +11,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.RequirementsOption;
 
 /// Generates a verified file, which pins each requirement to the hashes of its built wheels.
 ///

@@ -77,7 +77,8 @@ public final class VerifiedNotes {
                 lookup
                     .apply(wheel)
                     .map(WheelNote::inputs)
-                    .or(() -> wheel.buildRecord().map(record -> record.inputs().lockedInputsDigest()))
+                    .or(() ->
+                        wheel.buildRecord().map(record -> record.inputs().lockedInputsDigest()))
                     .orElse(PUBLISHED))
             .sorted()
             .collect(Collectors.joining(" ", " ", "\n"))
@@ -129,7 +130,8 @@ public final class VerifiedNotes {
   /// Reads the groups and extras that a verified file was generated with.
   public static DependencySelection selection(Path file) {
     return ExceptionTranslator.parse(
-        () -> DependencySelection.parse(valuesAfter(ProjectFiles.readPrefix(file, 1 << 16), OPTIONS)),
+        () ->
+            DependencySelection.parse(valuesAfter(ProjectFiles.readPrefix(file, 1 << 16), OPTIONS)),
         reason -> AsamanException.badFile(file, reason, "run asaman-generate"));
   }
 

@@ -21,7 +21,8 @@ final class GeneratedFileErrors {
 
   void add(Path file, String problem) {
     results.add(
-        VerificationResult.notInPlan(Artifact.named(PrintableText.escape(file.toString())), problem));
+        VerificationResult.notInPlan(
+            Artifact.named(PrintableText.escape(file.toString())), problem));
   }
 
   void add(Path file, Problem problem) {
@@ -31,7 +32,9 @@ final class GeneratedFileErrors {
                 instanceof
                 Problem.Outdated(_, String summary, List<String> differences, String hint)
             ? summary
-                + (differences.isEmpty() ? "" : " (" + ProblemFormatter.abbreviateList(differences, 3) + ")")
+                + (differences.isEmpty()
+                    ? ""
+                    : " (" + ProblemFormatter.abbreviateList(differences, 3) + ")")
                 + "; "
                 + hint
             : ProblemFormatter.oneLine(problem));

@@ -6,13 +6,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.proof.input.Baseline;
@@ -53,7 +53,10 @@ public final class ProjectVerifier {
   private final List<SyncPlan> plans = new ArrayList<>();
 
   public ProjectVerifier(
-      BuildService engine, VerifyOptions options, Optional<Baseline> since, ProgressListener listener) {
+      BuildService engine,
+      VerifyOptions options,
+      Optional<Baseline> since,
+      ProgressListener listener) {
     this.engine = engine;
     this.options = options;
     this.since = since;
@@ -111,11 +114,13 @@ public final class ProjectVerifier {
     SavedOptions saved =
         SavedOptions.of(
             layout,
-            base.withRequirementsAndSettings(List.of(), base.settings().withOutput(folder.outputOf(layout)))
+            base.withRequirementsAndSettings(
+                    List.of(), base.settings().withOutput(folder.outputOf(layout)))
                 .withNoHash(false),
             SyncRequest.Mode.VERIFY,
             engine.environment(),
-            new Lazy<>(() -> engine.newPlanner(base, listener).findVerificationPythons(base).getFirst()));
+            new Lazy<>(
+                () -> engine.newPlanner(base, listener).findVerificationPythons(base).getFirst()));
     try {
       SyncProject project = ProjectReader.read(saved);
       SettingsUpdate.warnOfMissingTable(project, listener);
@@ -139,7 +144,8 @@ public final class ProjectVerifier {
         kinds.stream().flatMap(kind -> kind.minorVersions().stream()).distinct().toList();
     List<Platform> platforms =
         kinds.stream().flatMap(kind -> kind.platforms().stream()).distinct().sorted().toList();
-    Optional<String> targets = Optional.of(String.join(", ", pythons) + Platform.messageSuffix(platforms));
+    Optional<String> targets =
+        Optional.of(String.join(", ", pythons) + Platform.messageSuffix(platforms));
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
     return new Coverage(targets, List.copyOf(unchanged), List.of(), empty)
         .with(since.map(baseline -> new Since(baseline.reference(), List.of())), false);

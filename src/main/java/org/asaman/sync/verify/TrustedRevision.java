@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.BuildLockReader;
+import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.formats.config.Config;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectRoot;
 import org.asaman.formats.project.RealPath;
@@ -57,7 +57,9 @@ record TrustedRevision(
     Path input = project.request().input();
     try (ScratchFolder scratch = store.createScratchFolder("since")) {
       Baseline.Earlier copy =
-          since.get().atTip(RealPath.resolveParent(input), scratch.path().toAbsolutePath(), listener);
+          since
+              .get()
+              .atTip(RealPath.resolveParent(input), scratch.path().toAbsolutePath(), listener);
       throwUsageIf(
           copy.revision().isEmpty(),
           "--since " + since.get() + " is a file, and says nothing of your wheels",
@@ -73,7 +75,9 @@ record TrustedRevision(
     SyncRequest request = project.request();
     Path input = copy.file();
     Path verified = OutputFormat.REQUIREMENTS.beside(input);
-    copy.revision().orElseThrow().extractFiles(List.of(BuildLockFile.pathFor(input), verified), copy.root());
+    copy.revision()
+        .orElseThrow()
+        .extractFiles(List.of(BuildLockFile.pathFor(input), verified), copy.root());
     try {
       Config before =
           copy.settings(ProjectRoot.settingsFolder(input).resolve("pyproject.toml"))
@@ -87,12 +91,14 @@ record TrustedRevision(
           || !before.hasSameVerifyPolicy(now)) {
         return Optional.empty();
       }
-      DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);
+      DependencyFileReader reader =
+          new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);
       copy.completeIncludes(reader);
       MultiTargetLock lock =
           BuildLockReader.read(
               "",
-              TomlTableReader.readText(BuildLockFile.pathFor(input), TomlTableReader.MAX_LOCK_BYTES, ""),
+              TomlTableReader.readText(
+                  BuildLockFile.pathFor(input), TomlTableReader.MAX_LOCK_BYTES, ""),
               request.lockFile().toAbsolutePath().resolveSibling(""));
       return LockOptions.of(lock).targets().equals(request.kind().targets())
           ? Optional.of(

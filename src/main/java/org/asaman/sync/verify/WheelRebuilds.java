@@ -6,19 +6,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.build.rebuild.VariantRebuilder;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
-import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
-import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
+import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
@@ -96,7 +96,8 @@ final class WheelRebuilds implements BuildPurpose {
     }
     PythonName locked = target.lock().interpreter().name();
     return build.withPython(
-        RecordedWheelRebuild.closestPython(planner.findVerificationPythons(build), locked, locked.version())
+        RecordedWheelRebuild.closestPython(
+                planner.findVerificationPythons(build), locked, locked.version())
             .executable());
   }
 
@@ -132,11 +133,14 @@ final class WheelRebuilds implements BuildPurpose {
 
   /// Compares a rebuilt wheel with the project's wheel. Returns the one whose hash belongs in the
   /// verified file.
-  private PackageOutcome compare(Key key, BuiltWheel built, VariantRebuilder engine) throws InterruptedException {
+  private PackageOutcome compare(Key key, BuiltWheel built, VariantRebuilder engine)
+      throws InterruptedException {
     CacheStore store = engine.store();
     WheelWithBuildRecord rebuilt =
         new WheelWithBuildRecord(
-            store.materializeTempFile(built.digest(), built.fileName()), built.digest(), engine.createRecord(built));
+            store.materializeTempFile(built.digest(), built.fileName()),
+            built.digest(),
+            engine.createRecord(built));
     Optional<WheelFile> file =
         Optional.ofNullable(inFolder.get(key)).filter(wheel -> !LfsPointer.isPointer(wheel.file()));
     WheelWithBuildRecord tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);
@@ -161,14 +165,16 @@ final class WheelRebuilds implements BuildPurpose {
   /// Pairs a wheel with the record of its rebuild. Its own record is read only if the two wheels
   /// differ, to name a cause such as another compiler.
   private static WheelWithBuildRecord withRecord(WheelFile wheel, WheelWithBuildRecord rebuilt) {
-    WheelWithBuildRecord described = new WheelWithBuildRecord(wheel.file(), wheel.digest(), rebuilt.record());
+    WheelWithBuildRecord described =
+        new WheelWithBuildRecord(wheel.file(), wheel.digest(), rebuilt.record());
     return wheel.digest().equals(rebuilt.digest())
         ? described
         : withOwnRecord(wheel).orElse(described);
   }
 
   private static Optional<WheelWithBuildRecord> withOwnRecord(WheelFile wheel) {
-    return ExceptionTranslator.tryGet(() -> WheelWithBuildRecord.readWithoutHashCheck(wheel.file()));
+    return ExceptionTranslator.tryGet(
+        () -> WheelWithBuildRecord.readWithoutHashCheck(wheel.file()));
   }
 
   /// Whether the verified file has this wheel's hash.

@@ -54,7 +54,8 @@ record WheelStorage(boolean isOutsideGit, Set<Path> outdated) {
   /// without its repository, those records are the only sign.
   private static boolean areCommitted(List<WheelFile> wheels, TrackedFiles tracked) {
     return wheels.stream().anyMatch(WheelFile::hasRecordFile)
-        || !ExceptionTranslator.tryGet(() -> tracked.among(wheels.stream().map(WheelFile::file).toList()))
+        || !ExceptionTranslator.tryGet(
+                () -> tracked.among(wheels.stream().map(WheelFile::file).toList()))
             .orElse(List.of())
             .isEmpty();
   }

@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -139,7 +139,8 @@ final class WheelVerifier {
         // A shared wheel must also be the best one for this target.
         if (planned.published().isPresent()
             && !(trusted.pinsSamePublished(planned) && isUnchanged(plan.original(planned)))) {
-          planned.requireBestPublished(pythons, () -> project.indexesOfBuilds(planner).sdistIndex());
+          planned.requireBestPublished(
+              pythons, () -> project.indexesOfBuilds(planner).sdistIndex());
         }
         if (isShared) {
           continue;
@@ -192,7 +193,8 @@ final class WheelVerifier {
           "was built with other options than your settings have",
           "run asaman sync");
     }
-    BuildRequest build = request.build().withRequirementsAndSettings(List.of(), request.build().settings());
+    BuildRequest build =
+        request.build().withRequirementsAndSettings(List.of(), request.build().settings());
     return Optional.of(
         new SyncedWheels.Own(
             RecordedWheelRebuild.of(

@@ -41,7 +41,9 @@ public final class SettingsWriter {
   public static SyncChange save(Path file, List<TomlEdit> edits) {
     byte[] text = SettingsUpdate.edited(file, edits).getBytes(UTF_8);
     ExceptionTranslator.write(
-        file, "check its folder's permissions", () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
+        file,
+        "check its folder's permissions",
+        () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
     return new SyncChange.Chosen(file, edits);
   }
 }

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.GitBlobId;
-import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.plan.ProjectPythonFinder;
+import org.asaman.engine.source.git.GitBlobId;
+import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -22,7 +22,12 @@ public final class TrackedFiles {
   private final Supplier<Map<String, String>> blobIds;
 
   public TrackedFiles(Path folder, Map<String, String> environment) {
-    git = new GitRunner(folder.toAbsolutePath(), environment, Duration.ofMinutes(1), TomlTableReader.MAX_LOCK_BYTES);
+    git =
+        new GitRunner(
+            folder.toAbsolutePath(),
+            environment,
+            Duration.ofMinutes(1),
+            TomlTableReader.MAX_LOCK_BYTES);
     blobIds = new Lazy<>(this::readBlobIds);
   }
 
@@ -55,7 +60,10 @@ public final class TrackedFiles {
 
   /// Maps file names to git's blob IDs. It is empty if git fails, as before the first commit.
   private Map<String, String> readBlobIds() {
-    return Stream.of(ExceptionTranslator.tryGet(() -> git.run("ls-tree", "-z", "HEAD")).orElse("").split("\0"))
+    return Stream.of(
+            ExceptionTranslator.tryGet(() -> git.run("ls-tree", "-z", "HEAD"))
+                .orElse("")
+                .split("\0"))
         .map(entry -> entry.split("[ \t]", 4)) // mode, type, ID, name
         .filter(fields -> fields.length == 4)
         .collect(Collectors.toMap(fields -> fields[3], fields -> fields[2], (first, _) -> first));

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.OutputFolder;
 import org.asaman.engine.build.output.WheelFolder;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -31,7 +31,11 @@ import org.asaman.sync.read.WheelFile;
 /// Copies new wheels into the output folder, and removes the outdated ones. Before it deletes or
 /// replaces a wheel, it saves a copy in the cache.
 record WheelFolderUpdate(
-    CacheStore store, TrackedFiles tracked, SyncProject project, WheelOwnership ownership, SyncLog log) {
+    CacheStore store,
+    TrackedFiles tracked,
+    SyncProject project,
+    WheelOwnership ownership,
+    SyncLog log) {
   /// Copies new wheels into the folder, after checking that each may be written.
   void addWheels(SyncPlan plan, List<WheelFile> outdated) {
     AsamanException.throwIfAny(
@@ -71,7 +75,8 @@ record WheelFolderUpdate(
     OutputFolder folder = new OutputFolder(output(), store);
     for (WheelFile wheel : added) {
       Path file = destination(wheel);
-      if (Files.isRegularFile(file) && !WheelWithBuildRecord.hashWheel(file).equals(wheel.digest())) {
+      if (Files.isRegularFile(file)
+          && !WheelWithBuildRecord.hashWheel(file).equals(wheel.digest())) {
         saveCopy(file);
       }
       Path _ =
@@ -118,7 +123,8 @@ record WheelFolderUpdate(
         names.add(wheel.fileName());
       }
     }
-    List<Path> strays = StrayFiles.in(new OutputFolderGuard(output(), project.buildableLines()), names);
+    List<Path> strays =
+        StrayFiles.in(new OutputFolderGuard(output(), project.buildableLines()), names);
     if (!strays.isEmpty()) {
       log.onEvent(StrayFiles.warning(strays));
     }
@@ -196,7 +202,8 @@ record WheelFolderUpdate(
   }
 
   private Optional<BuildRecord> existingRecord(WheelFile wheel) {
-    return ExceptionTranslator.tryGet(() -> BuildRecord.read(WheelFolder.recordPath(destination(wheel))));
+    return ExceptionTranslator.tryGet(
+        () -> BuildRecord.read(WheelFolder.recordPath(destination(wheel))));
   }
 
   /// Whether the JSON file beside the existing wheel lists the same hash and build inputs. It is

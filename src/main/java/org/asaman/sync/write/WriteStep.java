@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.asaman.engine.build.output.MissingDependencyCheck;
+import org.asaman.engine.host.files.StaleTempFileCleaner;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.build.output.MissingDependencyCheck;
-import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.StaleTempFileCleaner;
-import org.asaman.formats.digest.Digest;
 import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
@@ -98,7 +98,8 @@ public record WriteStep(BuildService engine, SyncLog log) {
 
   /// Whether the verified file must be rewritten. With `--locked`, this instead throws if its
   /// requirements or hashes are out of date.
-  public static boolean needsRewrite(SyncPlan plan, GeneratedFile verified, ProgressListener listener) {
+  public static boolean needsRewrite(
+      SyncPlan plan, GeneratedFile verified, ProgressListener listener) {
     SyncRequest request = plan.request();
     VerifiedFileIndex listed = plan.project().listed();
     List<WheelNote> notes = VerifiedNotes.wheels(verified.text());

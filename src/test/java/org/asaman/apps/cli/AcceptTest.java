@@ -127,7 +127,8 @@ final class AcceptTest {
   @Test
   void evidenceReadsTheDecisions() throws IOException {
     release("1.0", Map.of("extra.py", EXTRA));
-    Path key = Files.writeString(folder.resolve("key.pem"), SigningKey.generate().toPem(new char[0]));
+    Path key =
+        Files.writeString(folder.resolve("key.pem"), SigningKey.generate().toPem(new char[0]));
     String[] command = {
       "evidence",
       pins.toString(),

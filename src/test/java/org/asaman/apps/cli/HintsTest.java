@@ -55,13 +55,15 @@ class HintsTest {
           entry(
               "RequirementsInput|RequirementLine|InputFileCache|BuildPlanner|plan/packagemanager/\\w+",
               "build stress lock bundle"),
-          entry("execution/remote/\\w+|RemoteServerOptions|ActionRunner", "build stress lock serve"),
+          entry(
+              "execution/remote/\\w+|RemoteServerOptions|ActionRunner", "build stress lock serve"),
           entry("SelectionOptions|OmittedPackages", "build stress lock bundle verify generate"),
           entry("EvidenceOptions", "build stress verify"),
           entry("ResultFiles", "stress verify evidence diff"),
           entry("Verifier|InstalledCheck|WheelGroup|Cause|ResultText|AcceptOptions", "verify"),
           entry(
-              "SinceOption|Baseline|DependencyFileReader|VerifyOutput|apps/report/\\w+", "verify evidence"),
+              "SinceOption|Baseline|DependencyFileReader|VerifyOutput|apps/report/\\w+",
+              "verify evidence"),
           entry("MachineCodeOption|InputCoverage", "verify evidence serve"));
 
   private final Map<String, CommandLine> commands = new HashMap<>();
@@ -77,7 +79,8 @@ class HintsTest {
   }
 
   private String readers(Path file) {
-    String own = file.getFileName().toString().replace("ActionCommand.java", "").toLowerCase(Locale.ROOT);
+    String own =
+        file.getFileName().toString().replace("ActionCommand.java", "").toLowerCase(Locale.ROOT);
     return READERS.stream()
         .filter(entry -> file.toString().matches(entry.getKey()))
         .map(Map.Entry::getValue)

@@ -109,7 +109,8 @@ final class LoadingWheelsTest {
       world.file("asaman.toml", "packages.demo.build-tag = '2_ssl'");
       assertThat(world.build().err()).contains("nobody here compiled it: libcore.so");
       try (ValidatedWheel wheel =
-          ValidatedWheel.open(folder.resolve("wheels/demo-1.0-2_ssl-py3-none-any.whl"), ArchiveLimits.DEFAULT)) {
+          ValidatedWheel.open(
+              folder.resolve("wheels/demo-1.0-2_ssl-py3-none-any.whl"), ArchiveLimits.DEFAULT)) {
         assertThat(wheel.readDistInfoFile("WHEEL")).asString(UTF_8).endsWith("any\nBuild: 2_ssl\n");
       }
     }

@@ -51,7 +51,8 @@ final class RepairTest {
   private static boolean isOffered(String project) {
     Map<String, String> environment = System.getenv();
     try {
-      return new IndexClient(IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment)
+      return new IndexClient(
+              IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment)
           .findProject(ProjectName.of(project))
           .isPresent();
     } catch (AsamanException _) {

@@ -28,11 +28,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -125,7 +125,8 @@ final class IndexServerTest {
     behind.add("tool", BAD, "other".getBytes(StandardCharsets.US_ASCII));
     behind.add("tool", SDIST, new byte[] {3}, Map.of("requires-python", ">=3.8"));
     IndexClient index =
-        new IndexClient(IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(behind.index()), Map.of());
+        new IndexClient(
+            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(behind.index()), Map.of());
     wheels = Wheels.open(folder.resolve("asaman.db").toString());
     server =
         new IndexServer(

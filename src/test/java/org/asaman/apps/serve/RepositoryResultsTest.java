@@ -46,7 +46,8 @@ final class RepositoryResultsTest {
             new Policy(Result.MATCH, VerifyConfig.NONE.withFlagIf(VerifyFlag.REPOSITORY, required)),
             _ -> Optional.empty())
         .objections(
-            new IndexProjectListing(ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
+            new IndexProjectListing(
+                ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
             Map.of(SHA256, known))
         .values();
   }

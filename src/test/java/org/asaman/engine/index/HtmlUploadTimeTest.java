@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.IndexUrl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.requirements.ProjectName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +22,9 @@ class HtmlUploadTimeTest {
             + "<a href='a-2.tar.gz' data-upload-time='soon'>a-2.tar.gz</a>");
     var index =
         new IndexClient(
-            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(new IndexUrl(folder.toUri())), Map.of());
+            IndexOptionsFixture.DEFAULT,
+            () -> IndexConfiguration.of(new IndexUrl(folder.toUri())),
+            Map.of());
     assertThat(index.findProject(ProjectName.of("a")).orElseThrow().files())
         .extracting(DistributionFile::uploadTime)
         .containsExactly(Optional.of(Instant.parse("2024-01-02T03:04:05.678Z")), Optional.empty());

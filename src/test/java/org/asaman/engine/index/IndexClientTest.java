@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -38,7 +38,8 @@ class IndexClientTest {
   }
 
   private IndexClient createClient(IndexUrl... indexes) {
-    return new IndexClient(IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(indexes), Map.of());
+    return new IndexClient(
+        IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(indexes), Map.of());
   }
 
   private List<DistributionFile> listFiles() {
@@ -48,7 +49,8 @@ class IndexClientTest {
   @ParameterizedTest
   @EnumSource
   void parsesJsonAndHtmlPages(FakeIndex.Form form) {
-    server.serving(form)
+    server
+        .serving(form)
         .add("foo", "foo-1.0.tar.gz", CONTENT, Map.of("requires-python", ">=3.6,<4"))
         .add("foo", "foo-0.9.tar.gz", CONTENT, Map.of("yanked", "broken & bad"));
 
@@ -100,7 +102,8 @@ class IndexClientTest {
         "application/vnd.pypi.simple.v1+json | '' | lists no files",
         "application/zip | PK | content type",
       })
-  void rejectsMalformedOrUnsupportedPage(String contentType, String content, String expectedMessage) {
+  void rejectsMalformedOrUnsupportedPage(
+      String contentType, String content, String expectedMessage) {
     server.page("/simple/foo/", contentType, content);
 
     assertThatThrownBy(this::listFiles)

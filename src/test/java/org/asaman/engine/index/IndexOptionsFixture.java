@@ -1,9 +1,9 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.IndexOptions;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.index.settings.IndexOptions;
 
 /// Provides index options for tests that pass no `--index-url`.
 public final class IndexOptionsFixture {

@@ -1,10 +1,10 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.http.HttpResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
+import org.asaman.engine.index.http.HttpResponse;
 
 /// Lets fuzz tests parse arbitrary bytes as an index page with the package-private
 /// [SimpleApiReader].

@@ -1,8 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.auth.Keyring;
-import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.settings.IndexRouter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.settings.IndexRouter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
@@ -54,7 +54,10 @@ class IndexTlsTest {
   }
 
   private record ClientSettings(
-      Optional<Path> cert, Optional<Path> clientCert, Optional<URI> proxy, List<String> trustedHosts) {
+      Optional<Path> cert,
+      Optional<Path> clientCert,
+      Optional<URI> proxy,
+      List<String> trustedHosts) {
     static final ClientSettings DEFAULT =
         new ClientSettings(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
@@ -75,7 +78,8 @@ class IndexTlsTest {
     }
   }
 
-  private static boolean canFindProject(FakeIndex index, ClientSettings settings, Map<String, String> environment) {
+  private static boolean canFindProject(
+      FakeIndex index, ClientSettings settings, Map<String, String> environment) {
     IndexConfiguration configuration =
         new IndexConfiguration(
             List.of(index.index()),
@@ -92,7 +96,11 @@ class IndexTlsTest {
             Keyring.NONE);
     Backoff fastBackoff = new Backoff(Duration.ofMillis(1), Duration.ofMillis(1));
     return new IndexClient(
-            IndexOptionsFixture.DEFAULT, () -> configuration, environment, fastBackoff, Optional.empty())
+            IndexOptionsFixture.DEFAULT,
+            () -> configuration,
+            environment,
+            fastBackoff,
+            Optional.empty())
         .findProject(FOO)
         .isPresent();
   }
@@ -111,17 +119,23 @@ class IndexTlsTest {
 
   @Test
   void usesCaCertificatesFromPipConfiguration() {
-    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(tls.certificate()), Map.of())).isTrue();
-    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(folder), Map.of())).as("a folder").isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(tls.certificate()), Map.of()))
+        .isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT.withCert(folder), Map.of()))
+        .as("a folder")
+        .isTrue();
   }
 
   @Test
   void usesCaBundleFromEnvironmentVariables() {
     String bundle = tls.certificate().toString();
 
-    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("SSL_CERT_FILE", bundle))).isTrue();
-    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("REQUESTS_CA_BUNDLE", bundle))).isTrue();
-    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("CURL_CA_BUNDLE", bundle))).isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("SSL_CERT_FILE", bundle)))
+        .isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("REQUESTS_CA_BUNDLE", bundle)))
+        .isTrue();
+    assertThat(canFindProject(server, ClientSettings.DEFAULT, Map.of("CURL_CA_BUNDLE", bundle)))
+        .isTrue();
   }
 
   @Test
@@ -129,7 +143,8 @@ class IndexTlsTest {
     Path invalidPem = Files.writeString(folder.resolve("no.txt"), "no certificate");
 
     assertBadFile(ClientSettings.DEFAULT.withCert(invalidPem), Map.of(), invalidPem.toString());
-    assertBadFile(ClientSettings.DEFAULT.withCert(Path.of("/missing.pem")), Map.of(), "/missing.pem");
+    assertBadFile(
+        ClientSettings.DEFAULT.withCert(Path.of("/missing.pem")), Map.of(), "/missing.pem");
     assertBadFile(ClientSettings.DEFAULT, Map.of("SSL_CERT_FILE", "/missing.pem"), "SSL_CERT_FILE");
     assertBadFile(
         ClientSettings.DEFAULT.withCert(tls.certificate()).withClientCert(tls.certificate()),
@@ -137,7 +152,8 @@ class IndexTlsTest {
         "no unencrypted private key");
   }
 
-  private void assertBadFile(ClientSettings settings, Map<String, String> environment, String expectedMessage) {
+  private void assertBadFile(
+      ClientSettings settings, Map<String, String> environment, String expectedMessage) {
     assertThatThrownBy(() -> canFindProject(server, settings, environment))
         .isInstanceOfSatisfying(
             AsamanException.class, e -> assertThat(e.problem()).isInstanceOf(Problem.BadFile.class))
@@ -146,13 +162,20 @@ class IndexTlsTest {
 
   @Test
   void skipsCertificateCheckForTrustedHost() {
-    assertThat(canFindProject(server, ClientSettings.DEFAULT.withTrustedHosts("127.0.0.1"), Map.of())).isTrue();
-    assertThat(canFindProject(server, ClientSettings.DEFAULT.withTrustedHosts(server.authority()), Map.of())).isTrue();
+    assertThat(
+            canFindProject(server, ClientSettings.DEFAULT.withTrustedHosts("127.0.0.1"), Map.of()))
+        .isTrue();
+    assertThat(
+            canFindProject(
+                server, ClientSettings.DEFAULT.withTrustedHosts(server.authority()), Map.of()))
+        .isTrue();
   }
 
   @Test
   void checksCertificateIfOnlyOtherHostsAreTrusted() {
-    ClientSettings settings = ClientSettings.DEFAULT.withTrustedHosts("127.0.0.2", mutualTlsServer.authority(), "localhost");
+    ClientSettings settings =
+        ClientSettings.DEFAULT.withTrustedHosts(
+            "127.0.0.2", mutualTlsServer.authority(), "localhost");
 
     assertThatThrownBy(() -> canFindProject(server, settings, Map.of()))
         .isInstanceOf(AsamanException.class)
@@ -170,9 +193,12 @@ class IndexTlsTest {
             Files.readString(tls.certificate())
                 + Tls.pem("RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, 26, pkcs8.length)));
 
-    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(tls.identity()), Map.of())).isTrue();
-    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(pkcs1Pem), Map.of())).isTrue();
-    assertThatThrownBy(() -> canFindProject(mutualTlsServer, settings, Map.of())).isInstanceOf(AsamanException.class);
+    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(tls.identity()), Map.of()))
+        .isTrue();
+    assertThat(canFindProject(mutualTlsServer, settings.withClientCert(pkcs1Pem), Map.of()))
+        .isTrue();
+    assertThatThrownBy(() -> canFindProject(mutualTlsServer, settings, Map.of()))
+        .isInstanceOf(AsamanException.class);
   }
 
   @Test
@@ -180,13 +206,16 @@ class IndexTlsTest {
     try (ConnectProxy proxy = new ConnectProxy("Basic bWU6c2VjcmV0")) {
       ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificate());
 
-      assertThat(canFindProject(server, settings.withProxy("http://me:secret@" + proxy.authority()), Map.of()))
+      assertThat(
+              canFindProject(
+                  server, settings.withProxy("http://me:secret@" + proxy.authority()), Map.of()))
           .isTrue();
       assertThat(proxy.requests()).containsExactly("CONNECT " + server.authority() + " HTTP/1.1");
       assertThat(server.requests().getLast().header("proxy-authorization")).isEmpty();
 
-      assertThatThrownBy(
-              () -> canFindProject(server, settings.withProxy("http://me:wrong@" + proxy.authority()), Map.of()))
+      assertThatThrownBy(() ->
+              canFindProject(
+                  server, settings.withProxy("http://me:wrong@" + proxy.authority()), Map.of()))
           .isInstanceOf(SetupException.class)
           .hasMessageContaining("proxy")
           .hasMessageNotContaining("wrong");
@@ -196,9 +225,12 @@ class IndexTlsTest {
   @Test
   void matchesTrustedHostByServerPortNotProxyPort() throws Exception {
     try (ConnectProxy proxy = new ConnectProxy("Basic bWU6c2VjcmV0")) {
-      ClientSettings settings = ClientSettings.DEFAULT.withProxy("http://me:secret@" + proxy.authority());
-      assertThat(canFindProject(server, settings.withTrustedHosts(server.authority()), Map.of())).isTrue();
-      assertThatThrownBy(() -> canFindProject(server, settings.withTrustedHosts(proxy.authority()), Map.of()))
+      ClientSettings settings =
+          ClientSettings.DEFAULT.withProxy("http://me:secret@" + proxy.authority());
+      assertThat(canFindProject(server, settings.withTrustedHosts(server.authority()), Map.of()))
+          .isTrue();
+      assertThatThrownBy(
+              () -> canFindProject(server, settings.withTrustedHosts(proxy.authority()), Map.of()))
           .hasMessageContaining("no secure connection");
     }
   }
@@ -206,8 +238,11 @@ class IndexTlsTest {
   @Test
   void reportsProxy404AsTunnelFailure() throws Exception {
     try (ConnectProxy proxy = new ConnectProxy("none", 404)) {
-      assertThatThrownBy(
-              () -> canFindProject(server, ClientSettings.DEFAULT.withProxy("http://" + proxy.authority()), Map.of()))
+      assertThatThrownBy(() ->
+              canFindProject(
+                  server,
+                  ClientSettings.DEFAULT.withProxy("http://" + proxy.authority()),
+                  Map.of()))
           .hasMessageContaining("the proxy refuses the tunnel");
     }
   }
@@ -225,7 +260,9 @@ class IndexTlsTest {
       assertThat(httpServer.requests()).isEmpty();
 
       server.redirecting("/simple/foo/", location);
-      assertThat(canFindProject(server, settings.withTrustedHosts(httpServer.authority()), Map.of())).isTrue();
+      assertThat(
+              canFindProject(server, settings.withTrustedHosts(httpServer.authority()), Map.of()))
+          .isTrue();
     }
   }
 }

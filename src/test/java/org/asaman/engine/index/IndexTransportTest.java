@@ -1,12 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.auth.Keyring;
-import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRouter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,6 +15,13 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.ResponseBodyStream;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IndexTransportTest {
   private static final ProjectName FOO = ProjectName.of("foo");
   private static final String PAGE_PATH = "/simple/foo/";
-  private static final Backoff FAST_BACKOFF = new Backoff(Duration.ofMillis(1), Duration.ofMillis(2));
+  private static final Backoff FAST_BACKOFF =
+      new Backoff(Duration.ofMillis(1), Duration.ofMillis(2));
   private static final String BASIC_AUTH_HEADER = "Basic bWU6c2VjcmV0"; // me:secret
 
   @TempDir Path folder;
@@ -59,7 +60,11 @@ class IndexTransportTest {
   private static IndexClient createClient(
       IndexConfiguration configuration, Map<String, String> environment) {
     return new IndexClient(
-        IndexOptionsFixture.DEFAULT, () -> configuration, environment, FAST_BACKOFF, Optional.empty());
+        IndexOptionsFixture.DEFAULT,
+        () -> configuration,
+        environment,
+        FAST_BACKOFF,
+        Optional.empty());
   }
 
   private static URI withCredentials(URI url) {
@@ -88,8 +93,7 @@ class IndexTransportTest {
   void rejectsFileUrlOfDevice(String url) {
     assertThatThrownBy(() ->
             createClient(server.url("/simple/"), Map.of())
-                .download(
-                    DistributionFile.of(URI.create(url)), List.of(), folder.resolve("file")))
+                .download(DistributionFile.of(URI.create(url)), List.of(), folder.resolve("file")))
         .hasMessageContaining("is not a regular file");
   }
 
@@ -116,7 +120,8 @@ class IndexTransportTest {
 
   @Test
   void abortsSlowResponseWithoutRetry() {
-    IndexTransport transport = new IndexTransport(IndexConfiguration.of(), Map.of(), FAST_BACKOFF, Map.of());
+    IndexTransport transport =
+        new IndexTransport(IndexConfiguration.of(), Map.of(), FAST_BACKOFF, Map.of());
 
     assertThatThrownBy(() -> transport.get(server.url(PAGE_PATH), new ExpiredExchange()))
         .isInstanceOf(AsamanException.class)
@@ -134,7 +139,8 @@ class IndexTransportTest {
   })
   void extendsDownloadTimeLimitAsBytesArrive(int seconds, long bytes, boolean isWithinLimit) {
     DistributionFile file = DistributionFile.of(server.url("demo-1.0.tar.gz"));
-    ResponseBodyStream.TimeLimit timeLimit = new ResumableDownload(file, List.of(), Path.of("unused"), _ -> {}).timeLimit();
+    ResponseBodyStream.TimeLimit timeLimit =
+        new ResumableDownload(file, List.of(), Path.of("unused"), _ -> {}).timeLimit();
     assertThat(timeLimit.allows(Duration.ofSeconds(seconds), bytes)).isEqualTo(isWithinLimit);
   }
 
@@ -142,12 +148,15 @@ class IndexTransportTest {
   void capsRetryAfterAtMaximumBackoff() {
     server.failing(PAGE_PATH, new Fault.Status(429, Map.of("Retry-After", "86400")));
 
-    assertThat(canFindProject()).as("the back-off's longest wait bounds what a server may ask").isTrue();
+    assertThat(canFindProject())
+        .as("the back-off's longest wait bounds what a server may ask")
+        .isTrue();
   }
 
   @Test
   void givesUpAfterFiveRetries() {
-    server.failing(PAGE_PATH, IntStream.range(0, 10).mapToObj(_ -> status(503)).toArray(Fault[]::new));
+    server.failing(
+        PAGE_PATH, IntStream.range(0, 10).mapToObj(_ -> status(503)).toArray(Fault[]::new));
 
     assertThatThrownBy(this::canFindProject)
         .isInstanceOf(AsamanException.class)
@@ -235,7 +244,8 @@ class IndexTransportTest {
   void dropsCredentialsOnCrossOriginRedirect() {
     server.redirecting(PAGE_PATH, otherServer.url(PAGE_PATH).toString());
 
-    assertThat(createClient(withCredentials(server.url("/simple/")), Map.of()).findProject(FOO)).isPresent();
+    assertThat(createClient(withCredentials(server.url("/simple/")), Map.of()).findProject(FOO))
+        .isPresent();
     assertThat(server.requests().getFirst().header("authorization")).contains(BASIC_AUTH_HEADER);
     assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
   }
@@ -259,7 +269,8 @@ class IndexTransportTest {
         Map.of("url", otherServer.url("/f/foo-1.tar.gz").toString()));
     IndexClient index = createClient(withCredentials(server.url("/simple/")), Map.of());
 
-    DistributionFile file = index.findProject(ProjectName.of("bar")).orElseThrow().files().getFirst();
+    DistributionFile file =
+        index.findProject(ProjectName.of("bar")).orElseThrow().files().getFirst();
     index.download(file, List.of(), folder.resolve("file"));
 
     assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
@@ -271,7 +282,8 @@ class IndexTransportTest {
   @ValueSource(strings = {"default", "machine 127.0.0.1"})
   void sendsNetrcCredentialsOnlyToIndexOrigin(String entry) throws IOException {
     Path netrc = Files.writeString(folder.resolve("n"), entry + " login me password secret");
-    server.requiring(BASIC_AUTH_HEADER)
+    server
+        .requiring(BASIC_AUTH_HEADER)
         .add(
             "bar",
             "foo-1.tar.gz",
@@ -338,7 +350,8 @@ class IndexTransportTest {
     IndexClient index = createClient(configuration, Map.of("http_proxy", proxy));
 
     assertThat(index.findProject(FOO)).isPresent();
-    assertThat(server.requests().getFirst().header("proxy-authorization")).contains(BASIC_AUTH_HEADER);
+    assertThat(server.requests().getFirst().header("proxy-authorization"))
+        .contains(BASIC_AUTH_HEADER);
     assertThat(server.requests().getFirst().header("authorization")).isEmpty();
   }
 
@@ -357,7 +370,8 @@ class IndexTransportTest {
   @Test
   void bypassesProxyForHostsInNoProxy() {
     Map<String, String> environment =
-        Map.of("http_proxy", "http://me:secret@" + otherServer.authority(), "no_proxy", "127.0.0.1");
+        Map.of(
+            "http_proxy", "http://me:secret@" + otherServer.authority(), "no_proxy", "127.0.0.1");
 
     assertThat(createClient(server.url("/simple/"), environment).findProject(FOO)).isPresent();
     assertThat(otherServer.requests()).isEmpty();
@@ -368,7 +382,8 @@ class IndexTransportTest {
   void cancelsStalledRequestOnInterrupt() throws Exception {
     server.failing(PAGE_PATH, new Fault.Stall());
     FutureTask<?> request =
-        new FutureTask<>(() -> createClient(configuration(Duration.ofDays(1), 0), Map.of()).findProject(FOO));
+        new FutureTask<>(
+            () -> createClient(configuration(Duration.ofDays(1), 0), Map.of()).findProject(FOO));
     Thread thread = Thread.ofPlatform().start(request);
     while (server.requestsFor(PAGE_PATH) == 0) {
       Thread.sleep(10);

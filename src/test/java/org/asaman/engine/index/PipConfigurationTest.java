@@ -1,7 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.DefaultIndex;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.Needed;
@@ -85,7 +85,8 @@ class PipConfigurationTest {
             IndexUrl.of("http://me:p%40ss@one.example/simple/"),
             IndexUrl.of("http://two.example/s/"),
             IndexUrl.of("http://three.example/"));
-    assertThat(configuration.caCertificates().configuredBundle()).contains(folder.resolve("authority.pem"));
+    assertThat(configuration.caCertificates().configuredBundle())
+        .contains(folder.resolve("authority.pem"));
     assertThat(configuration.clientCert()).contains(Path.of("/client.pem"));
     assertThat(configuration.proxy()).contains(URI.create("http://u:p@proxy.example:3128"));
     assertThat(configuration.trustedHosts()).containsExactly("one.example", "two.example:81");
@@ -155,10 +156,13 @@ class PipConfigurationTest {
         debianPrefix.toString(),
         activeVenv.toString());
     Files.createDirectories(debianPrefix.resolve("lib/python3/dist-packages/pip"));
-    Files.writeString(activeVenv.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
+    Files.writeString(
+        activeVenv.resolve("pip.conf"), "[global]\nindex-url = http://venv.example/\n");
     Map<String, String> environment =
         environment(Map.of("PATH", activeVenv + "/bin", "PIP_CONFIG_FILE", ""));
-    assertThat(load(debianPrefix.resolve("bin/python3"), environment, IndexOptionsFixture.DEFAULT).indexes())
+    assertThat(
+            load(debianPrefix.resolve("bin/python3"), environment, IndexOptionsFixture.DEFAULT)
+                .indexes())
         .hasSizeGreaterThan(0)
         .doesNotContain(IndexUrl.of("http://venv.example/"));
   }
@@ -237,14 +241,17 @@ class PipConfigurationTest {
   void doesNotImportFromWorkingDirectoryViaPythonpath() throws IOException {
     for (String module : List.of("pip", "json", "encodings")) {
       Path moduleFolder = Files.createDirectory(folder.resolve(module));
-      Files.writeString(moduleFolder.resolve("__init__.py"), "raise SystemExit('taken from here')\n");
+      Files.writeString(
+          moduleFolder.resolve("__init__.py"), "raise SystemExit('taken from here')\n");
     }
     Path python = folder.resolve("python");
     Files.writeString(python, "#!/bin/sh\ncd '" + folder + "' && exec python3 \"$@\"\n");
     Files.setPosixFilePermissions(python, PosixFilePermissions.fromString("rwxr-xr-x"));
 
     for (String path : List.of(":/nowhere", "/nowhere::/elsewhere", ".", "./:/nowhere")) {
-      assertThat(load(python, environment(Map.of("PYTHONPATH", path)), IndexOptionsFixture.DEFAULT).indexes())
+      assertThat(
+              load(python, environment(Map.of("PYTHONPATH", path)), IndexOptionsFixture.DEFAULT)
+                  .indexes())
           .as(path)
           .hasSize(1);
     }

@@ -42,7 +42,8 @@ class RealIndexTest {
   private SdistFinder.FetchedSdist fetchOrSkip(SdistFinder finder) {
     try (CacheStore store = CacheStore.open(folder)) {
       List<SdistCandidate> sdists =
-          finder.findPinned(ProjectName.of("six"), Version.parse("1.16.0"), List.of(SIX_SDIST_HASH));
+          finder.findPinned(
+              ProjectName.of("six"), Version.parse("1.16.0"), List.of(SIX_SDIST_HASH));
       return finder.fetch(sdists, List.of(SIX_SDIST_HASH), store);
     } catch (AsamanException e) {
       if (e.problem() instanceof Problem.IndexFailed && !"true".equals(System.getenv("CI"))) {

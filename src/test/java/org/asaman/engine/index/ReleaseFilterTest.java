@@ -30,7 +30,8 @@ final class ReleaseFilterTest {
     "1.0, a-2-1.0-py3-none-any.whl, false",
     "1.0, a-2-1.0.tar.gz, false"
   })
-  void skipsOnlyUnambiguousFilenamesOfOtherReleases(String version, String filename, boolean expectSkipped) {
+  void skipsOnlyUnambiguousFilenamesOfOtherReleases(
+      String version, String filename, boolean expectSkipped) {
     ReleaseFilter filter = ReleaseFilter.of(List.of(Version.parse(version)));
     assertThat(filter.skips(filename, "/files/" + filename + "#sha256=0")).isEqualTo(expectSkipped);
     assertThat(filter.skips(filename, "/a-1.0-py3-none-any.whl#/" + filename)).isFalse();

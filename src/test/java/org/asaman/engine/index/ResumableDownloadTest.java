@@ -58,7 +58,8 @@ class ResumableDownloadTest {
   private void download(Map<String, Object> entry, Hash... expectedHashes) {
     server.add("foo", "foo-1.0.tar.gz", CONTENT, entry);
     IndexClient index = createClient();
-    DistributionFile file = index.findProject(ProjectName.of("foo")).orElseThrow().files().getFirst();
+    DistributionFile file =
+        index.findProject(ProjectName.of("foo")).orElseThrow().files().getFirst();
     index.download(file, List.of(expectedHashes), folder.resolve("target"));
   }
 
@@ -87,7 +88,8 @@ class ResumableDownloadTest {
   @ParameterizedTest
   @ValueSource(strings = {"sha256", "sha384", "sha512"})
   void verifiesEachSupportedHashAlgorithm(String algorithm) {
-    String correctHex = HexFormat.of().formatHex(Digest.newMessageDigest(algorithm).digest(CONTENT));
+    String correctHex =
+        HexFormat.of().formatHex(Digest.newMessageDigest(algorithm).digest(CONTENT));
 
     download(Map.of(), WRONG_HASH, new Hash(algorithm, correctHex));
 
@@ -106,14 +108,17 @@ class ResumableDownloadTest {
                 assertThat(e.problem())
                     .isEqualTo(
                         new Problem.HashMismatch(
-                            "foo-1.0.tar.gz", List.of(WRONG_HASH.toString()), CORRECT_HASH.toString())));
+                            "foo-1.0.tar.gz",
+                            List.of(WRONG_HASH.toString()),
+                            CORRECT_HASH.toString())));
     assertNoFilesRemain();
     assertThat(server.requestsFor(FILE_PATH)).isOne();
   }
 
   @Test
   void rejectsFileIfIndexListsWrongHash() {
-    assertThatThrownBy(() -> download(Map.of("hashes", Map.of("sha256", WRONG_HASH.hex())), CORRECT_HASH))
+    assertThatThrownBy(
+            () -> download(Map.of("hashes", Map.of("sha256", WRONG_HASH.hex())), CORRECT_HASH))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e -> assertThat(e.problem()).isInstanceOf(Problem.HashMismatch.class));
@@ -195,8 +200,9 @@ class ResumableDownloadTest {
     IndexClient index = createClient();
     Path target = folder.resolve("missing/target");
 
-    assertThatThrownBy(
-            () -> index.download(DistributionFile.of(server.url(FILE_PATH)), List.of(CORRECT_HASH), target))
+    assertThatThrownBy(() ->
+            index.download(
+                DistributionFile.of(server.url(FILE_PATH)), List.of(CORRECT_HASH), target))
         .isInstanceOfSatisfying(
             AsamanException.class, e -> assertThat(e.problem()).isInstanceOf(Problem.BadFile.class))
         .hasMessageContaining(target.toString());

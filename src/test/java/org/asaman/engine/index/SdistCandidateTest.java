@@ -13,7 +13,8 @@ class SdistCandidateTest {
 
   private static Optional<Version> parseVersion(String filename, String project) {
     URI url = URI.create("http://h/" + filename);
-    return SdistCandidate.of(DistributionFile.of(url), ProjectName.of(project)).map(SdistCandidate::version);
+    return SdistCandidate.of(DistributionFile.of(url), ProjectName.of(project))
+        .map(SdistCandidate::version);
   }
 
   @ParameterizedTest

@@ -1,6 +1,5 @@
 package org.asaman.engine.index;
 
-import org.asaman.engine.index.settings.IndexOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,8 +11,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -96,10 +96,16 @@ class SdistFinderTest {
   void selectsSdistByHashWithoutDownloading() {
     publish("foo-1.0.tar.gz", "foo-1.0.zip", "foo-1.0-py3-none-any.whl", "foo-1.0.1.tar.gz");
 
-    assertThat(fileNames(createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"), hash("foo-1.0.zip")))))
+    assertThat(
+            fileNames(
+                createFinder()
+                    .findPinned(FOO, VERSION_1_0, List.of(hash("x"), hash("foo-1.0.zip")))))
         .containsExactly("foo-1.0.zip");
     assertThat(
-            fileNames(createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0.zip"), hash("foo-1.0.tar.gz")))))
+            fileNames(
+                createFinder()
+                    .findPinned(
+                        FOO, VERSION_1_0, List.of(hash("foo-1.0.zip"), hash("foo-1.0.tar.gz")))))
         .containsExactly("foo-1.0.tar.gz", "foo-1.0.zip");
     assertThat(server.requestsFor("/files/foo-1.0.zip")).isZero();
   }
@@ -108,14 +114,16 @@ class SdistFinderTest {
   void matchesEquivalentVersionSpellings() {
     publish("foo-1.tar.gz", "foo-1.0.1.tar.gz", "foo-11.0.tar.gz", "foo-bar-1.0.tar.gz");
 
-    assertThat(fileNames(createFinder().findPinned(FOO, VERSION_1_0, List.of()))).containsExactly("foo-1.tar.gz");
+    assertThat(fileNames(createFinder().findPinned(FOO, VERSION_1_0, List.of())))
+        .containsExactly("foo-1.tar.gz");
   }
 
   @Test
   void acceptsYankedSdistWhenPinned() {
     publish("foo-1.0.tar.gz", Map.of("yanked", true));
 
-    assertThat(createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0.tar.gz")))).hasSize(1);
+    assertThat(createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0.tar.gz"))))
+        .hasSize(1);
   }
 
   @Test
@@ -124,7 +132,8 @@ class SdistFinderTest {
     List<Hash> allowedHashes = List.of(hash("foo-1.0.zip"));
     SdistFinder finder = createFinder();
 
-    SdistFinder.FetchedSdist download = finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store);
+    SdistFinder.FetchedSdist download =
+        finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store);
 
     assertThat(download.sdist().file().filename()).isEqualTo("foo-1.0.zip");
     assertThat(store.read(download.digest())).isEqualTo(bytes("foo-1.0.zip"));
@@ -138,7 +147,8 @@ class SdistFinderTest {
 
     assertProblem(
         Problem.HashMismatch.class,
-        () -> finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store));
+        () ->
+            finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store));
   }
 
   @Test
@@ -151,7 +161,8 @@ class SdistFinderTest {
 
     assertProblem(
         Problem.HashMismatch.class,
-        () -> finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store));
+        () ->
+            finder.fetch(finder.findPinned(FOO, VERSION_1_0, allowedHashes), allowedHashes, store));
     assertThat(server.requests()).hasSize(1 + 10);
   }
 
@@ -183,7 +194,12 @@ class SdistFinderTest {
     Files.writeString(folder.resolve("foo-1.0.tar.gz"), "another file");
 
     SdistFinder finder = createFinder(folder);
-    assertThat(finder.findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0.tar.gz"))).getFirst().file().url())
+    assertThat(
+            finder
+                .findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0.tar.gz")))
+                .getFirst()
+                .file()
+                .url())
         .isEqualTo(server.url("/files/foo-1.0.tar.gz"));
   }
 
@@ -193,7 +209,9 @@ class SdistFinderTest {
 
     assertProblem(
             Problem.NotFound.class,
-            () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0-py3-none-any.whl"))))
+            () ->
+                createFinder()
+                    .findPinned(FOO, VERSION_1_0, List.of(hash("foo-1.0-py3-none-any.whl"))))
         .hasMessageContaining("only wheels are listed (foo-1.0-py3-none-any.whl)")
         .hasMessageContaining("foo-1.0.tar.gz");
   }
@@ -202,7 +220,9 @@ class SdistFinderTest {
   void reportsThatVersionHasOnlyWheels() {
     publish("foo-1.0-py3-none-any.whl", "foo-1.1.tar.gz");
 
-    assertProblem(Problem.NotFound.class, () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"))))
+    assertProblem(
+            Problem.NotFound.class,
+            () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"))))
         .hasMessageContaining("source distribution of foo 1.0")
         .hasMessageContaining("it has only wheels");
   }
@@ -211,7 +231,9 @@ class SdistFinderTest {
   void reportsExpectedAndActualHashOnMismatch() {
     publish("foo-1.0.tar.gz");
 
-    assertProblem(Problem.HashMismatch.class, () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"))))
+    assertProblem(
+            Problem.HashMismatch.class,
+            () -> createFinder().findPinned(FOO, VERSION_1_0, List.of(hash("x"))))
         .hasMessageContaining(hash("x").toString())
         .hasMessageContaining(hash("foo-1.0.tar.gz").toString());
   }
@@ -220,7 +242,8 @@ class SdistFinderTest {
   void reportsSearchedLocationsForMissingRelease() {
     publish("foo-1.1.tar.gz");
 
-    assertProblem(Problem.NotFound.class, () -> createFinder().findPinned(FOO, VERSION_1_0, List.of()))
+    assertProblem(
+            Problem.NotFound.class, () -> createFinder().findPinned(FOO, VERSION_1_0, List.of()))
         .hasMessageContaining("foo 1.0: not found in " + server.url("/simple/"));
     assertProblem(
             Problem.NotFound.class,
@@ -236,7 +259,8 @@ class SdistFinderTest {
     "'>=2.0rc1', IF_NEEDED, foo-2.0rc1.tar.gz",
     "'>=1.95', IF_NEEDED, foo-2.0rc1.tar.gz", // No final release matches.
   })
-  void selectsNewestCompatibleVersionLikePip(String specifier, PrereleaseMode prereleases, String expected) {
+  void selectsNewestCompatibleVersionLikePip(
+      String specifier, PrereleaseMode prereleases, String expected) {
     publish("foo-1.0.tar.gz", "foo-1.9.tar.gz", "foo-2.0rc1.tar.gz", "foo-1.9.5-py3-none-any.whl")
         .publish("foo-3.0.tar.gz", Map.of("yanked", ""))
         .publish("foo-1.9.1.tar.gz", Map.of("requires-python", ">=3.12"))
@@ -244,7 +268,8 @@ class SdistFinderTest {
     server.serving(FakeIndex.Form.HTML);
 
     SdistCandidate sdist =
-        createFinder().selectBest(FOO, SpecifierSet.parse(specifier), prereleases, PYTHON, List.of());
+        createFinder()
+            .selectBest(FOO, SpecifierSet.parse(specifier), prereleases, PYTHON, List.of());
 
     assertThat(sdist.file().filename()).isEqualTo(expected);
   }
@@ -253,7 +278,9 @@ class SdistFinderTest {
   void ignoresInvalidRequiresPython() {
     publish("foo-0.1.tar.gz", Map.of("requires-python", "nonsense"));
 
-    assertThat(createFinder().selectBest(FOO, SpecifierSet.ANY, PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
+    assertThat(
+            createFinder()
+                .selectBest(FOO, SpecifierSet.ANY, PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
         .isNotNull();
   }
 
@@ -282,7 +309,11 @@ class SdistFinderTest {
             () ->
                 createFinder()
                     .selectBest(
-                        FOO, SpecifierSet.parse(">=2"), PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
+                        FOO,
+                        SpecifierSet.parse(">=2"),
+                        PrereleaseMode.IF_NEEDED,
+                        PYTHON,
+                        List.of()))
         .hasMessageContaining("a source distribution of foo >=2")
         .hasMessageContaining("there are 1.9, 1.0");
   }

@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.Needed;
@@ -74,7 +74,9 @@ final class BuildPlannerTest {
             .replaceAll("(?s)installer-settings = \\[.*?]\n", "");
     Files.writeString(
         BuildLockFile.pathFor(file),
-        fixtureName.equals("hermetic") ? lock : lock.replace("\"3.11\"", '"' + PYTHON.version() + '"'));
+        fixtureName.equals("hermetic")
+            ? lock
+            : lock.replace("\"3.11\"", '"' + PYTHON.version() + '"'));
     return file;
   }
 
@@ -120,7 +122,10 @@ final class BuildPlannerTest {
   void skipsRequirementsExcludedByMarkers() throws IOException {
     BuildPlan plan =
         planner
-            .planBuild(request(writeRequirements("plain", TINY_REQUIREMENT + "old==1; python_version < '3'\n")))
+            .planBuild(
+                request(
+                    writeRequirements(
+                        "plain", TINY_REQUIREMENT + "old==1; python_version < '3'\n")))
             .getFirst();
     assertThat(plan.packages()).extracting(PackagePlan::pins).containsExactly(new PinSource.None());
     assertThat(plan.system().toolchain()).isEmpty();
@@ -130,7 +135,8 @@ final class BuildPlannerTest {
   @Test
   void usesPublishedWheelForOnlyBinary() throws IOException {
     Files.writeString(folder.resolve("pyproject.toml"), "[tool.asaman]\nonly-binary = ['tiny']\n");
-    BuildPlan plan = planner.planBuild(request(writeRequirements("plain", TINY_REQUIREMENT))).getFirst();
+    BuildPlan plan =
+        planner.planBuild(request(writeRequirements("plain", TINY_REQUIREMENT))).getFirst();
     assertThat(plan.packages()).isEmpty();
     assertThat(plan.publishedWheels()).hasSize(1);
   }
@@ -146,8 +152,12 @@ final class BuildPlannerTest {
 
   @Test
   void rejectsLocksWithDifferentToolchains() throws IOException {
-    BuildRequest request = request(writeLockedRequirements("compilers", TINY_REQUIREMENT), writeLockedRequirements("host", TINY_REQUIREMENT));
-    assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("different toolchains");
+    BuildRequest request =
+        request(
+            writeLockedRequirements("compilers", TINY_REQUIREMENT),
+            writeLockedRequirements("host", TINY_REQUIREMENT));
+    assertThatThrownBy(() -> planner.planBuild(request))
+        .hasMessageContaining("different toolchains");
   }
 
   @Test
@@ -164,7 +174,9 @@ final class BuildPlannerTest {
   @Test
   void relocksOnlyNewOrUpgradedRequirements() throws IOException {
     BuildRequest request =
-        request(writeLockedRequirements("host", TINY_REQUIREMENT + "more==1 --hash=sha256:" + "0".repeat(64)));
+        request(
+            writeLockedRequirements(
+                "host", TINY_REQUIREMENT + "more==1 --hash=sha256:" + "0".repeat(64)));
     assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("more");
     LockPlan plan = planner.planLock(request, LockUpdateOptions.DEFAULT).getFirst();
     assertThat(plan.lockedPackages())
@@ -182,7 +194,8 @@ final class BuildPlannerTest {
         .containsExactly(ToolchainRequest.exactly(lockedToolchain(file)));
     assertThatThrownBy(() -> planner.planBuild(request(file).withPython(Path.of("3.12"))))
         .hasMessageContaining("is for Python 3.11");
-    assertThatThrownBy(() -> planner.planBuild(request(file, writeRequirements("plain", TINY_REQUIREMENT))))
+    assertThatThrownBy(
+            () -> planner.planBuild(request(file, writeRequirements("plain", TINY_REQUIREMENT))))
         .hasMessageContaining("only some");
   }
 
@@ -195,20 +208,27 @@ final class BuildPlannerTest {
   @Test
   void hermeticOptionCreatesOnlyMissingLocks() throws IOException {
     Path unlockedFile = writeRequirements("plain", TINY_REQUIREMENT);
-    BuildRequest request = request(HERMETIC, unlockedFile, writeLockedRequirements("host", TINY_REQUIREMENT));
+    BuildRequest request =
+        request(HERMETIC, unlockedFile, writeLockedRequirements("host", TINY_REQUIREMENT));
     assertThat(planner.findMissingLocks(request(unlockedFile))).isEmpty();
-    assertThat(planner.findMissingLocks(request).keySet()).isEqualTo(Set.of(BuildLockFile.pathFor(unlockedFile)));
-    assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("has no hermetic pins");
+    assertThat(planner.findMissingLocks(request).keySet())
+        .isEqualTo(Set.of(BuildLockFile.pathFor(unlockedFile)));
+    assertThatThrownBy(() -> planner.planBuild(request))
+        .hasMessageContaining("has no hermetic pins");
   }
 
   @Test
   void keepsToolchainPinsUnlessPythonIsUpgraded() throws IOException {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     ToolchainPlanner toolchainPlanner = toolchainPlanner(request(file));
-    assertThat(toolchainPlanner.selectForLock(LockUpdateOptions.DEFAULT)).contains(ToolchainRequest.exactly(lockedToolchain(file)));
-    assertThat(toolchainPlanner.selectForLock(upgrade("tiny"))).contains(ToolchainRequest.exactly(lockedToolchain(file)));
-    assertThat(toolchainPlanner.selectForLock(upgrade("openssl"))).contains(ToolchainRequest.exactly(lockedToolchain(file)));
-    assertThat(toolchainPlanner.selectForLock(upgrade("python"))).contains(ToolchainRequest.of(lockedToolchain(file).spec()));
+    assertThat(toolchainPlanner.selectForLock(LockUpdateOptions.DEFAULT))
+        .contains(ToolchainRequest.exactly(lockedToolchain(file)));
+    assertThat(toolchainPlanner.selectForLock(upgrade("tiny")))
+        .contains(ToolchainRequest.exactly(lockedToolchain(file)));
+    assertThat(toolchainPlanner.selectForLock(upgrade("openssl")))
+        .contains(ToolchainRequest.exactly(lockedToolchain(file)));
+    assertThat(toolchainPlanner.selectForLock(upgrade("python")))
+        .contains(ToolchainRequest.of(lockedToolchain(file).spec()));
   }
 
   @Test
@@ -216,6 +236,7 @@ final class BuildPlannerTest {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     ToolchainSpec spec = lockedToolchain(file).spec();
     Files.writeString(BuildLockFile.pathFor(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);
-    assertThat(toolchainPlanner(request(file)).selectForLock(LockUpdateOptions.DEFAULT)).contains(ToolchainRequest.of(spec));
+    assertThat(toolchainPlanner(request(file)).selectForLock(LockUpdateOptions.DEFAULT))
+        .contains(ToolchainRequest.of(spec));
   }
 }

@@ -43,7 +43,8 @@ final class ProjectPythonFinderTest {
     assertThatThrownBy(() -> choose("uv.lock", Map.of()))
         .isInstanceOfSatisfying(
             AsamanException.class,
-            e -> assertThat(ProblemFormatter.oneLine(e.problem())).contains("asks for Python 3.99"));
+            e ->
+                assertThat(ProblemFormatter.oneLine(e.problem())).contains("asks for Python 3.99"));
   }
 
   @Test
@@ -65,9 +66,11 @@ final class ProjectPythonFinderTest {
   @Test
   void probingDoesNotRunPthFiles() throws IOException {
     Path venvPython = createVenv(".venv");
-    Path sitePackages = Files.createDirectories(folder.resolve(".venv").resolve(python.sitePackages()));
+    Path sitePackages =
+        Files.createDirectories(folder.resolve(".venv").resolve(python.sitePackages()));
     Files.writeString(
-        sitePackages.resolve("start.pth"), "import os; os.mkdir('" + folder.resolve("ran") + "')\n");
+        sitePackages.resolve("start.pth"),
+        "import os; os.mkdir('" + folder.resolve("ran") + "')\n");
     assertThat(Interpreter.probe(venvPython.toString(), System.getenv()).prefix())
         .isEqualTo(folder.resolve(".venv"));
     assertThat(folder.resolve("ran")).doesNotExist();

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,13 +22,16 @@ class PythonDiscoveryTest {
     "RUNNER_TOOL_CACHE, Python/3.11.7/x64",
     "AGENT_TOOLSDIRECTORY, Python/3.11.7/arm64"
   })
-  void findsPythonsInstalledByUvAndGitHubActions(String variable, String installPath, @TempDir Path folder)
-      throws IOException {
+  void findsPythonsInstalledByUvAndGitHubActions(
+      String variable, String installPath, @TempDir Path folder) throws IOException {
     Path python = Interpreter.probe("python3", System.getenv()).binary();
     Files.createSymbolicLink(
-        Files.createDirectories(folder.resolve(installPath).resolve("bin")).resolve("python3"), python);
+        Files.createDirectories(folder.resolve(installPath).resolve("bin")).resolve("python3"),
+        python);
     Map<String, String> environment = Map.of("PATH", "/nowhere", variable, folder.toString());
-    assertThat(new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty()).findOnePerMinor())
+    assertThat(
+            new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty())
+                .findOnePerMinor())
         .map(Interpreter::binary)
         .containsExactly(python);
   }

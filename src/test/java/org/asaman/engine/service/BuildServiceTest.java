@@ -18,15 +18,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.asaman.engine.build.output.BuildResult;
+import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.IndexArguments;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -80,7 +80,8 @@ final class BuildServiceTest {
     assertThat(wheel).hasBinaryContent(originalBytes);
     assertThat(secondEvents).noneMatch(ProgressEvent.Phase.class::isInstance);
     assertThat(secondEvents.stream().filter(ProgressEvent.Warning.class::isInstance))
-        .containsExactlyElementsOf(firstEvents.stream().filter(ProgressEvent.Warning.class::isInstance).toList());
+        .containsExactlyElementsOf(
+            firstEvents.stream().filter(ProgressEvent.Warning.class::isInstance).toList());
     Files.writeString(requirements, Files.readString(requirements) + "\n");
     List<ProgressEvent> thirdEvents = Collections.synchronizedList(new ArrayList<>());
     assertThat(firstWheel(service.run(request, thirdEvents::add))).isEqualTo(wheel);
@@ -98,10 +99,16 @@ final class BuildServiceTest {
     Files.setLastModifiedTime(writeSdist("other"), originalModifiedTime);
     Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
     ProgressEvent replacedEvent = new ProgressEvent.WheelReplaced("demo-1.0-py3-none-any.whl");
-    assertThat(runAndCollectEvents(request)).anyMatch(ProgressEvent.Phase.class::isInstance).contains(replacedEvent);
-    assertThat(runAndCollectEvents(request)).noneMatch(ProgressEvent.Phase.class::isInstance).doesNotContain(replacedEvent);
+    assertThat(runAndCollectEvents(request))
+        .anyMatch(ProgressEvent.Phase.class::isInstance)
+        .contains(replacedEvent);
+    assertThat(runAndCollectEvents(request))
+        .noneMatch(ProgressEvent.Phase.class::isInstance)
+        .doesNotContain(replacedEvent);
     Files.writeString(folder.resolve("wheels/demo-1.0-py3-none-any.whl"), "another wheel");
-    assertThat(runAndCollectEvents(request)).noneMatch(ProgressEvent.Phase.class::isInstance).contains(replacedEvent);
+    assertThat(runAndCollectEvents(request))
+        .noneMatch(ProgressEvent.Phase.class::isInstance)
+        .contains(replacedEvent);
   }
 
   @Test
@@ -175,10 +182,12 @@ final class BuildServiceTest {
         };
     try (ExecutorService executor = Executors.newFixedThreadPool(2)) {
       Future<BuildResult> cancelledRun =
-          executor.submit(
-              () -> service.run(BuildRequest.of(slowRequirements, folder.resolve("wheels")), listener));
+          executor.submit(() ->
+              service.run(BuildRequest.of(slowRequirements, folder.resolve("wheels")), listener));
       Future<BuildResult> survivingRun =
-          executor.submit(() -> service.run(BuildRequest.of(fastRequirements, folder.resolve("more")), NO_OP_LISTENER));
+          executor.submit(() ->
+              service.run(
+                  BuildRequest.of(fastRequirements, folder.resolve("more")), NO_OP_LISTENER));
       buildStarted.await();
       // This is usually long enough for the build's sandbox to start.
       Thread.sleep(500);
@@ -193,7 +202,9 @@ final class BuildServiceTest {
     for (String label : List.of("first", "second")) {
       Path requirements = writeRequirements(label, "print('said " + label + "')");
       assertThat(
-              firstWheel(service.run(BuildRequest.of(requirements, folder.resolve(label + "s")), NO_OP_LISTENER)))
+              firstWheel(
+                  service.run(
+                      BuildRequest.of(requirements, folder.resolve(label + "s")), NO_OP_LISTENER)))
           .exists();
     }
     try (Stream<Path> logs = Files.list(folder.resolve("store/logs"))) {
@@ -206,8 +217,10 @@ final class BuildServiceTest {
 
   @Test
   void staysUsableAfterMissingRequirementsFile() throws Exception {
-    BuildRequest missingFileRequest = BuildRequest.of(folder.resolve("none.txt"), folder.resolve("wheels"));
-    assertThatThrownBy(() -> service.run(missingFileRequest, NO_OP_LISTENER)).hasMessageContaining("none.txt");
+    BuildRequest missingFileRequest =
+        BuildRequest.of(folder.resolve("none.txt"), folder.resolve("wheels"));
+    assertThatThrownBy(() -> service.run(missingFileRequest, NO_OP_LISTENER))
+        .hasMessageContaining("none.txt");
     buildsRequirementsFile();
   }
 
@@ -266,7 +279,8 @@ final class BuildServiceTest {
         PackageSelection.DEFAULT);
   }
 
-  private List<ProgressEvent> runAndCollectEvents(BuildRequest request) throws InterruptedException {
+  private List<ProgressEvent> runAndCollectEvents(BuildRequest request)
+      throws InterruptedException {
     List<ProgressEvent> events = Collections.synchronizedList(new ArrayList<>());
     assertThat(firstWheel(service.run(request, events::add))).exists();
     return events;

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
-import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.testing.FakeServer;
 import org.asaman.testing.Tls;
@@ -30,10 +30,15 @@ class RemoteConnectionsTest {
   private boolean canConnect(FakeServer server, Map<String, String> environment) throws Exception {
     RemoteConnectionOptions options = FakeServer.access("grpcs://127.0.0.1:" + server.port());
     RemoteServerOptions.Server cacheServer =
-        new RemoteServerOptions.Server(options, /* executes= */ false, /* jobs= */ 1, /* origin= */ "");
+        new RemoteServerOptions.Server(
+            options, /* executes= */ false, /* jobs= */ 1, /* origin= */ "");
     try (CacheStore store = CacheStore.open(folder.resolve("store"));
         RemoteConnections connections =
-            RemoteConnections.open(List.of(cacheServer), CachePolicy.USE, buildContext(store, environment), events::add)) {
+            RemoteConnections.open(
+                List.of(cacheServer),
+                CachePolicy.USE,
+                buildContext(store, environment),
+                events::add)) {
       return connections.firstCluster().isPresent();
     }
   }

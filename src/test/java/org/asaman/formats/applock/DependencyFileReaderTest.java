@@ -40,7 +40,8 @@ final class DependencyFileReaderTest {
 
   private Path copyFixture(String fileName) throws IOException {
     try (InputStream in = DependencyFileReaderTest.class.getResourceAsStream(fileName)) {
-      return Files.write(folder.resolve(fileName), java.util.Objects.requireNonNull(in).readAllBytes());
+      return Files.write(
+          folder.resolve(fileName), java.util.Objects.requireNonNull(in).readAllBytes());
     }
   }
 
@@ -101,26 +102,41 @@ final class DependencyFileReaderTest {
     DependencySelection withExtra = DependencySelection.toBuild(Set.of(), Set.of("extra"));
 
     assertThat(defaultPackages).doesNotContain("iniconfig", "six");
-    assertThat(selectedNames(lock, Requirements.LINUX, DependencySelection.BUILD_DEFAULTS.withAllGroups()))
+    assertThat(
+            selectedNames(
+                lock, Requirements.LINUX, DependencySelection.BUILD_DEFAULTS.withAllGroups()))
         .isEqualTo(selectedNames(lock, Requirements.LINUX, withDevGroup));
-    assertThat(selectedNames(lock, Requirements.LINUX, DependencySelection.BUILD_DEFAULTS.withAllExtras()))
+    assertThat(
+            selectedNames(
+                lock, Requirements.LINUX, DependencySelection.BUILD_DEFAULTS.withAllExtras()))
         .isEqualTo(selectedNames(lock, Requirements.LINUX, withExtra));
-    assertThat(selectedNames(lock, Requirements.LINUX, withDevGroup)).containsAll(defaultPackages).contains("iniconfig");
-    assertThat(selectedNames(lock, Requirements.LINUX, withDevGroup)).hasSize(defaultPackages.size() + 1);
-    assertThat(selectedNames(lock, Requirements.LINUX, withExtra)).containsAll(defaultPackages).contains("six");
-    assertThat(selectedNames(lock, Requirements.LINUX, withExtra)).hasSize(defaultPackages.size() + 1);
+    assertThat(selectedNames(lock, Requirements.LINUX, withDevGroup))
+        .containsAll(defaultPackages)
+        .contains("iniconfig");
+    assertThat(selectedNames(lock, Requirements.LINUX, withDevGroup))
+        .hasSize(defaultPackages.size() + 1);
+    assertThat(selectedNames(lock, Requirements.LINUX, withExtra))
+        .containsAll(defaultPackages)
+        .contains("six");
+    assertThat(selectedNames(lock, Requirements.LINUX, withExtra))
+        .hasSize(defaultPackages.size() + 1);
     AsamanException error =
         catchThrowableOfType(
             AsamanException.class,
-            () -> selectedNames(lock, Requirements.LINUX, DependencySelection.toBuild(Set.of("docs"), Set.of())));
-    assertThat(ProblemFormatter.oneLine(error.problem())).contains("has no group 'docs'; it has dev");
+            () ->
+                selectedNames(
+                    lock,
+                    Requirements.LINUX,
+                    DependencySelection.toBuild(Set.of("docs"), Set.of())));
+    assertThat(ProblemFormatter.oneLine(error.problem()))
+        .contains("has no group 'docs'; it has dev");
   }
 
   /// uv encodes conflicting extras and groups in the markers of transitive dependencies.
   @ParameterizedTest
   @CsvSource({"'', '', 3.10", "old, '', 3.7", "new, '', 3.10", "'', dev, 3.6"})
-  void appliesConflictMarkersToTransitiveDependencies(
-      String extra, String group, String version) throws IOException {
+  void appliesConflictMarkersToTransitiveDependencies(String extra, String group, String version)
+      throws IOException {
     String idnaTemplate =
         """
         [[package]]
@@ -165,7 +181,8 @@ final class DependencyFileReaderTest {
         .extracting(line -> line.target().toString())
         .filteredOn(target -> target.startsWith("idna"))
         .containsExactly("idna==" + version);
-    assertThat(readRequirements(lock, Requirements.LINUX, selection.withAllGroups().withAllExtras()))
+    assertThat(
+            readRequirements(lock, Requirements.LINUX, selection.withAllGroups().withAllExtras()))
         .extracting(line -> line.target().toString())
         .containsExactlyInAnyOrder("idna==3.6", "idna==3.7", "idna==3.10", "requests==2");
   }
@@ -197,7 +214,9 @@ final class DependencyFileReaderTest {
             wheels = [{ url = "https://files.example/q-1-py3-none-any.whl", hash = "sha256:%s" }]
             """
                 .formatted(parts[0], parts[1], "0".repeat(64)));
-    assertThat(selectedNames(lock, Requirements.LINUX, DependencySelection.toInstall(Set.of(), Set.of())))
+    assertThat(
+            selectedNames(
+                lock, Requirements.LINUX, DependencySelection.toInstall(Set.of(), Set.of())))
         .containsExactly("q");
   }
 
@@ -215,8 +234,10 @@ final class DependencyFileReaderTest {
   void selectsPoetryMainGroupWithoutOptionalPackages() throws IOException {
     Path lock = copyFixture("poetry.lock");
 
-    assertThat(selectedNames(lock, Requirements.LINUX)).containsExactly("click", "jinja2", "markupsafe");
-    assertThat(selectedNames(lock, python39Markers())).containsExactly("click", "jinja2", "markupsafe", "tomli");
+    assertThat(selectedNames(lock, Requirements.LINUX))
+        .containsExactly("click", "jinja2", "markupsafe");
+    assertThat(selectedNames(lock, python39Markers()))
+        .containsExactly("click", "jinja2", "markupsafe", "tomli");
   }
 
   @Test
@@ -237,7 +258,9 @@ final class DependencyFileReaderTest {
                 + pylockEntry("four", "sys_platform == 'linux'"));
 
     assertThat(selectedNames(lock, Requirements.LINUX)).containsExactly("four", "one");
-    assertThat(selectedNames(lock, Requirements.LINUX, DependencySelection.toBuild(Set.of("b"), Set.of("x"))))
+    assertThat(
+            selectedNames(
+                lock, Requirements.LINUX, DependencySelection.toBuild(Set.of("b"), Set.of("x"))))
         .containsExactly("four", "one", "three", "two");
   }
 
@@ -279,7 +302,10 @@ final class DependencyFileReaderTest {
     AsamanException e =
         catchThrowableOfType(AsamanException.class, () -> selectedNames(file, Requirements.LINUX));
 
-    assertThat(ProblemFormatter.lines(e.problem())).singleElement().asString().startsWith(file + expectedError);
+    assertThat(ProblemFormatter.lines(e.problem()))
+        .singleElement()
+        .asString()
+        .startsWith(file + expectedError);
   }
 
   @ParameterizedTest
@@ -291,7 +317,8 @@ final class DependencyFileReaderTest {
       try {
         List<Problem> problems = new ArrayList<>();
         var _ =
-            new DependencyFileReader(Map.of(), () -> Requirements.LINUX, DependencySelection.BUILD_DEFAULTS)
+            new DependencyFileReader(
+                    Map.of(), () -> Requirements.LINUX, DependencySelection.BUILD_DEFAULTS)
                 .readWithOmissions(truncatedLock, problems);
         AsamanException.throwIfAny(problems);
       } catch (AsamanException e) {

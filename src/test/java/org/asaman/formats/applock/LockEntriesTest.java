@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests local, git, invalid and platform-specific entries in every lock format. `./check
 /// lockfiles` separately compares the selected packages with the real package managers.
 final class LockEntriesTest {
-  private static final DependencySelection INSTALL_SELECTION = DependencySelection.toInstall(Set.of(), Set.of());
+  private static final DependencySelection INSTALL_SELECTION =
+      DependencySelection.toInstall(Set.of(), Set.of());
   private static final Map<String, String> LOCKS_BY_FILE_NAME =
       Map.of(
           "uv.lock",
@@ -123,10 +124,14 @@ final class LockEntriesTest {
   @ParameterizedTest
   @MethodSource("lockFileNames")
   void reportsInvalidEntryAndSkipsOtherPlatformsForBuild(String fileName) throws IOException {
-    assertThat(read(write(fileName, LOCKS_BY_FILE_NAME.get(fileName)), DependencySelection.BUILD_DEFAULTS))
+    assertThat(
+            read(
+                write(fileName, LOCKS_BY_FILE_NAME.get(fileName)),
+                DependencySelection.BUILD_DEFAULTS))
         .map(OmittedPackages::displayName)
         // In the Poetry lock, the package `repo` is a local folder, which builds skip.
-        .isEqualTo(fileName.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
+        .isEqualTo(
+            fileName.equals("poetry.lock") ? List.of("good 1") : List.of("good 1", "repo 2"));
     assertThat(problems).singleElement().isInstanceOf(Problem.InvalidInput.class);
   }
 
@@ -138,8 +143,10 @@ final class LockEntriesTest {
     "Pipfile.lock,"
   })
   void preservesIndexAndUploadTime(String fileName, Instant uploadTime) throws IOException {
-    for (DependencySelection selection : List.of(INSTALL_SELECTION, DependencySelection.BUILD_DEFAULTS)) {
-      RequirementLine line = read(write(fileName, LOCKS_BY_FILE_NAME.get(fileName)), selection).getFirst();
+    for (DependencySelection selection :
+        List.of(INSTALL_SELECTION, DependencySelection.BUILD_DEFAULTS)) {
+      RequirementLine line =
+          read(write(fileName, LOCKS_BY_FILE_NAME.get(fileName)), selection).getFirst();
       assertThat(line.index().orElseThrow()).hasToString("https://i.example");
       assertThat(line.files().stream().findFirst().flatMap(LockedFile::uploaded))
           .isEqualTo(Optional.ofNullable(uploadTime));
@@ -149,10 +156,12 @@ final class LockEntriesTest {
   @Test
   void readsPipfileLockPythonAndRejectsTruncation() throws IOException {
     String content = LOCKS_BY_FILE_NAME.get("Pipfile.lock").strip();
-    assertThat(DependencyFileReader.preferredPython(write("Pipfile.lock", content))).contains("3.9");
+    assertThat(DependencyFileReader.preferredPython(write("Pipfile.lock", content)))
+        .contains("3.9");
     for (int end = 0; end < content.length(); end += 7) {
       Path truncatedLock = write("Pipfile.lock", content.substring(0, end));
-      assertThatThrownBy(() -> read(truncatedLock, INSTALL_SELECTION)).isInstanceOf(AsamanException.class);
+      assertThatThrownBy(() -> read(truncatedLock, INSTALL_SELECTION))
+          .isInstanceOf(AsamanException.class);
     }
   }
 
@@ -167,7 +176,9 @@ final class LockEntriesTest {
             lock-version = '1.1'
             files.a = [{file='A-1.tar.gz', hash='sha256:HASH'}, {file='A-2.tar.gz', hash='sha256:HASH'}]
             """);
-    assertThat(read(lock, INSTALL_SELECTION)).map(OmittedPackages::displayName).containsExactly("a 1", "a 2");
+    assertThat(read(lock, INSTALL_SELECTION))
+        .map(OmittedPackages::displayName)
+        .containsExactly("a 1", "a 2");
     write(
         "pyproject.toml",
         "[tool.poetry.dependencies]\na = [{version='^1', platform='!=win32'}, {version='^2', platform='win32'}]");

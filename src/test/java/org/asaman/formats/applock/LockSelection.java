@@ -37,7 +37,8 @@ public final class LockSelection {
     new BufferedReader(new InputStreamReader(System.in, UTF_8))
         .lines()
         .forEach(line ->
-            System.out.println(json.writeValueAsString(runQuery(json.readValue(line, Query.class)))));
+            System.out.println(
+                json.writeValueAsString(runQuery(json.readValue(line, Query.class)))));
   }
 
   private static Map<String, Object> runQuery(Query query) {
@@ -56,7 +57,8 @@ public final class LockSelection {
 
   private static List<String> selectPackages(Query query) {
     DependencySelection selection =
-        DependencySelection.toInstall(query.groups(), query.extras()).withAll(query.all(), query.all());
+        DependencySelection.toInstall(query.groups(), query.extras())
+            .withAll(query.all(), query.all());
     try {
       return new DependencyFileReader(Map.of(), query::markers, selection)
               .readWithOmissions(Path.of(query.lock()), new ArrayList<>())
@@ -68,7 +70,8 @@ public final class LockSelection {
                   switch (line.target()) {
                     case RequirementTarget.Named(Requirement requirement) ->
                         requirement.name().value() + requirement.specifier();
-                    case RequirementTarget.Invalid invalidEntry -> ProblemFormatter.oneLine(invalidEntry.problem());
+                    case RequirementTarget.Invalid invalidEntry ->
+                        ProblemFormatter.oneLine(invalidEntry.problem());
                     default -> line.target().toString().replace(" ", "==");
                   })
               .toList();

@@ -44,7 +44,8 @@ class ArchiveDifferentialTest {
             .build();
 
     List<String> asamanMembers = new ArrayList<>();
-    asamanMembers.addAll(listAcceptedMutants(".tar.gz", tar, bytes -> HostileArchive.gzip(fixChecksums(bytes))));
+    asamanMembers.addAll(
+        listAcceptedMutants(".tar.gz", tar, bytes -> HostileArchive.gzip(fixChecksums(bytes))));
     int tarMemberCount = asamanMembers.size();
     asamanMembers.addAll(listAcceptedMutants(".zip", zip, bytes -> bytes));
 
@@ -55,8 +56,8 @@ class ArchiveDifferentialTest {
 
   /// Writes many random mutations of an archive, and deletes those that asaman rejects. Returns one
   /// line for each member of the remaining archives.
-  private List<String> listAcceptedMutants(String suffix, byte[] validArchive, UnaryOperator<byte[]> postProcessor)
-      throws IOException {
+  private List<String> listAcceptedMutants(
+      String suffix, byte[] validArchive, UnaryOperator<byte[]> postProcessor) throws IOException {
     List<String> lines = new ArrayList<>();
     for (int seed = 0; seed < 1500; seed++) {
       String name = seed + suffix;
@@ -65,7 +66,8 @@ class ArchiveDifferentialTest {
       try {
         MemberListingSink sink = new MemberListingSink();
         SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, sink);
-        sink.members.forEach((path, description) -> lines.add(name + " " + hex(path) + " " + description));
+        sink.members.forEach(
+            (path, description) -> lines.add(name + " " + hex(path) + " " + description));
       } catch (AsamanException _) {
         Files.delete(file);
       }

@@ -37,12 +37,14 @@ public final class ArchiveFuzz {
     Map<String, String> streamedMembers = readWithZipInputStream(data);
     sink.members.forEach((name, description) -> {
       if (!description.startsWith("link ") && !description.equals(streamedMembers.get(name))) {
-        throw new AssertionError("a stream has " + streamedMembers + ", asaman reads " + sink.members);
+        throw new AssertionError(
+            "a stream has " + streamedMembers + ", asaman reads " + sink.members);
       }
     });
   }
 
-  private static void assertMatchesPython(Path file, Map<String, String> members) throws IOException {
+  private static void assertMatchesPython(Path file, Map<String, String> members)
+      throws IOException {
     for (String path : members.keySet()) {
       if (path.startsWith("/") || ("/" + path + "/").matches("(?s).*/(\\.{0,2})/.*")) {
         throw new AssertionError("a path that leads outside: " + path);

@@ -34,7 +34,8 @@ final class BufferedHeaderReaderTest {
         while (position < end) {
           int length = random.nextInt(30);
           int nextPosition = Math.min(end, position + length);
-          assertThat(reader.read(length)).isEqualTo(Arrays.copyOfRange(bytes, position, nextPosition));
+          assertThat(reader.read(length))
+              .isEqualTo(Arrays.copyOfRange(bytes, position, nextPosition));
           assertThat(reader.position()).isEqualTo(nextPosition);
           position = nextPosition;
         }

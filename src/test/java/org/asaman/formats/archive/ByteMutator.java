@@ -18,7 +18,8 @@ final class ByteMutator {
       bytes =
           switch (random.nextInt(6)) {
             case 0 ->
-                splice(bytes, offset, 1, new byte[] {(byte) (bytes[offset] ^ 1 << random.nextInt(8))});
+                splice(
+                    bytes, offset, 1, new byte[] {(byte) (bytes[offset] ^ 1 << random.nextInt(8))});
             case 1 -> splice(bytes, offset, length, randomBytes(random, length));
             case 2 -> splice(bytes, offset, 0, randomBytes(random, length));
             case 3 -> bytes.length > length ? splice(bytes, offset, length, new byte[0]) : bytes;

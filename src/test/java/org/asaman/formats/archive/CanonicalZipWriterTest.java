@@ -52,7 +52,8 @@ class CanonicalZipWriterTest {
             assertThat(member.hasDataDescriptor()).isFalse();
             assertThat(member.hasExtraFields()).isFalse();
           });
-      assertThat(archive.read(archive.members().get(1)).readAllBytes()).isEqualTo(compressibleText(5000));
+      assertThat(archive.read(archive.members().get(1)).readAllBytes())
+          .isEqualTo(compressibleText(5000));
     }
   }
 
@@ -60,7 +61,8 @@ class CanonicalZipWriterTest {
   void clampsTimestampToZipRange() throws IOException {
     assertThat(roundTripTimestamp(0)).isEqualTo(LocalDateTime.of(1980, 1, 1, 0, 0));
     assertThat(roundTripTimestamp(-5)).isEqualTo(LocalDateTime.of(1980, 1, 1, 0, 0));
-    assertThat(roundTripTimestamp(Long.MAX_VALUE)).isEqualTo(LocalDateTime.of(2107, 12, 31, 23, 59, 58));
+    assertThat(roundTripTimestamp(Long.MAX_VALUE))
+        .isEqualTo(LocalDateTime.of(2107, 12, 31, 23, 59, 58));
   }
 
   @Test

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// unexpected exception, an infinite loop or a large allocation.
 class CorruptArchiveTest {
   private static final long MAX_ALLOCATED_BYTES = 64L << 20;
-  private static final ThreadMXBean THREAD_BEAN = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+  private static final ThreadMXBean THREAD_BEAN =
+      (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @TempDir Path folder;
 
@@ -81,7 +82,8 @@ class CorruptArchiveTest {
                 + "/"
                 + Integer.toString(i, 36)
                 + "\u00e9\ud83d\udc0d".substring(random.nextInt(3) == 0 ? 0 : 3);
-        files.put(name, CanonicalZipWriterTest.partlyCompressibleBytes(random, random.nextInt(50_000)));
+        files.put(
+            name, CanonicalZipWriterTest.partlyCompressibleBytes(random, random.nextInt(50_000)));
       }
       List<Item> items = new ArrayList<>();
       files.forEach(
@@ -104,7 +106,8 @@ class CorruptArchiveTest {
     }
   }
 
-  private void assertHandlesMutations(String name, byte[] validArchive, UnaryOperator<byte[]> postProcessor, int rounds)
+  private void assertHandlesMutations(
+      String name, byte[] validArchive, UnaryOperator<byte[]> postProcessor, int rounds)
       throws IOException {
     Path file = folder.resolve(name);
     Files.write(file, postProcessor.apply(validArchive));

@@ -15,26 +15,38 @@ import org.tukaani.xz.XZOutputStream;
 ///   archive
 /// @param expectedMessage a substring of the error message
 record HostileArchive(
-    String attack, String fileName, byte[] bytes, ArchiveLimits limits, String expectedMember, String expectedMessage) {
+    String attack,
+    String fileName,
+    byte[] bytes,
+    ArchiveLimits limits,
+    String expectedMember,
+    String expectedMessage) {
 
-  static HostileArchive zip(String attack, ZipBuilder zip, String expectedMember, String expectedMessage) {
+  static HostileArchive zip(
+      String attack, ZipBuilder zip, String expectedMember, String expectedMessage) {
     return zip(attack, zip.build(), expectedMember, expectedMessage);
   }
 
-  static HostileArchive zip(String attack, byte[] bytes, String expectedMember, String expectedMessage) {
-    return new HostileArchive(attack, "p-1.zip", bytes, ArchiveLimits.DEFAULT, expectedMember, expectedMessage);
+  static HostileArchive zip(
+      String attack, byte[] bytes, String expectedMember, String expectedMessage) {
+    return new HostileArchive(
+        attack, "p-1.zip", bytes, ArchiveLimits.DEFAULT, expectedMember, expectedMessage);
   }
 
-  static HostileArchive tar(String attack, TarBuilder tar, String expectedMember, String expectedMessage) {
+  static HostileArchive tar(
+      String attack, TarBuilder tar, String expectedMember, String expectedMessage) {
     return tar(attack, tar.build(), expectedMember, expectedMessage);
   }
 
-  static HostileArchive tar(String attack, byte[] tar, String expectedMember, String expectedMessage) {
+  static HostileArchive tar(
+      String attack, byte[] tar, String expectedMember, String expectedMessage) {
     return file(attack, "p-1.tar.gz", gzip(tar), expectedMember, expectedMessage);
   }
 
-  static HostileArchive file(String attack, String fileName, byte[] bytes, String expectedMember, String expectedMessage) {
-    return new HostileArchive(attack, fileName, bytes, ArchiveLimits.DEFAULT, expectedMember, expectedMessage);
+  static HostileArchive file(
+      String attack, String fileName, byte[] bytes, String expectedMember, String expectedMessage) {
+    return new HostileArchive(
+        attack, fileName, bytes, ArchiveLimits.DEFAULT, expectedMember, expectedMessage);
   }
 
   HostileArchive withLimits(ArchiveLimits newLimits) {

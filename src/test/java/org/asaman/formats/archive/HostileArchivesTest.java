@@ -25,12 +25,15 @@ class HostileArchivesTest {
   /// bomb.
   private static final long MAX_ALLOCATED_BYTES = 32L << 20;
 
-  private static final ThreadMXBean THREAD_BEAN = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+  private static final ThreadMXBean THREAD_BEAN =
+      (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   @TempDir Path folder;
 
   private static final List<HostileArchive> CORPUS =
-      Stream.of(HostileTars.all(), HostileZips.all(), HostileCompressedFiles.all()).flatMap(archives -> archives).toList();
+      Stream.of(HostileTars.all(), HostileZips.all(), HostileCompressedFiles.all())
+          .flatMap(archives -> archives)
+          .toList();
 
   static List<HostileArchive> corpus() {
     return CORPUS;
@@ -46,7 +49,8 @@ class HostileArchivesTest {
     Throwable thrown =
         catchThrowable(() -> SourceArchiveReader.read(file, archive.limits(), new IgnoringSink()));
 
-    assertThat(THREAD_BEAN.getCurrentThreadAllocatedBytes() - allocatedBefore).isLessThan(MAX_ALLOCATED_BYTES);
+    assertThat(THREAD_BEAN.getCurrentThreadAllocatedBytes() - allocatedBefore)
+        .isLessThan(MAX_ALLOCATED_BYTES);
     assertThat(thrown).isInstanceOf(AsamanException.class);
     assertThat(((AsamanException) thrown).problem())
         .isInstanceOfSatisfying(

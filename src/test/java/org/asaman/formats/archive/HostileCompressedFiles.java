@@ -25,7 +25,8 @@ final class HostileCompressedFiles {
   private HostileCompressedFiles() {}
 
   static Stream<HostileArchive> all() {
-    return Stream.of(gzipCases(), bzip2AndXzCases(), fileNameCases(), polyglotCases(), bombCases()).flatMap(List::stream);
+    return Stream.of(gzipCases(), bzip2AndXzCases(), fileNameCases(), polyglotCases(), bombCases())
+        .flatMap(List::stream);
   }
 
   private static List<HostileArchive> gzipCases() {
@@ -33,11 +34,15 @@ final class HostileCompressedFiles {
     return List.of(
         gzipCase("gzip, then bytes", concat(GZIP, new byte[] {1}), TRAILING_BYTES_ERROR),
         gzipCase("gzip, then zeros", concat(GZIP, new byte[512]), TRAILING_BYTES_ERROR),
-        gzipCase("gzip, then very many bytes", concat(GZIP, new byte[1 << 20]), TRAILING_BYTES_ERROR),
+        gzipCase(
+            "gzip, then very many bytes", concat(GZIP, new byte[1 << 20]), TRAILING_BYTES_ERROR),
         gzipCase("two gzip members", concat(GZIP, GZIP), TRAILING_BYTES_ERROR),
-        gzipCase("two gzip members that are one tar", tarSplitAcrossGzipMembers(), TRAILING_BYTES_ERROR),
-        gzipCase("gzip of another CRC", withCorruptByte(GZIP, end - 8), "does not fit the checksum"),
-        gzipCase("gzip of another length", withCorruptByte(GZIP, end - 4), "does not fit the checksum"),
+        gzipCase(
+            "two gzip members that are one tar", tarSplitAcrossGzipMembers(), TRAILING_BYTES_ERROR),
+        gzipCase(
+            "gzip of another CRC", withCorruptByte(GZIP, end - 8), "does not fit the checksum"),
+        gzipCase(
+            "gzip of another length", withCorruptByte(GZIP, end - 4), "does not fit the checksum"),
         gzipCase("gzip cut in its header", Arrays.copyOf(GZIP, 8), DAMAGED_ERROR),
         gzipCase("gzip cut in its data", Arrays.copyOf(GZIP, end - 20), DAMAGED_ERROR),
         gzipCase("gzip without a trailer", Arrays.copyOf(GZIP, end - 8), DAMAGED_ERROR),
@@ -48,22 +53,39 @@ final class HostileCompressedFiles {
             "gzip with a wrong header checksum",
             gzipWithHeaderField(2, new byte[] {1, 2}),
             "header does not fit"),
-        gzipCase("gzip with an extra field past the end", gzipWithHeaderField(4, new byte[] {-1, -1}), DAMAGED_ERROR),
-        gzipCase("gzip with a name without end", gzipWithHeaderField(8, longText()), "malformed gzip header"),
-        gzipCase("gzip with a comment without end", gzipWithHeaderField(16, longText()), "malformed gzip header"),
+        gzipCase(
+            "gzip with an extra field past the end",
+            gzipWithHeaderField(4, new byte[] {-1, -1}),
+            DAMAGED_ERROR),
+        gzipCase(
+            "gzip with a name without end",
+            gzipWithHeaderField(8, longText()),
+            "malformed gzip header"),
+        gzipCase(
+            "gzip with a comment without end",
+            gzipWithHeaderField(16, longText()),
+            "malformed gzip header"),
         gzipCase("gzip of damaged data", withByte(GZIP, 10, 0xff), DAMAGED_ERROR),
         gzipCase("gzip magic alone", Arrays.copyOf(GZIP, 2), DAMAGED_ERROR),
-        gzipCase("gzip in gzip", HostileArchive.gzip(concat(GZIP, new byte[600])), "wrong checksum"));
+        gzipCase(
+            "gzip in gzip", HostileArchive.gzip(concat(GZIP, new byte[600])), "wrong checksum"));
   }
 
   private static byte[] tarSplitAcrossGzipMembers() {
     byte[] secondPart = TarBuilder.tar().file("p-1/b").build();
-    return concat(HostileArchive.gzip(TarBuilder.tar().file("p-1/a").buildUnterminated()), HostileArchive.gzip(secondPart));
+    return concat(
+        HostileArchive.gzip(TarBuilder.tar().file("p-1/a").buildUnterminated()),
+        HostileArchive.gzip(secondPart));
   }
 
   private static List<HostileArchive> bzip2AndXzCases() {
     return List.of(
-        file("bzip2, then bytes", "p-1.tar.bz2", concat(BZIP2, new byte[] {1}), "", TRAILING_BYTES_ERROR),
+        file(
+            "bzip2, then bytes",
+            "p-1.tar.bz2",
+            concat(BZIP2, new byte[] {1}),
+            "",
+            TRAILING_BYTES_ERROR),
         file("two bzip2 streams", "p-1.tar.bz2", concat(BZIP2, BZIP2), "", TRAILING_BYTES_ERROR),
         file("bzip2 cut in its data", "p-1.tar.bz2", Arrays.copyOf(BZIP2, 60), "", DAMAGED_ERROR),
         file("bzip2 of damaged data", "p-1.tar.bz2", withCorruptByte(BZIP2, 60), "", DAMAGED_ERROR),
@@ -73,7 +95,12 @@ final class HostileCompressedFiles {
         file("xz, then padding", "p-1.tar.xz", concat(XZ, new byte[4]), "", TRAILING_BYTES_ERROR),
         file("two xz streams", "p-1.tar.xz", concat(XZ, XZ), "", TRAILING_BYTES_ERROR),
         file("xz cut in its data", "p-1.tar.xz", Arrays.copyOf(XZ, 60), "", DAMAGED_ERROR),
-        file("xz without a footer", "p-1.tar.xz", Arrays.copyOf(XZ, XZ.length - 12), "", DAMAGED_ERROR),
+        file(
+            "xz without a footer",
+            "p-1.tar.xz",
+            Arrays.copyOf(XZ, XZ.length - 12),
+            "",
+            DAMAGED_ERROR),
         file("xz of damaged data", "p-1.tar.xz", withCorruptByte(XZ, 60), "", DAMAGED_ERROR),
         file("xz of an unknown check", "p-1.tar.xz", withByte(XZ, 7, 9), "", DAMAGED_ERROR),
         file("xz of a 1.5 GiB dictionary", "p-1.tar.xz", withHugeDictionary(XZ.clone()), "", "KiB"),
@@ -119,7 +146,12 @@ final class HostileCompressedFiles {
         gzipCase("zip in the gzip header", gzipWithHeaderField(4, extraField(ZIP)), polyglotError),
         file("bzip2, then zip", "p-1.tar.bz2", concat(BZIP2, ZIP), "", polyglotError),
         file("xz, then zip", "p-1.tar.xz", concat(XZ, ZIP), "", polyglotError),
-        file("zip whose first header is a tar header", "p-1.zip", tarZipPolyglot(), "", polyglotError));
+        file(
+            "zip whose first header is a tar header",
+            "p-1.zip",
+            tarZipPolyglot(),
+            "",
+            polyglotError));
   }
 
   private static byte[] extraField(byte[] content) {
@@ -148,7 +180,10 @@ final class HostileCompressedFiles {
         gzipCase("gzip bomb of nothing but zeros", HostileArchive.gzip(zeros), sizeLimitError),
         file("bzip2 bomb", "p-1.tar.bz2", HostileArchive.bzip2(largeTar), "", sizeLimitError),
         file("xz bomb", "p-1.tar.xz", HostileArchive.xz(largeTar), "", sizeLimitError),
-        gzipCase("bomb in a bomb", HostileArchive.gzip(HostileArchive.gzip(largeTar)), "wrong checksum"));
+        gzipCase(
+            "bomb in a bomb",
+            HostileArchive.gzip(HostileArchive.gzip(largeTar)),
+            "wrong checksum"));
   }
 
   private static HostileArchive gzipCase(String attack, byte[] bytes, String expectedMessage) {

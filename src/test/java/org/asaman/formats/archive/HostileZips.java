@@ -2,10 +2,10 @@ package org.asaman.formats.archive;
 
 import static org.asaman.formats.archive.HostileArchive.zip;
 import static org.asaman.formats.archive.HostileTars.limits;
+import static org.asaman.formats.archive.ZipBuilder.allocateLittleEndian;
 import static org.asaman.formats.archive.ZipBuilder.entry;
 import static org.asaman.formats.archive.ZipBuilder.extraField;
 import static org.asaman.formats.archive.ZipBuilder.folder;
-import static org.asaman.formats.archive.ZipBuilder.allocateLittleEndian;
 import static org.asaman.formats.archive.ZipBuilder.symlink;
 import static org.asaman.formats.archive.ZipBuilder.zip;
 import static org.asaman.formats.archive.ZipBuilder.zip64Field;
@@ -58,7 +58,11 @@ final class HostileZips {
     return List.of(
         zip("absolute name", zip().file("/etc/passwd"), "/etc/passwd", absolutePathError),
         zip("climbing name", zip().file("../a"), "../a", traversalError),
-        zip("climbing name in the middle", zip().file("p-1/../../a"), "p-1/../../a", traversalError),
+        zip(
+            "climbing name in the middle",
+            zip().file("p-1/../../a"),
+            "p-1/../../a",
+            traversalError),
         zip("climbing folder", zip().add(folder("p-1/../")), "p-1/..", traversalError),
         zip("dot at the start", zip().file("./p-1/a"), "./p-1/a", "has a part '.'"),
         zip("empty part", zip().file("p-1//a"), "p-1//a", "has an empty part"),
@@ -71,7 +75,11 @@ final class HostileZips {
         zip("line feed in the name", zip().file("p-1/a\n"), "p-1/a\n", badCharacterError),
         zip("terminal escape", zip().file("p-1/\u001b[2J"), "p-1/\u001b[2J", badCharacterError),
         zip("name that is not UTF-8", zip().add(invalidUtf8), "p-1/\ufffd", "that is not UTF-8"),
-        zip("name of an unnamed charset", zip().add(missingUtf8Flag), "p-1/\ufffd", "not said to be UTF-8"),
+        zip(
+            "name of an unnamed charset",
+            zip().add(missingUtf8Flag),
+            "p-1/\ufffd",
+            "not said to be UTF-8"),
         zip("overlong slash", zip().add(overlongUtf8), "p-1/\ufffd\ufffdc", "that is not UTF-8"),
         zip(
             "long part",
@@ -90,13 +98,29 @@ final class HostileZips {
     String duplicateError = "appears more than once";
     String collisionError = "only in case or Unicode form";
     return List.of(
-        zip("other content in the last copy", zip().file(PATH_A).file(PATH_A).add(entry(PATH_A, "x")), PATH_A, duplicateError),
-        zip("same file twice with other content", zip().file(PATH_A).add(entry(PATH_A, "x")), PATH_A, duplicateError),
+        zip(
+            "other content in the last copy",
+            zip().file(PATH_A).file(PATH_A).add(entry(PATH_A, "x")),
+            PATH_A,
+            duplicateError),
+        zip(
+            "same file twice with other content",
+            zip().file(PATH_A).add(entry(PATH_A, "x")),
+            PATH_A,
+            duplicateError),
         zip("same folder twice", zip().add(folder("p-1/"), folder("p-1/")), "p-1", duplicateError),
         zip("file, then folder", zip().file(PATH_A).add(folder("p-1/a/")), PATH_A, duplicateError),
         zip("folder, then file", zip().add(folder("p-1/a/")).file(PATH_A), PATH_A, duplicateError),
-        zip("file under a file", zip().file(PATH_A).file("p-1/a/b"), "p-1/a/b", "lies under a file"),
-        zip("implied folder, then file", zip().file("p-1/a/b").file(PATH_A), PATH_A, duplicateError),
+        zip(
+            "file under a file",
+            zip().file(PATH_A).file("p-1/a/b"),
+            "p-1/a/b",
+            "lies under a file"),
+        zip(
+            "implied folder, then file",
+            zip().file("p-1/a/b").file(PATH_A),
+            PATH_A,
+            duplicateError),
         zip("same but for case", zip().file(PATH_A).file("P-1/a"), "P-1/a", collisionError),
         zip(
             "same but for folding",
@@ -124,7 +148,11 @@ final class HostileZips {
             escapeError),
         zip("link of the top folder", zip().add(symlink("p-1", "..")), "p-1", escapeError),
         zip("empty link", zip().add(symlink(PATH_A, "")), PATH_A, "empty or malformed target"),
-        zip("link with a NUL", zip().add(symlink(PATH_A, "b\0c")), PATH_A, "empty or malformed target"),
+        zip(
+            "link with a NUL",
+            zip().add(symlink(PATH_A, "b\0c")),
+            PATH_A,
+            "empty or malformed target"),
         zip("link that is not UTF-8", zip().add(nonUtf8Symlink), PATH_A, "malformed target"),
         zip("very long link", zip().add(symlink(PATH_A, "../".repeat(2000))), PATH_A, "too long"),
         zip(
@@ -148,9 +176,21 @@ final class HostileZips {
         zip("FIFO", zip().add(entry(PATH_A).mode(0010644)), PATH_A, deviceError),
         zip("socket", zip().add(entry(PATH_A).mode(0140644)), PATH_A, deviceError),
         zip("type of no file", zip().add(entry(PATH_A).mode(0170644)), PATH_A, deviceError),
-        zip("file with a folder's mode", zip().add(entry(PATH_A).mode(0040755)), PATH_A, typeMismatchError),
-        zip("folder with a file's mode", zip().add(folder("p-1/a/").mode(0100644)), PATH_A, typeMismatchError),
-        zip("folder with a link's mode", zip().add(folder("p-1/a/").mode(0120777)), PATH_A, typeMismatchError),
+        zip(
+            "file with a folder's mode",
+            zip().add(entry(PATH_A).mode(0040755)),
+            PATH_A,
+            typeMismatchError),
+        zip(
+            "folder with a file's mode",
+            zip().add(folder("p-1/a/").mode(0100644)),
+            PATH_A,
+            typeMismatchError),
+        zip(
+            "folder with a link's mode",
+            zip().add(folder("p-1/a/").mode(0120777)),
+            PATH_A,
+            typeMismatchError),
         zip(
             "folder with content",
             zip().add(entry("p-1/a/").mode(0040755)),
@@ -239,7 +279,10 @@ final class HostileZips {
             "two central entries of one local header",
             zip()
                 .file(PATH_A)
-                .add(modify(entry(PATH_B).patchCentral(header -> header.putInt(42, 0)), entry -> entry.hasLocalHeader = false)),
+                .add(
+                    modify(
+                        entry(PATH_B).patchCentral(header -> header.putInt(42, 0)),
+                        entry -> entry.hasLocalHeader = false)),
             PATH_A,
             "overlaps"),
         zip(
@@ -249,7 +292,10 @@ final class HostileZips {
             "hidden bytes before its central directory"),
         zip(
             "local header in the middle without a central entry",
-            zip().file(PATH_A).add(modify(entry(PATH_B), entry -> entry.hasCentralHeader = false)).file("p-1/c"),
+            zip()
+                .file(PATH_A)
+                .add(modify(entry(PATH_B), entry -> entry.hasCentralHeader = false))
+                .file("p-1/c"),
             "p-1/c",
             "hidden bytes before it"),
         zip(
@@ -273,7 +319,13 @@ final class HostileZips {
     byte[] validZip = zip().file(PATH_A).build();
     byte[] concatenatedZips = concat(validZip, validZip);
     byte[] concatenatedWithOffset =
-        concat(validZip, zip().file(PATH_B).patchEndRecord(endRecord -> endRecord.putInt(16, endRecord.getInt(16) + validZip.length)).build());
+        concat(
+            validZip,
+            zip()
+                .file(PATH_B)
+                .patchEndRecord(
+                    endRecord -> endRecord.putInt(16, endRecord.getInt(16) + validZip.length))
+                .build());
     return List.of(
         zip(
             "bytes between members",
@@ -290,11 +342,19 @@ final class HostileZips {
             zip().file(PATH_A).beforeDirectory(junk),
             "",
             "hidden bytes before its central directory"),
-        zip("bytes after the central directory", zip().file(PATH_A).beforeEnd(junk), "", layoutError),
+        zip(
+            "bytes after the central directory",
+            zip().file(PATH_A).beforeEnd(junk),
+            "",
+            layoutError),
         zip("bytes after the end", concat(validZip, junk), "", trailingBytesError),
         zip("NULs after the end", concat(validZip, new byte[40]), "", trailingBytesError),
         zip("a second archive after the end", concatenatedZips, "", layoutError),
-        zip("a second archive that counts the first", concatenatedWithOffset, PATH_B, HEADER_MISMATCH_ERROR),
+        zip(
+            "a second archive that counts the first",
+            concatenatedWithOffset,
+            PATH_B,
+            HEADER_MISMATCH_ERROR),
         zip("comment", zip().file(PATH_A).comment(junk), "", trailingBytesError),
         zip("comment that holds an archive", zip().file(PATH_A).comment(validZip), "", layoutError),
         zip(
@@ -309,7 +369,10 @@ final class HostileZips {
             "has a comment"),
         zip(
             "another local header at the start",
-            zip().add(modify(entry(PATH_A), entry -> entry.leadingBytes = Arrays.copyOf(validZip, 60))),
+            zip()
+                .add(
+                    modify(
+                        entry(PATH_A), entry -> entry.leadingBytes = Arrays.copyOf(validZip, 60))),
             PATH_A,
             hiddenBytesError),
         zip(
@@ -326,12 +389,19 @@ final class HostileZips {
         zip("first bytes only", Arrays.copyOf(validZip, 4), "", "is not a zip archive"),
         zip(
             "fewer members than there are",
-            zip().file(PATH_A).file(PATH_B).patchEndRecord(endRecord -> endRecord.putShort(8, (short) 1).putShort(10, (short) 1)),
+            zip()
+                .file(PATH_A)
+                .file(PATH_B)
+                .patchEndRecord(
+                    endRecord -> endRecord.putShort(8, (short) 1).putShort(10, (short) 1)),
             "",
             "more in its central directory"),
         zip(
             "more members than there are",
-            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(8, (short) 2).putShort(10, (short) 2)),
+            zip()
+                .file(PATH_A)
+                .patchEndRecord(
+                    endRecord -> endRecord.putShort(8, (short) 2).putShort(10, (short) 2)),
             "",
             "central directory that is too short"),
         zip(
@@ -339,7 +409,11 @@ final class HostileZips {
             zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(8, (short) 0)),
             "",
             multiDiskError),
-        zip("second disk", zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(4, (short) 1)), "", multiDiskError),
+        zip(
+            "second disk",
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(4, (short) 1)),
+            "",
+            multiDiskError),
         zip(
             "central directory on another disk",
             zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putShort(6, (short) 1)),
@@ -350,14 +424,26 @@ final class HostileZips {
             zip().add(entry(PATH_A).patchCentral(header -> header.putShort(34, (short) 1))),
             PATH_A,
             "lies in another file"),
-        zip("central directory too early", zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(16, 0)), "", layoutError),
-        zip("central directory too late", zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(16, 100_000)), "", layoutError),
+        zip(
+            "central directory too early",
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(16, 0)),
+            "",
+            layoutError),
+        zip(
+            "central directory too late",
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(16, 100_000)),
+            "",
+            layoutError),
         zip(
             "central directory too large",
             zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(12, 0x7fffffff)),
             "",
             layoutError),
-        zip("central directory too small", zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(12, 46)), "", layoutError),
+        zip(
+            "central directory too small",
+            zip().file(PATH_A).patchEndRecord(endRecord -> endRecord.putInt(12, 46)),
+            "",
+            layoutError),
         zip(
             "no signature in the central directory",
             zip().add(entry(PATH_A).patchCentral(header -> header.putInt(0, 0))),
@@ -381,7 +467,12 @@ final class HostileZips {
         zip("member inside another's content", zipWithOverlappingMembers(), PATH_A, "overlaps"),
         zip(
             "packed size past the next member",
-            zip().add(entry(PATH_A).patchHeaders(header -> header.putInt(18, 4000), header -> header.putInt(20, 4000))).file(PATH_B),
+            zip()
+                .add(
+                    entry(PATH_A)
+                        .patchHeaders(
+                            header -> header.putInt(18, 4000), header -> header.putInt(20, 4000)))
+                .file(PATH_B),
             PATH_A,
             "overlaps"));
   }
@@ -395,7 +486,9 @@ final class HostileZips {
     return zip()
         .add(
             outerEntry,
-            modify(entry(PATH_B).patchCentral(header -> header.putInt(42, 30 + PATH_A.length())), entry -> entry.hasLocalHeader = false))
+            modify(
+                entry(PATH_B).patchCentral(header -> header.putInt(42, 30 + PATH_A.length())),
+                entry -> entry.hasLocalHeader = false))
         .build();
   }
 
@@ -410,7 +503,11 @@ final class HostileZips {
             "extra field 0x5455 twice"),
         zip(
             "extra field twice in the local header",
-            zip().add(modify(entry(PATH_A), entry -> entry.localExtra = concat(timestampField, timestampField))),
+            zip()
+                .add(
+                    modify(
+                        entry(PATH_A),
+                        entry -> entry.localExtra = concat(timestampField, timestampField))),
             PATH_A,
             "extra field 0x5455 twice"),
         zip(
@@ -425,11 +522,23 @@ final class HostileZips {
             "second name"),
         zip(
             "Unicode path in the local header",
-            zip().add(modify(entry(PATH_A), entry -> entry.localExtra = extraField(0x7075, new byte[9]))),
+            zip()
+                .add(
+                    modify(
+                        entry(PATH_A),
+                        entry -> entry.localExtra = extraField(0x7075, new byte[9]))),
             PATH_A,
             "second name"),
-        zip("extra field of one byte", zip().add(entry(PATH_A).extra(new byte[1])), PATH_A, malformedError),
-        zip("extra field of three bytes", zip().add(entry(PATH_A).extra(new byte[3])), PATH_A, malformedError),
+        zip(
+            "extra field of one byte",
+            zip().add(entry(PATH_A).extra(new byte[1])),
+            PATH_A,
+            malformedError),
+        zip(
+            "extra field of three bytes",
+            zip().add(entry(PATH_A).extra(new byte[3])),
+            PATH_A,
+            malformedError),
         zip(
             "extra field past its end",
             zip().add(entry(PATH_A).extra(new byte[] {1, 2, 9, 0, 0})),
@@ -456,13 +565,21 @@ final class HostileZips {
     Consumer<ByteBuffer> markCentralZip64 = header -> header.putInt(20, -1).putInt(24, -1);
     Consumer<ByteBuffer> markEndZip64 = endRecord -> endRecord.putInt(16, -1);
     return List.of(
-        zip("ZIP64 field without need", zip().add(entry(PATH_A).extra(zip64Field(24, 12))), PATH_A, fieldMismatchError),
+        zip(
+            "ZIP64 field without need",
+            zip().add(entry(PATH_A).extra(zip64Field(24, 12))),
+            PATH_A,
+            fieldMismatchError),
         zip(
             "ZIP64 field in the local header without need",
             zip().add(modify(entry(PATH_A), entry -> entry.localExtra = zip64Field(24, 12))),
             PATH_A,
             fieldMismatchError),
-        zip("empty ZIP64 field", zip().add(entry(PATH_A).extra(zip64Field())), PATH_A, fieldMismatchError),
+        zip(
+            "empty ZIP64 field",
+            zip().add(entry(PATH_A).extra(zip64Field())),
+            PATH_A,
+            fieldMismatchError),
         zip(
             "ZIP64 field missing",
             zip().add(entry(PATH_A).patchHeaders(markLocalZip64, markCentralZip64)),
@@ -475,22 +592,38 @@ final class HostileZips {
             missingFieldError),
         zip(
             "ZIP64 field too short",
-            zip().add(entry(PATH_A).extra(zip64Field(24)).patchHeaders(markLocalZip64, markCentralZip64)),
+            zip()
+                .add(
+                    entry(PATH_A)
+                        .extra(zip64Field(24))
+                        .patchHeaders(markLocalZip64, markCentralZip64)),
             PATH_A,
             fieldMismatchError),
         zip(
             "ZIP64 field too long",
-            zip().add(entry(PATH_A).extra(zip64Field(24, 12, 0, 0)).patchHeaders(markLocalZip64, markCentralZip64)),
+            zip()
+                .add(
+                    entry(PATH_A)
+                        .extra(zip64Field(24, 12, 0, 0))
+                        .patchHeaders(markLocalZip64, markCentralZip64)),
             PATH_A,
             fieldMismatchError),
         zip(
             "negative ZIP64 size",
-            zip().add(entry(PATH_A).extra(zip64Field(-1, 12)).patchHeaders(markLocalZip64, markCentralZip64)),
+            zip()
+                .add(
+                    entry(PATH_A)
+                        .extra(zip64Field(-1, 12))
+                        .patchHeaders(markLocalZip64, markCentralZip64)),
             PATH_A,
             "negative size"),
         zip(
             "negative ZIP64 packed size",
-            zip().add(entry(PATH_A).extra(zip64Field(24, -12)).patchHeaders(markLocalZip64, markCentralZip64)),
+            zip()
+                .add(
+                    entry(PATH_A)
+                        .extra(zip64Field(24, -12))
+                        .patchHeaders(markLocalZip64, markCentralZip64)),
             PATH_A,
             "negative size"),
         zip(
@@ -532,13 +665,21 @@ final class HostileZips {
                         entry -> entry.centralExtra = zip64Field(5000))),
             PATH_A,
             "hidden bytes before it"),
-        zip("ZIP64 end record missing", zip().file(PATH_A).patchEndRecord(markEndZip64), "", badEndRecordError),
+        zip(
+            "ZIP64 end record missing",
+            zip().file(PATH_A).patchEndRecord(markEndZip64),
+            "",
+            badEndRecordError),
         zip(
             "ZIP64 end record of nothing",
             zip().file(PATH_A).beforeEnd(new byte[76]).patchEndRecord(markEndZip64),
             "",
             badEndRecordError),
-        zip("ZIP64 end record without need", zipWithZip64End(_ -> {}, endRecord -> endRecord.putInt(16, -1)), "", endMismatchError),
+        zip(
+            "ZIP64 end record without need",
+            zipWithZip64End(_ -> {}, endRecord -> endRecord.putInt(16, -1)),
+            "",
+            endMismatchError),
         zip(
             "ZIP64 end record that nothing asks for",
             zipWithZip64End(_ -> {}, _ -> {}),
@@ -549,7 +690,11 @@ final class HostileZips {
             zipWithZip64End(records -> records.putLong(4, 60), markEndZip64),
             "",
             badEndRecordError),
-        zip("ZIP64 end record on another disk", zipWithZip64End(records -> records.putInt(16, 1), markEndZip64), "", badEndRecordError),
+        zip(
+            "ZIP64 end record on another disk",
+            zipWithZip64End(records -> records.putInt(16, 1), markEndZip64),
+            "",
+            badEndRecordError),
         zip(
             "ZIP64 end record with two counts",
             zipWithZip64End(records -> records.putLong(24, 2), markEndZip64),
@@ -557,7 +702,9 @@ final class HostileZips {
             badEndRecordError),
         zip(
             "ZIP64 end record of another count",
-            zipWithZip64End(records -> records.putLong(24, 9).putLong(32, 9).putLong(48, 5L << 32), markEndZip64),
+            zipWithZip64End(
+                records -> records.putLong(24, 9).putLong(32, 9).putLong(48, 5L << 32),
+                markEndZip64),
             "",
             endMismatchError),
         zip(
@@ -577,14 +724,24 @@ final class HostileZips {
             zipWithZip64End(records -> records.putLong(64, 0), markEndZip64),
             "",
             badEndRecordError),
-        zip("ZIP64 locator of two disks", zipWithZip64End(records -> records.putInt(72, 2), markEndZip64), "", badEndRecordError),
-        zip("ZIP64 locator of another disk", zipWithZip64End(records -> records.putInt(60, 1), markEndZip64), "", badEndRecordError));
+        zip(
+            "ZIP64 locator of two disks",
+            zipWithZip64End(records -> records.putInt(72, 2), markEndZip64),
+            "",
+            badEndRecordError),
+        zip(
+            "ZIP64 locator of another disk",
+            zipWithZip64End(records -> records.putInt(60, 1), markEndZip64),
+            "",
+            badEndRecordError));
   }
 
   /// Builds a one-member archive with a ZIP64 end record and locator, which `zip64Patch` modifies.
   /// `endPatch` modifies the regular end record.
-  private static byte[] zipWithZip64End(Consumer<ByteBuffer> zip64Patch, Consumer<ByteBuffer> endPatch) {
-    ByteBuffer validZip = ByteBuffer.wrap(zip().file(PATH_A).build()).order(ByteOrder.LITTLE_ENDIAN);
+  private static byte[] zipWithZip64End(
+      Consumer<ByteBuffer> zip64Patch, Consumer<ByteBuffer> endPatch) {
+    ByteBuffer validZip =
+        ByteBuffer.wrap(zip().file(PATH_A).build()).order(ByteOrder.LITTLE_ENDIAN);
     long size = validZip.getInt(validZip.limit() - 10);
     long offset = validZip.getInt(validZip.limit() - 6);
     ByteBuffer records = allocateLittleEndian(76);
@@ -599,7 +756,8 @@ final class HostileZips {
     Entry trailingBytesEntry = entry(PATH_A);
     trailingBytesEntry.compressed = concat(trailingBytesEntry.compressed, new byte[] {1, 2, 3});
     Entry truncatedEntry = entry(PATH_A);
-    truncatedEntry.compressed = Arrays.copyOf(truncatedEntry.compressed, truncatedEntry.compressed.length - 4);
+    truncatedEntry.compressed =
+        Arrays.copyOf(truncatedEntry.compressed, truncatedEntry.compressed.length - 4);
     Entry corruptEntry = entry(PATH_A);
     corruptEntry.compressed[0] = (byte) 0xff;
     Entry emptyEntry = entry(PATH_A, "");
@@ -610,27 +768,47 @@ final class HostileZips {
     return List.of(
         zip(
             "wrong CRC",
-            zip().add(entry(PATH_A).patchHeaders(header -> header.putInt(14, 1), header -> header.putInt(16, 1))),
+            zip()
+                .add(
+                    entry(PATH_A)
+                        .patchHeaders(
+                            header -> header.putInt(14, 1), header -> header.putInt(16, 1))),
             PATH_A,
             "does not fit its CRC-32"),
         zip(
             "wrong CRC of nothing",
-            zip().add(entry(PATH_A, "").stored().patchHeaders(header -> header.putInt(14, 1), header -> header.putInt(16, 1))),
+            zip()
+                .add(
+                    entry(PATH_A, "")
+                        .stored()
+                        .patchHeaders(
+                            header -> header.putInt(14, 1), header -> header.putInt(16, 1))),
             PATH_A,
             "does not fit its CRC-32"),
         zip(
             "size too small",
-            zip().add(entry(PATH_A).patchHeaders(header -> header.putInt(22, 3), header -> header.putInt(24, 3))),
+            zip()
+                .add(
+                    entry(PATH_A)
+                        .patchHeaders(
+                            header -> header.putInt(22, 3), header -> header.putInt(24, 3))),
             PATH_A,
             "unpacks to more"),
         zip(
             "size too large",
-            zip().add(entry(PATH_A).patchHeaders(header -> header.putInt(22, 99), header -> header.putInt(24, 99))),
+            zip()
+                .add(
+                    entry(PATH_A)
+                        .patchHeaders(
+                            header -> header.putInt(22, 99), header -> header.putInt(24, 99))),
             PATH_A,
             "unpacks to less"),
         zip(
             "bomb that says it is small",
-            zip().add(bomb.patchHeaders(header -> header.putInt(22, 9), header -> header.putInt(24, 9))),
+            zip()
+                .add(
+                    bomb.patchHeaders(
+                        header -> header.putInt(22, 9), header -> header.putInt(24, 9))),
             PATH_A,
             "unpacks to more"),
         zip(
@@ -638,17 +816,29 @@ final class HostileZips {
             zip().add(trailingBytesEntry),
             PATH_A,
             "has hidden bytes after its content"),
-        zip("deflate stream without an end", zip().add(truncatedEntry), PATH_A, "damaged or truncated"),
+        zip(
+            "deflate stream without an end",
+            zip().add(truncatedEntry),
+            PATH_A,
+            "damaged or truncated"),
         zip("damaged deflate stream", zip().add(corruptEntry), PATH_A, "damaged or truncated"),
         zip("deflate stream of no bytes", zip().add(emptyEntry), PATH_A, "damaged or truncated"),
         zip("stored with two sizes", zip().add(storedEntry), PATH_A, "two different sizes"),
-        zip("encrypted", zip().add(modify(entry(PATH_A), entry -> entry.flags = 1)), PATH_A, "is encrypted"),
+        zip(
+            "encrypted",
+            zip().add(modify(entry(PATH_A), entry -> entry.flags = 1)),
+            PATH_A,
+            "is encrypted"),
         zip(
             "strongly encrypted",
             zip().add(modify(entry(PATH_A), entry -> entry.flags = 1 << 6 | 1)),
             PATH_A,
             "is encrypted"),
-        zip("patch data", zip().add(modify(entry(PATH_A), entry -> entry.flags = 1 << 5)), PATH_A, "not supported"),
+        zip(
+            "patch data",
+            zip().add(modify(entry(PATH_A), entry -> entry.flags = 1 << 5)),
+            PATH_A,
+            "not supported"),
         zip(
             "masked headers",
             zip().add(modify(entry(PATH_A), entry -> entry.flags = 1 << 13)),
@@ -688,31 +878,53 @@ final class HostileZips {
     return List.of(
         zip(
             "descriptor missing",
-            zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes = new byte[0])).file(PATH_B),
+            zip()
+                .add(
+                    modify(
+                        entry(PATH_A).withDataDescriptor(),
+                        entry -> entry.trailingBytes = new byte[0]))
+                .file(PATH_B),
             PATH_A,
             lengthError),
         zip(
             "descriptor, then bytes",
-            zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes = concat(entry.trailingBytes, new byte[9]))),
+            zip()
+                .add(
+                    modify(
+                        entry(PATH_A).withDataDescriptor(),
+                        entry -> entry.trailingBytes = concat(entry.trailingBytes, new byte[9]))),
             PATH_A,
             lengthError),
         zip(
             "descriptor of ZIP64 sizes without need",
-            zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes = new byte[24])),
+            zip()
+                .add(
+                    modify(
+                        entry(PATH_A).withDataDescriptor(),
+                        entry -> entry.trailingBytes = new byte[24])),
             PATH_A,
             lengthError),
         zip("descriptor of another CRC", zipWithCorruptDescriptor(4), PATH_A, mismatchError),
-        zip("descriptor of another packed size", zipWithCorruptDescriptor(8), PATH_A, mismatchError),
+        zip(
+            "descriptor of another packed size",
+            zipWithCorruptDescriptor(8),
+            PATH_A,
+            mismatchError),
         zip("descriptor of another size", zipWithCorruptDescriptor(12), PATH_A, mismatchError),
         zip("descriptor of another signature", zipWithCorruptDescriptor(0), PATH_A, mismatchError),
         zip(
             "descriptor without a signature of another CRC",
-            zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes = new byte[12])),
+            zip()
+                .add(
+                    modify(
+                        entry(PATH_A).withDataDescriptor(),
+                        entry -> entry.trailingBytes = new byte[12])),
             PATH_A,
             mismatchError),
         zip(
             "descriptor and other sizes in the header",
-            zip().add(entry(PATH_A).withDataDescriptor().patchLocal(header -> header.putInt(22, 5))),
+            zip()
+                .add(entry(PATH_A).withDataDescriptor().patchLocal(header -> header.putInt(22, 5))),
             PATH_A,
             HEADER_MISMATCH_ERROR),
         zip(
@@ -735,7 +947,10 @@ final class HostileZips {
   }
 
   private static ZipBuilder zipWithCorruptDescriptor(int byteOffset) {
-    return zip().add(modify(entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes[byteOffset] ^= 1));
+    return zip()
+        .add(
+            modify(
+                entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes[byteOffset] ^= 1));
   }
 
   private static List<HostileArchive> limitCases() {
@@ -745,7 +960,8 @@ final class HostileZips {
     }
     String sizeLimitError = "expands past the limit";
     return List.of(
-        zip("too many members", manyFiles, "", "limit of 10 members").withLimits(limits(1 << 30, 10)),
+        zip("too many members", manyFiles, "", "limit of 10 members")
+            .withLimits(limits(1 << 30, 10)),
         zip(
                 "too many folders",
                 zip().file("d/".repeat(12) + "a"),
@@ -753,7 +969,11 @@ final class HostileZips {
                 "limit of 10 members")
             .withLimits(limits(1 << 30, 10)),
         zip("too many bytes", manyFiles, "p-1/4", sizeLimitError).withLimits(limits(100, 100)),
-        zip("too high a ratio", zip().add(new Entry(PATH_A, new byte[20_000_000])), PATH_A, sizeLimitError));
+        zip(
+            "too high a ratio",
+            zip().add(new Entry(PATH_A, new byte[20_000_000])),
+            PATH_A,
+            sizeLimitError));
   }
 
   static byte[] concat(byte[] first, byte[] second) {

@@ -34,14 +34,19 @@ class ParallelDeflaterTest {
       Random random = new Random(seed);
       int length = random.nextInt(random.nextBoolean() ? 2_000 : 900_000);
       byte[] content =
-          random.nextBoolean() ? randomText(random, length) : CanonicalZipWriterTest.partlyCompressibleBytes(random, length);
+          random.nextBoolean()
+              ? randomText(random, length)
+              : CanonicalZipWriterTest.partlyCompressibleBytes(random, length);
       assertThat(inflate(deflate(content), length)).as("seed %d", seed).isEqualTo(content);
     }
   }
 
   @Test
   void roundTripsLengthsNearBufferBoundaries() throws Exception {
-    for (int boundary : new int[] {4, 1 << 15, 1 << 16, ParallelDeflater.CHUNK_SIZE, 2 * ParallelDeflater.CHUNK_SIZE}) {
+    for (int boundary :
+        new int[] {
+          4, 1 << 15, 1 << 16, ParallelDeflater.CHUNK_SIZE, 2 * ParallelDeflater.CHUNK_SIZE
+        }) {
       for (int length = boundary - 4; length <= boundary + 4; length++) {
         byte[] content = new byte[length];
         assertThat(inflate(deflate(content), length)).isEqualTo(content);
@@ -60,12 +65,14 @@ class ParallelDeflaterTest {
     ByteArrayOutputStream separateOutput = new ByteArrayOutputStream();
     for (int i = 0; i < 400; i++) {
       byte[] content = randomText(random, random.nextInt(1 << random.nextInt(21)));
-      deflater.add(new ByteArrayInputStream(content), (_, deflated, _) -> batchedOutput.write(deflated));
+      deflater.add(
+          new ByteArrayInputStream(content), (_, deflated, _) -> batchedOutput.write(deflated));
       separateOutput.write(deflate(content));
     }
     deflater.finish();
 
-    assertThat(Digest.of(batchedOutput.toByteArray())).isEqualTo(Digest.of(separateOutput.toByteArray()));
+    assertThat(Digest.of(batchedOutput.toByteArray()))
+        .isEqualTo(Digest.of(separateOutput.toByteArray()));
   }
 
   @Test

@@ -56,7 +56,8 @@ class RootfsArchiveReaderTest {
 
   @Test
   void skipsDevicesAndFifos() throws IOException {
-    TarBuilder rootfs = tar().emptyMember('3', "dev/null").emptyMember('4', "dev/sda").emptyMember('6', "run/pipe");
+    TarBuilder rootfs =
+        tar().emptyMember('3', "dev/null").emptyMember('4', "dev/sda").emptyMember('6', "run/pipe");
     assertThat(read(rootfs.file("a").build())).containsExactly("a");
   }
 
@@ -103,11 +104,17 @@ class RootfsArchiveReaderTest {
             tar().file("etc/a").symlink("etc", "/tmp").build(),
             "more than once"),
         new InvalidArchive(
-            "a file in place of a link", tar().symlink("a", "/tmp/a").file("a").build(), "more than"),
+            "a file in place of a link",
+            tar().symlink("a", "/tmp/a").file("a").build(),
+            "more than"),
         new InvalidArchive(
-            "below a device", tar().emptyMember('3', "null").file("null/a").build(), "lies under a device"),
+            "below a device",
+            tar().emptyMember('3', "null").file("null/a").build(),
+            "lies under a device"),
         new InvalidArchive(
-            "a file in place of a device", tar().emptyMember('3', "a").file("a").build(), "more than once"),
+            "a file in place of a device",
+            tar().emptyMember('3', "a").file("a").build(),
+            "more than once"),
         new InvalidArchive("a device with content", tarWithNonEmptyDevice(), "with content"),
         new InvalidArchive(
             "a further name of a link",
@@ -122,10 +129,13 @@ class RootfsArchiveReaderTest {
             tar().file("a").hardLink("b", "../a").build(),
             "which is not a regular file before it"),
         new InvalidArchive("a link to nowhere", tar().symlink("a", "").build(), "malformed target"),
-        new InvalidArchive("a link with a line feed", tar().symlink("a", "b\nc").build(), "malformed target"),
-        new InvalidArchive("a sparse file", tar().emptyMember('S', "a").build(), "is a sparse file"),
+        new InvalidArchive(
+            "a link with a line feed", tar().symlink("a", "b\nc").build(), "malformed target"),
+        new InvalidArchive(
+            "a sparse file", tar().emptyMember('S', "a").build(), "is a sparse file"),
         new InvalidArchive("cut short", Arrays.copyOf(tar().file("a").build(), 700), "cut short"),
-        new InvalidArchive("too many members", tarWithTooManyMembers(), "more than the limit of 10 members"));
+        new InvalidArchive(
+            "too many members", tarWithTooManyMembers(), "more than the limit of 10 members"));
   }
 
   private static byte[] tarWithNonEmptyDevice() {
@@ -143,11 +153,13 @@ class RootfsArchiveReaderTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("invalidArchives")
   void rejectsInvalidArchive(InvalidArchive archive) {
-    AsamanException thrown = catchThrowableOfType(AsamanException.class, () -> read(archive.bytes()));
+    AsamanException thrown =
+        catchThrowableOfType(AsamanException.class, () -> read(archive.bytes()));
     assertThat(thrown).isNotNull();
     assertThat(thrown.problem()).isInstanceOf(Problem.BadArchive.class);
     assertThat(ProblemFormatter.lines(thrown.problem())).hasSize(1);
-    assertThat(ProblemFormatter.oneLine(thrown.problem())).contains("root", archive.expectedMessage());
+    assertThat(ProblemFormatter.oneLine(thrown.problem()))
+        .contains("root", archive.expectedMessage());
   }
 
   @Test

@@ -1,8 +1,8 @@
 package org.asaman.formats.archive;
 
+import static org.asaman.formats.archive.TarBuilder.patchAt;
 import static org.asaman.formats.archive.TarBuilder.paxRecords;
 import static org.asaman.formats.archive.TarBuilder.tar;
-import static org.asaman.formats.archive.TarBuilder.patchAt;
 import static org.asaman.formats.archive.ZipBuilder.entry;
 import static org.asaman.formats.archive.ZipBuilder.folder;
 import static org.asaman.formats.archive.ZipBuilder.symlink;
@@ -73,17 +73,20 @@ class SourceArchiveReaderTest {
 
   @Test
   void allowsCaseCollisionsExceptForSymlinks() throws IOException {
-    assertThatCode(() -> readCaseSensitive(tar().file("p-1/a").file("p-1/A"))).doesNotThrowAnyException();
+    assertThatCode(() -> readCaseSensitive(tar().file("p-1/a").file("p-1/A")))
+        .doesNotThrowAnyException();
     assertThatCode(() -> readCaseSensitive(tar().file("p-1/a/b").file("p-1/A/b").file("p-1/A/B/c")))
         .doesNotThrowAnyException();
-    assertThatThrownBy(() -> readCaseSensitive(tar().file("p-1/a").file("p-1/A").file("p-1/A", "other")))
+    assertThatThrownBy(
+            () -> readCaseSensitive(tar().file("p-1/a").file("p-1/A").file("p-1/A", "other")))
         .hasMessageContaining("more than once");
     assertThatThrownBy(() -> readCaseSensitive(tar().symlink("p-1/a/x", "b").file("p-1/A/x/c")))
         .hasMessageContaining("only in case");
     for (TarBuilder collidingTar :
         List.of(
             tar().symlink("p-1/a", "b").file("p-1/A"), tar().file("p-1/a").symlink("p-1/A", "b"))) {
-      assertThatThrownBy(() -> readCaseSensitive(collidingTar)).hasMessageContaining("only in case");
+      assertThatThrownBy(() -> readCaseSensitive(collidingTar))
+          .hasMessageContaining("only in case");
     }
   }
 
@@ -92,7 +95,8 @@ class SourceArchiveReaderTest {
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
       out.write(tar.build());
     }
-    SourceArchiveReader.readCaseSensitive("p-1.tar.gz", file, ArchiveLimits.DEFAULT, new RecordingSink());
+    SourceArchiveReader.readCaseSensitive(
+        "p-1.tar.gz", file, ArchiveLimits.DEFAULT, new RecordingSink());
   }
 
   /// Each hard link may be extracted as a separate copy, so many links could fill the disk.
@@ -148,10 +152,12 @@ class SourceArchiveReaderTest {
   void readsGnuPaxAndUstarLongNames() throws IOException {
     List<String> expected = List.of(LONG_PATH + " = content");
 
-    assertThat(read(tar().extendedHeader('L', LONG_PATH + "\0").file("p-1/long"))).isEqualTo(expected);
+    assertThat(read(tar().extendedHeader('L', LONG_PATH + "\0").file("p-1/long")))
+        .isEqualTo(expected);
     assertThat(read(tar().extendedHeader('L', LONG_PATH).file("p-1/long"))).isEqualTo(expected);
     assertThat(read(tar().pax("path", LONG_PATH).file("p-1/long"))).isEqualTo(expected);
-    assertThat(read(tar().pax("path", LONG_PATH, "size", "7").file("p-1/long"))).isEqualTo(expected);
+    assertThat(read(tar().pax("path", LONG_PATH, "size", "7").file("p-1/long")))
+        .isEqualTo(expected);
     assertThat(read(tar().file("name", patchAt(345, "p-1/prefix"))))
         .containsExactly("p-1/prefix/name = content");
   }
@@ -233,7 +239,8 @@ class SourceArchiveReaderTest {
     "b.., b.."
   })
   void acceptsAndNormalizesSafeSymlinks(String target, String expectedTarget) throws IOException {
-    assertThat(read(tar().symlink("p-1/d/a", target))).containsExactly("p-1/d/a -> " + expectedTarget);
+    assertThat(read(tar().symlink("p-1/d/a", target)))
+        .containsExactly("p-1/d/a -> " + expectedTarget);
   }
 
   @Test
@@ -330,7 +337,15 @@ class SourceArchiveReaderTest {
     Files.createSymbolicLink(projectFolder.resolve("c"), Path.of("a"));
     String inputFolder = folder.resolve("in").toString();
     run("tar", "-C", inputFolder, "--sort=name", "-czf", folder + "/gnu.tgz", "./p-1");
-    run("tar", "-C", inputFolder, "--sort=name", "--format=posix", "-czf", folder + "/pax.tgz", "p-1");
+    run(
+        "tar",
+        "-C",
+        inputFolder,
+        "--sort=name",
+        "--format=posix",
+        "-czf",
+        folder + "/pax.tgz",
+        "p-1");
     List<String> expected =
         List.of("p-1/", "p-1/a = 1", "p-1/c -> a", "p-1/" + "x".repeat(150) + " = 2");
 
@@ -375,7 +390,8 @@ class SourceArchiveReaderTest {
 
   @Test
   void preservesErrorMessageFromSink() throws IOException {
-    Path file = Files.write(folder.resolve("p-1.tar.gz"), HostileArchive.gzip(tar().file("p-1/a").build()));
+    Path file =
+        Files.write(folder.resolve("p-1.tar.gz"), HostileArchive.gzip(tar().file("p-1/a").build()));
     ArchiveMemberSink diskFullSink =
         new ArchiveMemberSink() {
           @Override

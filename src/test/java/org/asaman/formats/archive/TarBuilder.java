@@ -56,12 +56,14 @@ final class TarBuilder {
     return extendedHeader(type, content.getBytes(StandardCharsets.UTF_8));
   }
 
-  TarBuilder member(String name, char type, String linkTarget, String content, Consumer<byte[]> patch) {
+  TarBuilder member(
+      String name, char type, String linkTarget, String content, Consumer<byte[]> patch) {
     return member(name, type, linkTarget, content.getBytes(StandardCharsets.UTF_8), patch);
   }
 
   /// Adds a member. `patch` can modify the header before its checksum is computed.
-  TarBuilder member(String name, char type, String linkTarget, byte[] content, Consumer<byte[]> patch) {
+  TarBuilder member(
+      String name, char type, String linkTarget, byte[] content, Consumer<byte[]> patch) {
     byte[] header = new byte[BLOCK_SIZE];
     put(header, 0, name);
     put(header, 100, "0000644\0");

@@ -78,7 +78,8 @@ final class ZipBuilder {
       return this;
     }
 
-    Entry patchHeaders(Consumer<ByteBuffer> localHeaderPatch, Consumer<ByteBuffer> centralHeaderPatch) {
+    Entry patchHeaders(
+        Consumer<ByteBuffer> localHeaderPatch, Consumer<ByteBuffer> centralHeaderPatch) {
       return patchLocal(localHeaderPatch).patchCentral(centralHeaderPatch);
     }
 
@@ -111,7 +112,8 @@ final class ZipBuilder {
     }
 
     private byte[] localHeader() {
-      ByteBuffer out = allocateLittleEndian(30 + name.length + localExtra.length).putInt(0x04034b50);
+      ByteBuffer out =
+          allocateLittleEndian(30 + name.length + localExtra.length).putInt(0x04034b50);
       putCommonFields(out, localExtra);
       out.put(name).put(localExtra);
       localPatch.accept(out);

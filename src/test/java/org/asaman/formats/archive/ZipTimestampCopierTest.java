@@ -22,7 +22,8 @@ class ZipTimestampCopierTest {
         file,
         List.of(members).stream()
             .map(member ->
-                new CanonicalZipWriter.Item(member, CanonicalZipWriter.Content.of(member.getBytes(UTF_8))))
+                new CanonicalZipWriter.Item(
+                    member, CanonicalZipWriter.Content.of(member.getBytes(UTF_8))))
             .toList(),
         epochSecond);
     return file;

@@ -39,7 +39,8 @@ class ZstdDecompressorTest {
   private static byte[] decompress(byte[]... parts) throws IOException {
     ByteArrayOutputStream input = new ByteArrayOutputStream();
     Arrays.stream(parts).forEach(input::writeBytes);
-    ArchiveReadContext context = new ArchiveReadContext("layer", ArchiveKind.ROOTFS, RootfsArchiveReader.LIMITS);
+    ArchiveReadContext context =
+        new ArchiveReadContext("layer", ArchiveKind.ROOTFS, RootfsArchiveReader.LIMITS);
     try (var in = new ZstdDecompressor(new ByteArrayInputStream(input.toByteArray()), context)) {
       return in.readAllBytes();
     }
@@ -74,7 +75,8 @@ class ZstdDecompressorTest {
       assertThatThrownBy(() -> decompress(corruptFrame), "byte %d", offset)
           .isInstanceOfAny(IOException.class, AsamanException.class);
     }
-    assertThatThrownBy(() -> decompress(validFrame, new byte[4])).hasMessageContaining("bytes after");
+    assertThatThrownBy(() -> decompress(validFrame, new byte[4]))
+        .hasMessageContaining("bytes after");
     assertThatThrownBy(() -> decompress(compress(tar, "--long <")))
         .hasMessageContaining("limit of 8 MiB");
   }

@@ -27,11 +27,13 @@ class AcceptedFindingsFileTest {
   }
 
   private AcceptedFindingsFile writeAndRead(String text) throws IOException {
-    return AcceptedFindingsFile.read(Files.writeString(folder.resolve(AcceptedFindingsFile.FILE_NAME), text));
+    return AcceptedFindingsFile.read(
+        Files.writeString(folder.resolve(AcceptedFindingsFile.FILE_NAME), text));
   }
 
   private String render(AcceptedFinding... findings) {
-    return AcceptedFindingsFile.read(folder.resolve("none")).renderWithChanges(List.of(findings), Set.of());
+    return AcceptedFindingsFile.read(folder.resolve("none"))
+        .renderWithChanges(List.of(findings), Set.of());
   }
 
   @Test
@@ -50,7 +52,9 @@ class AcceptedFindingsFileTest {
             .replace("[[accepted.a]]", "# apart\n\n# about a\n[[accepted.a]]")
             .replace("[[accepted.c]]", "# about c\n[[accepted.c]] # beside\n# inside")
             .replace("\n", "\r\n");
-    assertThat(writeAndRead(text).renderWithChanges(List.of(finding("b", "b.py")), Set.of(finding("a", "a.py"))))
+    assertThat(
+            writeAndRead(text)
+                .renderWithChanges(List.of(finding("b", "b.py")), Set.of(finding("a", "a.py"))))
         .containsSubsequence(
             "# apart\r\n",
             "# about a",
@@ -76,9 +80,12 @@ class AcceptedFindingsFileTest {
         "source = \"nothing\"||no 'source'",
         "check =|<<<<<<< HEAD|asaman-accepted.toml:9"
       })
-  void rejectsInvalidFileWithHelpfulMessage(String validText, String invalidText, String expectedMessage) {
-    assertThatThrownBy(
-            () -> writeAndRead(render(finding("a", "a.py")).replace(validText, invalidText == null ? "" : invalidText)))
+  void rejectsInvalidFileWithHelpfulMessage(
+      String validText, String invalidText, String expectedMessage) {
+    assertThatThrownBy(() ->
+            writeAndRead(
+                render(finding("a", "a.py"))
+                    .replace(validText, invalidText == null ? "" : invalidText)))
         .hasMessageContaining(expectedMessage);
   }
 }

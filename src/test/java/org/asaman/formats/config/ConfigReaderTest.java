@@ -27,7 +27,8 @@ final class ConfigReaderTest {
   }
 
   private Config readSettings() {
-    return ConfigReader.readForInput(requirements, file -> FileOwnership.requireTrusted(file, requirements));
+    return ConfigReader.readForInput(
+        requirements, file -> FileOwnership.requireTrusted(file, requirements));
   }
 
   @ParameterizedTest

@@ -29,12 +29,17 @@ final class LockOrderSorterTest {
           patches              | "b", "a"             | "a", "b"             | false
           config-settings.args | "b", "a"             | "a", "b"             | false
           """)
-  void restoresLockOrderOnlyForUnorderedSettings(String key, String lockedValues, String currentValues, boolean matchesLock)
+  void restoresLockOrderOnlyForUnorderedSettings(
+      String key, String lockedValues, String currentValues, boolean matchesLock)
       throws IOException {
     Files.writeString(folder.resolve("a"), "first");
     Files.writeString(folder.resolve("b"), "second");
     List<String> lockLines = parseSetting(key, lockedValues).lockLines();
-    assertThat(new LockOrderSorter(lockLines).applyTo(parseSetting(key, currentValues)).lockLines().equals(lockLines))
+    assertThat(
+            new LockOrderSorter(lockLines)
+                .applyTo(parseSetting(key, currentValues))
+                .lockLines()
+                .equals(lockLines))
         .isEqualTo(matchesLock);
   }
 

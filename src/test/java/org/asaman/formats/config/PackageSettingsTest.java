@@ -39,12 +39,18 @@ final class PackageSettingsTest {
     PackageConfig config = parseEverySetting();
     for (PackageSetting<?> setting : PackageSettings.all()) {
       PackageConfig configWithoutSetting = config.reset(setting);
-      assertThat(configWithoutSetting).as("EVERY_SETTING must set %s", setting.key()).isNotEqualTo(config);
+      assertThat(configWithoutSetting)
+          .as("EVERY_SETTING must set %s", setting.key())
+          .isNotEqualTo(config);
       if (setting.locking() instanceof PackageSetting.NotLocked<?>(String reason)) {
         assertThat(reason).as(setting.key()).isNotBlank();
-        assertThat(configWithoutSetting.lockLines()).as(setting.key()).isEqualTo(config.lockLines());
+        assertThat(configWithoutSetting.lockLines())
+            .as(setting.key())
+            .isEqualTo(config.lockLines());
       } else {
-        assertThat(configWithoutSetting.lockLines()).as(setting.key()).isNotEqualTo(config.lockLines());
+        assertThat(configWithoutSetting.lockLines())
+            .as(setting.key())
+            .isNotEqualTo(config.lockLines());
       }
     }
   }

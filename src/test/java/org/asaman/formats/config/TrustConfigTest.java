@@ -27,7 +27,9 @@ final class TrustConfigTest {
     Files.writeString(
         folder.resolve("pyproject.toml"),
         text.replace("ONE", FIRST_KEY.toString()).replace("TWO", SECOND_KEY.toString()));
-    return ConfigReader.readForInput(folder.resolve("requirements.txt"), _ -> {}).trust().orElseThrow();
+    return ConfigReader.readForInput(folder.resolve("requirements.txt"), _ -> {})
+        .trust()
+        .orElseThrow();
   }
 
   private static String builderTable(String lines) {
@@ -43,7 +45,8 @@ final class TrustConfigTest {
     TrustConfig trust =
         read(
             trustTable(2)
-                + builderTable("name = 'lab'; key = ['ONE', 'TWO']; evidence = 'https://lab.example/e'")
+                + builderTable(
+                    "name = 'lab'; key = ['ONE', 'TWO']; evidence = 'https://lab.example/e'")
                 + builderTable(
                     "name = 'gone'; revoked = true; key = '"
                         + SigningKey.generate().verifyingKey()
@@ -97,8 +100,8 @@ final class TrustConfigTest {
   @ParameterizedTest
   @CsvSource({"0, from 1 to 2", "3, from 1 to 2"})
   void rejectsMissingOrOutOfRangeQuorum(int quorum, String expectedMessage) {
-    assertThatThrownBy(
-            () -> read(trustTable(quorum) + builderTable("name = 'lab'; key = 'ONE'; evidence = 'e'")))
+    assertThatThrownBy(() ->
+            read(trustTable(quorum) + builderTable("name = 'lab'; key = 'ONE'; evidence = 'e'")))
         .hasMessageContaining(expectedMessage);
     assertThatThrownBy(() -> read("[tool.asaman.trust]\n"))
         .hasMessageContaining("'quorum' is missing");

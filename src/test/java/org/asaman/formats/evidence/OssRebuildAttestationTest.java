@@ -67,21 +67,37 @@ final class OssRebuildAttestationTest {
   private static String signEnvelope(String statement, String payloadType) {
     byte[] payload = statement.getBytes(StandardCharsets.UTF_8);
 
-    String preAuthEncoding = "DSSEv1 " + payloadType.length() + " " + payloadType + " " + payload.length + " " + statement;
+    String preAuthEncoding =
+        "DSSEv1 "
+            + payloadType.length()
+            + " "
+            + payloadType
+            + " "
+            + payload.length
+            + " "
+            + statement;
     return "{\"payloadType\":\"%s\",\"payload\":\"%s\",\"signatures\":[{\"keyid\":\"k\",\"sig\":\"%s\"}]}\n"
         .formatted(
-            payloadType, base64(payload), base64(KEY.sign(preAuthEncoding.getBytes(StandardCharsets.UTF_8))));
+            payloadType,
+            base64(payload),
+            base64(KEY.sign(preAuthEncoding.getBytes(StandardCharsets.UTF_8))));
   }
 
-  private static OssRebuildAttestation signAndRead(String... statements) throws RejectedStatementException {
+  private static OssRebuildAttestation signAndRead(String... statements)
+      throws RejectedStatementException {
     String bundle =
-        String.join("", List.of(statements).stream().map(OssRebuildAttestationTest::signEnvelope).toList());
-    return OssRebuildAttestation.readVerified(bundle.getBytes(StandardCharsets.UTF_8), KEY.verifyingKey());
+        String.join(
+            "", List.of(statements).stream().map(OssRebuildAttestationTest::signEnvelope).toList());
+    return OssRebuildAttestation.readVerified(
+        bundle.getBytes(StandardCharsets.UTF_8), KEY.verifyingKey());
   }
 
   @Test
   void reportsRebuildWithOtherHashAsNotIdentical() throws RejectedStatementException {
-    OssRebuildAttestation attestation = signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"), render(BUILD_TEMPLATE, REBUILT_SHA256, "{}"));
+    OssRebuildAttestation attestation =
+        signAndRead(
+            render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"),
+            render(BUILD_TEMPLATE, REBUILT_SHA256, "{}"));
     assertThat(attestation)
         .isEqualTo(
             new OssRebuildAttestation(
@@ -93,7 +109,11 @@ final class OssRebuildAttestationTest {
 
   @Test
   void reportsRebuildWithSameHashAsIdentical() throws RejectedStatementException {
-    assertThat(signAndRead(render(EQUIVALENCE_TEMPLATE, PUBLISHED_SHA256, "{}"), render(BUILD_TEMPLATE, PUBLISHED_SHA256, "{}")).identical())
+    assertThat(
+            signAndRead(
+                    render(EQUIVALENCE_TEMPLATE, PUBLISHED_SHA256, "{}"),
+                    render(BUILD_TEMPLATE, PUBLISHED_SHA256, "{}"))
+                .identical())
         .isTrue();
   }
 
@@ -106,7 +126,8 @@ final class OssRebuildAttestationTest {
     "Statement/v1, Statement/v0.1, STATEMENT",
     "REBUILT, 3333333333333333333333333333333333333333333333333333333333333333, RESULT"
   })
-  void rejectsMismatchedBuildStatement(String oldText, String replacement, StatementRejection expectedReason) {
+  void rejectsMismatchedBuildStatement(
+      String oldText, String replacement, StatementRejection expectedReason) {
     String build = render(BUILD_TEMPLATE.replace(oldText, replacement), REBUILT_SHA256, "{}");
     assertThatExceptionOfType(RejectedStatementException.class)
         .isThrownBy(() -> signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"), build))
@@ -118,7 +139,10 @@ final class OssRebuildAttestationTest {
   void rejectsCustomStabilizers() {
     String buildFixJson = "{\"custom_stabilizers\": [{\"reason\": \"x\"}]}";
     assertThatExceptionOfType(RejectedStatementException.class)
-        .isThrownBy(() -> signAndRead(render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"), render(BUILD_TEMPLATE, REBUILT_SHA256, buildFixJson)))
+        .isThrownBy(() ->
+            signAndRead(
+                render(EQUIVALENCE_TEMPLATE, REBUILT_SHA256, "{}"),
+                render(BUILD_TEMPLATE, REBUILT_SHA256, buildFixJson)))
         .satisfies(e -> assertThat(e.reason()).isEqualTo(StatementRejection.LEFT_OUT));
   }
 
@@ -144,8 +168,12 @@ final class OssRebuildAttestationTest {
     String bundle =
         signEnvelope(render(EQUIVALENCE_TEMPLATE, PUBLISHED_SHA256, "{}"), legacyType)
             + signEnvelope(render(BUILD_TEMPLATE, PUBLISHED_SHA256, "{}"), legacyType);
-    assertThat(OssRebuildAttestation.readVerified(bundle.getBytes(UTF_8), KEY.verifyingKey()).identical()).isTrue();
-    byte[] tamperedBundle = bundle.replace(legacyType, "application/vnd.in-toto+json").getBytes(UTF_8);
+    assertThat(
+            OssRebuildAttestation.readVerified(bundle.getBytes(UTF_8), KEY.verifyingKey())
+                .identical())
+        .isTrue();
+    byte[] tamperedBundle =
+        bundle.replace(legacyType, "application/vnd.in-toto+json").getBytes(UTF_8);
     assertThatExceptionOfType(RejectedStatementException.class)
         .isThrownBy(() -> OssRebuildAttestation.readVerified(tamperedBundle, KEY.verifyingKey()))
         .satisfies(e -> assertThat(e.reason()).isEqualTo(StatementRejection.BAD_SIGNATURE));

@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.config.VerifyFlag;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +28,8 @@ class InlineScriptTest {
   @ParameterizedTest
   @ValueSource(strings = {"tool.py", "tool"})
   void resolvesScriptToLockAndUsesInlineSettings(String name) throws IOException {
-    Path script = writeScript(name, "# dependencies = []\n#\n# [tool.asaman.verify]\n# strict = true\n");
+    Path script =
+        writeScript(name, "# dependencies = []\n#\n# [tool.asaman.verify]\n# strict = true\n");
     assertThatThrownBy(() -> ProjectFiles.resolveDependencyFile(script))
         .hasMessageContaining(name + ".lock is missing");
     Path lock = Files.createFile(folder.resolve(name + ".lock"));
@@ -49,7 +50,8 @@ class InlineScriptTest {
   @ValueSource(strings = {"environment.yml", "conda-lock.yml", "pixi.lock", "pixi.toml"})
   void rejectsCondaAndPixiFiles(String name) throws IOException {
     Path file = Files.createFile(folder.resolve(name));
-    assertThatThrownBy(() -> ProjectFiles.resolveDependencyFile(file)).hasMessageContaining("conda or pixi");
+    assertThatThrownBy(() -> ProjectFiles.resolveDependencyFile(file))
+        .hasMessageContaining("conda or pixi");
   }
 
   @ParameterizedTest
@@ -69,7 +71,8 @@ class InlineScriptTest {
   void rejectsSettingsOutsideValidMetadataBlock(String template) throws IOException {
     Path script =
         Files.writeString(
-            folder.resolve("tool.py"), template.formatted("# [tool.asaman.verify]\n# strict = true\n"));
+            folder.resolve("tool.py"),
+            template.formatted("# [tool.asaman.verify]\n# strict = true\n"));
     assertThatThrownBy(() -> InlineScript.read(script)).hasMessageContaining("block of metadata");
   }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsReader;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +37,8 @@ final class LocalProjectsTest {
           https://me:secret@h.invalid | Odd unnamed entry
           six==1.0 -e . | Odd six
           """)
-  void distinguishesOwnProjectsFromDependencies(String requirement, String expected) throws IOException {
+  void distinguishesOwnProjectsFromDependencies(String requirement, String expected)
+      throws IOException {
     write(
         "pyproject.toml",
         "[project]\nname = 'app'\n[tool.uv.workspace]\nmembers = ['packages/*']\n");
@@ -49,7 +50,9 @@ final class LocalProjectsTest {
     Path file = folder.resolve("r.txt");
     RequirementTarget target =
         RequirementsReader.forInstallation(folder, new LocalProjects(folder, file)::identify)
-            .parseLines(file, requirement.replace("HEAD", HEAD_COMMIT).replace("ROOT", folder.toUri().toString()))
+            .parseLines(
+                file,
+                requirement.replace("HEAD", HEAD_COMMIT).replace("ROOT", folder.toUri().toString()))
             .getFirst()
             .target();
     assertThat(target.getClass().getSimpleName() + " " + target).isEqualTo(expected);

@@ -59,7 +59,10 @@ class PackagingCompatibilityTest {
         "pip cannot install packaging here");
     PythonResult result =
         runPython(
-            ORACLE_SCRIPT.toString(), "fuzz", String.valueOf(FUZZ_SEED), String.valueOf(FUZZ_QUERY_COUNT));
+            ORACLE_SCRIPT.toString(),
+            "fuzz",
+            String.valueOf(FUZZ_SEED),
+            String.valueOf(FUZZ_QUERY_COUNT));
     assertThat(result.exitCode()).as(result.output()).isZero();
     List<String> rows = result.output().lines().toList();
     assertThat(rows).hasSize(FUZZ_QUERY_COUNT);
@@ -82,7 +85,8 @@ class PackagingCompatibilityTest {
 
   private record PythonResult(int exitCode, String output) {}
 
-  private static PythonResult runPython(String... arguments) throws IOException, InterruptedException {
+  private static PythonResult runPython(String... arguments)
+      throws IOException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder(Stream.concat(Stream.of("python3"), Stream.of(arguments)).toList());
     builder.environment().put("PYTHONPATH", PACKAGING_DIRECTORY.toString());

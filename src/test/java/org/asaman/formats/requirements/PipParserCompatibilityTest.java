@@ -41,9 +41,11 @@ class PipParserCompatibilityTest {
     try (BufferedReader in =
         new BufferedReader(
             new InputStreamReader(
-                Objects.requireNonNull(PipParserCompatibilityTest.class.getResourceAsStream("pip.jsonl")),
+                Objects.requireNonNull(
+                    PipParserCompatibilityTest.class.getResourceAsStream("pip.jsonl")),
                 UTF_8))) {
-      List<RecordedCase> cases = in.lines().map(line -> new RecordedCase(JSON.readTree(line))).toList();
+      List<RecordedCase> cases =
+          in.lines().map(line -> new RecordedCase(JSON.readTree(line))).toList();
       assertThat(cases).hasSizeGreaterThan(200);
       return cases.stream();
     }
@@ -58,11 +60,15 @@ class PipParserCompatibilityTest {
       Files.write(path, Base64.getDecoder().decode(file.getValue().asString()));
     }
     Map<String, String> environment = new HashMap<>();
-    testCase.json().get("environment").forEachEntry((name, value) -> environment.put(name, value.asString()));
+    testCase
+        .json()
+        .get("environment")
+        .forEachEntry((name, value) -> environment.put(name, value.asString()));
     Path file = folder.resolve("r.txt");
     JsonNode expected = testCase.json().get("pip");
 
-    if (testCase.json().get("shown").asString().equals("foo==1.0 # \u00e4\n") && expected.has("error")) {
+    if (testCase.json().get("shown").asString().equals("foo==1.0 # \u00e4\n")
+        && expected.has("error")) {
       // pip accepts this non-UTF-8 comment on Windows, but its results were recorded on Linux.
       assertThat(Requirements.read(file, environment, folder).lines().getFirst().target())
           .hasToString("foo==1.0");
@@ -70,7 +76,9 @@ class PipParserCompatibilityTest {
       assertThatExceptionOfType(AsamanException.class)
           .isThrownBy(() -> Requirements.read(file, environment, folder));
     } else {
-      assertThat(new RequirementsJsonConverter(folder).toJson(Requirements.read(file, environment, folder)))
+      assertThat(
+              new RequirementsJsonConverter(folder)
+                  .toJson(Requirements.read(file, environment, folder)))
           .isEqualTo(RequirementsJsonConverter.moveConstraintsLast(expected.get("ok")));
     }
   }

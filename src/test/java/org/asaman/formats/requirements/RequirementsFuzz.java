@@ -21,7 +21,8 @@ public final class RequirementsFuzz {
   /// Asserts that asaman and `packaging` agree on `data`.
   ///
   /// @param field the JSON field from which `packaging_oracle.py` reads the input of this operation
-  public static void compareWithPackaging(String operation, String field, byte[] data) throws IOException {
+  public static void compareWithPackaging(String operation, String field, byte[] data)
+      throws IOException {
     ObjectNode query = JsonMapper.shared().createObjectNode();
     query.put("op", operation).put(field, new String(data, UTF_8));
     query
@@ -38,10 +39,12 @@ public final class RequirementsFuzz {
   /// Asserts that any requirements file that asaman accepts is parsed identically by pip.
   public static void compareWithPip(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("r.txt"), data);
-    JsonNode actual = new RequirementsJsonConverter(folder).toJson(Requirements.read(file, Map.of(), folder));
+    JsonNode actual =
+        new RequirementsJsonConverter(folder).toJson(Requirements.read(file, Map.of(), folder));
     JsonNode expected =
         Oracle.ask("pip", JsonMapper.shared().createObjectNode().put("folder", folder.toString()));
-    if (!expected.has("ok") || !RequirementsJsonConverter.moveConstraintsLast(expected.get("ok")).equals(actual)) {
+    if (!expected.has("ok")
+        || !RequirementsJsonConverter.moveConstraintsLast(expected.get("ok")).equals(actual)) {
       throw new AssertionError("pip reads " + expected + ", asaman " + actual);
     }
   }

@@ -22,7 +22,8 @@ record RequirementsJsonConverter(Path folder) {
   /// asaman keeps two lists.
   static JsonNode moveConstraintsLast(JsonNode pipResult) {
     List<JsonNode> lines =
-        pipResult.get("lines")
+        pipResult
+            .get("lines")
             .valueStream()
             .sorted(Comparator.comparing(line -> line.get("constraint").asBoolean()))
             .toList();
@@ -51,7 +52,8 @@ record RequirementsJsonConverter(Path folder) {
     ArrayNode onlyFinal = optionsJson.putArray("onlyFinal");
     options
         .prereleases()
-        .forEach((name, mode) -> (mode == PrereleaseMode.ALLOW ? allReleases : onlyFinal).add(name));
+        .forEach(
+            (name, mode) -> (mode == PrereleaseMode.ALLOW ? allReleases : onlyFinal).add(name));
     optionsJson.put("requireHashes", options.requireHashes());
     addAll(optionsJson.putArray("trustedHosts"), options.trustedHosts());
     return out;
@@ -66,7 +68,10 @@ record RequirementsJsonConverter(Path folder) {
     out.put("name", target.name().map(ProjectName::value).orElse(null));
     addAll(out.putArray("extras"), target.extras());
     out.put(
-        "specifier", target instanceof RequirementTarget.Named(Requirement requirement) ? requirement.specifier().toString() : "");
+        "specifier",
+        target instanceof RequirementTarget.Named(Requirement requirement)
+            ? requirement.specifier().toString()
+            : "");
     out.put("marker", target.marker().map(Marker::toString).orElse(null));
     out.put(
         "place",
@@ -74,7 +79,8 @@ record RequirementsJsonConverter(Path folder) {
           case RequirementTarget.Git git -> throw new AssertionError(git);
           case RequirementTarget.Named _, RequirementTarget.Unbuildable _ -> null;
           case RequirementTarget.Url url -> url.uri().toString();
-          case RequirementTarget.ArchivePath archive -> folder.relativize(archive.path()).toString();
+          case RequirementTarget.ArchivePath archive ->
+              folder.relativize(archive.path()).toString();
         });
     addAll(out.putArray("hashes"), line.hashes().stream().map(Hash::toString).sorted().toList());
     ObjectNode settings = out.putObject("settings");

@@ -77,7 +77,8 @@ class RequirementsReaderTest {
     RequirementsFile requirements = Requirements.read(file, POSIX, root);
     assertThat(requirements.lines().stream().map(line -> line.target().toString()))
         .containsExactly("two==2", "three==3", archive.toString(), archive.toString());
-    assertThat(requirements.options().findLinks()).containsExactly(subfolder.resolve("links").toString());
+    assertThat(requirements.options().findLinks())
+        .containsExactly(subfolder.resolve("links").toString());
   }
 
   @Test
@@ -140,7 +141,9 @@ class RequirementsReaderTest {
     assertThat(file.optionLines().getFirst().rawText())
         .isEqualTo("--index-url https://${USER}:${PASS}@h.example/simple");
     assertThat(file.lines().getFirst().target()).hasToString("foo-1.0.tar.gz");
-    assertThat(ProblemFormatter.oneLine(validateForBuild(file.lines(), /* hashesRequired= */ true).getFirst()))
+    assertThat(
+            ProblemFormatter.oneLine(
+                validateForBuild(file.lines(), /* hashesRequired= */ true).getFirst()))
         .doesNotContain("secret");
   }
 
@@ -148,7 +151,8 @@ class RequirementsReaderTest {
   void appliesVersionsAndHashesFromConstraints() throws IOException {
     write("r.txt", "-c c.txt\nFoo_Bar>=1\nother==2 --hash=sha256:" + HASH_A + "\n");
     write(
-        "c.txt", "foo.bar==1.5 --hash=sha256:" + HASH_B + "\nfoo-bar==9 ; os_name == 'nt'\nnever==1\n");
+        "c.txt",
+        "foo.bar==1.5 --hash=sha256:" + HASH_B + "\nfoo-bar==9 ; os_name == 'nt'\nnever==1\n");
     List<RequirementLine> lines = read().applicableLines(POSIX);
     assertThat(lines)
         .extracting(line -> line.target().toString())
@@ -183,7 +187,8 @@ class RequirementsReaderTest {
     write("r.txt", "foo ; python_version ~= 'x'\n");
     assertThat(
             catchThrowableOfType(
-                AsamanException.class, () -> read().applicableLines(Map.of("python_version", "3.11"))))
+                AsamanException.class,
+                () -> read().applicableLines(Map.of("python_version", "3.11"))))
         .hasMessageContaining("r.txt:1: ");
   }
 
@@ -207,7 +212,8 @@ class RequirementsReaderTest {
             .formatted(HASH_A));
     List<RequirementLine> lines = read().lines();
     assertThat(validateForBuild(lines, /* hashesRequired= */ true))
-        .extracting(problem -> ProblemFormatter.oneLine(problem).replaceFirst(";.*", "").replace(folder + "/", ""))
+        .extracting(problem ->
+            ProblemFormatter.oneLine(problem).replaceFirst(";.*", "").replace(folder + "/", ""))
         .containsExactly(
             "r.txt:2: 'foo==1.0' has no hash",
             "r.txt:3: 'foo' has no single version",
@@ -228,7 +234,8 @@ class RequirementsReaderTest {
     assertThat(options.prereleaseMode(ProjectName.of("Foo"))).isEqualTo(PrereleaseMode.IF_NEEDED);
   }
 
-  private static List<Problem> validateForBuild(List<RequirementLine> lines, boolean hashesRequired) {
+  private static List<Problem> validateForBuild(
+      List<RequirementLine> lines, boolean hashesRequired) {
     return lines.stream().flatMap(line -> line.validateForBuild(hashesRequired).stream()).toList();
   }
 
@@ -238,7 +245,9 @@ class RequirementsReaderTest {
 
   private List<String> readErrorMessages() {
     AsamanException exception = catchThrowableOfType(AsamanException.class, this::read);
-    return ProblemFormatter.lines(exception.problem()).stream().map(line -> line.replace(folder + "/", "")).toList();
+    return ProblemFormatter.lines(exception.problem()).stream()
+        .map(line -> line.replace(folder + "/", ""))
+        .toList();
   }
 
   private void write(String name, String content) throws IOException {

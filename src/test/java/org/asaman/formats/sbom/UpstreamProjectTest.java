@@ -16,7 +16,9 @@ final class UpstreamProjectTest {
     "libxml2, libxml2-16, true",
     "libssl, libssh2, false"
   })
-  void matchesByProjectPackageOrLibraryName(String requestedName, String packageName, boolean expectedMatch) {
-    assertThat(UpstreamProject.matchesPackage(ProjectName.of(requestedName), packageName)).isEqualTo(expectedMatch);
+  void matchesByProjectPackageOrLibraryName(
+      String requestedName, String packageName, boolean expectedMatch) {
+    assertThat(UpstreamProject.matchesPackage(ProjectName.of(requestedName), packageName))
+        .isEqualTo(expectedMatch);
   }
 }

@@ -18,7 +18,8 @@ final class FileSnapshotTest {
   void cachesParseResultUntilFileChanges() throws IOException {
     Path file = Files.writeString(folder.resolve("settings"), "one");
     List<String> parsedContents = new ArrayList<>();
-    ScopedValue.CallableOp<Boolean, IOException> parser = () -> parsedContents.add(Files.readString(file));
+    ScopedValue.CallableOp<Boolean, IOException> parser =
+        () -> parsedContents.add(Files.readString(file));
     boolean hasChanged =
         FileSnapshot.run(() -> {
           FileSnapshot.parseCached(file, "text", parser);

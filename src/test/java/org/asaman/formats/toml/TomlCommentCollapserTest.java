@@ -19,7 +19,11 @@ final class TomlCommentCollapserTest {
 
   @Test
   void reportsOriginalLineNumbers() {
-    TomlTableReader root = TomlTableReader.parse("file", COMMENT_BLOCK + "[a]\n" + COMMENT_BLOCK + "  b = [\n" + COMMENT_BLOCK + " 1]\n", "");
+    TomlTableReader root =
+        TomlTableReader.parse(
+            "file",
+            COMMENT_BLOCK + "[a]\n" + COMMENT_BLOCK + "  b = [\n" + COMMENT_BLOCK + " 1]\n",
+            "");
     assertThat(root.table("a").line()).isEqualTo(21);
     assertThatThrownBy(() -> root.table("a").string("b")).hasMessageStartingWith("file:42:3:");
     assertThatThrownBy(() -> root.table("a").strings("b")).hasMessageStartingWith("file:63:2:");
@@ -27,27 +31,34 @@ final class TomlCommentCollapserTest {
 
   @Test
   void restoresLineNumbersInsideErrorMessages() {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", COMMENT_BLOCK + "a = 1\n" + COMMENT_BLOCK + "a = 2\n", ""))
+    assertThatThrownBy(() ->
+            TomlTableReader.parse(
+                "file", COMMENT_BLOCK + "a = 1\n" + COMMENT_BLOCK + "a = 2\n", ""))
         .hasMessageStartingWith("file:42:1: a previously defined at line 21, column 1");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"'''", "\"\"\""})
   void preservesCommentLikeLinesInMultilineStrings(String quotes) {
-    String text = "a = " + quotes + "\n" + COMMENT_BLOCK + "# " + quotes + "\n" + COMMENT_BLOCK + "b = 'c'\n";
-    assertThat(TomlTableReader.parse("file", text, "").toStringMap().values()).containsExactly(COMMENT_BLOCK + "# ", "c");
+    String text =
+        "a = " + quotes + "\n" + COMMENT_BLOCK + "# " + quotes + "\n" + COMMENT_BLOCK + "b = 'c'\n";
+    assertThat(TomlTableReader.parse("file", text, "").toStringMap().values())
+        .containsExactly(COMMENT_BLOCK + "# ", "c");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"#\0", "#\177", "#\ra = 1", "\f", "#\ud800"})
   void rejectsIllegalCharacterInLongCommentBlock(String line) {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", COMMENT_BLOCK + line + "\n" + COMMENT_BLOCK, ""))
+    assertThatThrownBy(
+            () -> TomlTableReader.parse("file", COMMENT_BLOCK + line + "\n" + COMMENT_BLOCK, ""))
         .hasMessageStartingWith("file:21:");
   }
 
   @Test
   void serializedTomlContainsNoPlaceholders() {
-    String text = TomlTableReader.parse("", "a = [\n" + COMMENT_BLOCK + "1]", "").toToml(Set.of("a"), Set.of());
+    String text =
+        TomlTableReader.parse("", "a = [\n" + COMMENT_BLOCK + "1]", "")
+            .toToml(Set.of("a"), Set.of());
     assertThat(TomlCommentCollapser.findPlaceholders(text)).isEmpty();
     assertThat(TomlTableReader.parse("", text, "").numbers("a")).containsExactly(1L);
   }
@@ -77,7 +88,9 @@ final class TomlCommentCollapserTest {
       assertThat(collapser.expand(collapser.text())).as("seed %d", seed).isEqualTo(text);
       assertThat(actual.toJson()).as("seed %d", seed).isEqualTo(expected.toJson());
       assertThat(
-              actual.errors().stream().limit(1).map(e -> collapser.originalLine(e.position().line())))
+              actual.errors().stream()
+                  .limit(1)
+                  .map(e -> collapser.originalLine(e.position().line())))
           .as("seed %d", seed)
           .isEqualTo(expected.errors().stream().limit(1).map(e -> e.position().line()).toList());
     }

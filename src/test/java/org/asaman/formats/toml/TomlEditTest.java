@@ -87,7 +87,8 @@ final class TomlEditTest {
   @Test
   void leavesBlankLineAfterCommentsOfRemovedElement() {
     assertThat(setKey(List.of("b#c"), COMMENTED_ARRAY))
-        .isEqualTo(COMMENTED_ARRAY.replace("'Other_Name',  #needs Fortran\n", "#needs Fortran\n\n"));
+        .isEqualTo(
+            COMMENTED_ARRAY.replace("'Other_Name',  #needs Fortran\n", "#needs Fortran\n\n"));
   }
 
   @Test
@@ -151,21 +152,32 @@ final class TomlEditTest {
       elements = randomNames();
       isList = random.nextInt(4) > 0;
       String value =
-          isList ? randomArray() : pick("1", "'#'", "[[" + randomGap() + "1]]", "{ x = [" + randomGap() + "] }");
+          isList
+              ? randomArray()
+              : pick("1", "'#'", "[[" + randomGap() + "1]]", "{ x = [" + randomGap() + "] }");
       String otherEntry = "other = [" + randomGap() + "'#'" + randomGap() + "]";
       String body =
           pick(
               "[t]" + randomLineEnd() + "key = " + value + randomLineEnd() + otherEntry,
               "t.key = " + value + randomLineEnd() + "t." + otherEntry,
               "t = { key = " + value + ", " + otherEntry + " }",
-              "t = {" + randomGap() + otherEntry + "," + randomGap() + "key = " + value + randomGap() + "}",
+              "t = {"
+                  + randomGap()
+                  + otherEntry
+                  + ","
+                  + randomGap()
+                  + "key = "
+                  + value
+                  + randomGap()
+                  + "}",
               "[t]" + randomLineEnd() + otherEntry,
               "t = { " + otherEntry + " }",
               "[t.key]" + randomLineEnd() + otherEntry,
               "[t]" + randomLineEnd() + "key.x = 1" + randomLineEnd() + "key." + otherEntry,
               "[[t.key]]" + randomLineEnd() + "[[t.key]]" + randomLineEnd() + otherEntry,
               otherEntry);
-      String end = pick("", randomLineEnd(), randomLineEnd() + "[z]" + randomLineEnd(), " " + nextComment());
+      String end =
+          pick("", randomLineEnd(), randomLineEnd() + "[z]" + randomLineEnd(), " " + nextComment());
       text = (randomGap() + body + end).replace("\n", pick("\n", "\r\n"));
     }
 
@@ -180,7 +192,10 @@ final class TomlEditTest {
     }
 
     private String nextComment() {
-      return pick("# ", "#", "##  ") + "note" + commentCount++ + pick(";", "; ", "; \"é😀 ]", "; $1\\");
+      return pick("# ", "#", "##  ")
+          + "note"
+          + commentCount++
+          + pick(";", "; ", "; \"é😀 ]", "; $1\\");
     }
 
     private String randomLineEnd() {
@@ -215,7 +230,8 @@ final class TomlEditTest {
     }
 
     void checkRandomEdit() {
-      Map<List<String>, Object> expected = new HashMap<>(TomlTableReader.parse("", text, "").flatten());
+      Map<List<String>, Object> expected =
+          new HashMap<>(TomlTableReader.parse("", text, "").flatten());
       List<String> key = new ArrayList<>(List.of("t", "key"));
       List<String> names = randomNames();
       Object value = random.nextInt(4) == 0 ? "# no comment" : names;
@@ -235,7 +251,9 @@ final class TomlEditTest {
       String after = setKey(value, text);
 
       assertThat(TomlTableReader.parse("", after, "").flatten()).as(after).isEqualTo(expected);
-      assertThat(findComments(after)).as(after).containsExactlyInAnyOrderElementsOf(findComments(text));
+      assertThat(findComments(after))
+          .as(after)
+          .containsExactlyInAnyOrderElementsOf(findComments(text));
       if (!Toml.parse(text, TomlVersion.V1_0_0).hasErrors()) {
         assertThat(Toml.parse(after, TomlVersion.V1_0_0).errors()).as(after).isEmpty();
       }

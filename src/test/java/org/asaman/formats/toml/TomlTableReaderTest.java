@@ -63,7 +63,8 @@ class TomlTableReaderTest {
 
   @Test
   void reportsFirstOfManySyntaxErrors() {
-    assertThatThrownBy(() -> TomlTableReader.parse("file", "a = 1\n" + "b = [\n".repeat(1_000_000), ""))
+    assertThatThrownBy(
+            () -> TomlTableReader.parse("file", "a = 1\n" + "b = [\n".repeat(1_000_000), ""))
         .hasMessageStartingWith("file:2:6: Unexpected end of line");
   }
 
@@ -76,7 +77,8 @@ class TomlTableReaderTest {
 
   @Test
   void reportsUnclosedBraceAsInvalidToml() {
-    assertThatThrownBy(() -> TomlTableReader.parse("asaman.toml", "allow = [{ a = 1,]\n[next]\n", "mend it"))
+    assertThatThrownBy(
+            () -> TomlTableReader.parse("asaman.toml", "allow = [{ a = 1,]\n[next]\n", "mend it"))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("asaman.toml: is not TOML");
   }
@@ -106,7 +108,8 @@ class TomlTableReaderTest {
             "");
 
     TomlTableReader filteredTable =
-        TomlTableReader.parse("again", table.toToml(Set.of("source", "net", "http"), Set.of("token")), "");
+        TomlTableReader.parse(
+            "again", table.toToml(Set.of("source", "net", "http"), Set.of("token")), "");
 
     assertThat(filteredTable.keys()).containsExactlyInAnyOrder("source", "net");
     assertThat(filteredTable.table("source").table("mirror").string("registry"))

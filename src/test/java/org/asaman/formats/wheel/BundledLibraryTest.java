@@ -17,7 +17,8 @@ class BundledLibraryTest {
     "libgfortran-040039e1-0352e75f.so.5.0.0, libgfortran, libgfortran.so.5.0.0"
   })
   void parsesAuditwheelFileNames(String name, String stem, String originalName) {
-    assertThat(BundledLibrary.fromPath("a.b.libs/" + name)).contains(new BundledLibrary("a.b", stem));
+    assertThat(BundledLibrary.fromPath("a.b.libs/" + name))
+        .contains(new BundledLibrary("a.b", stem));
     assertThat(BundledLibrary.originalName(name)).isEqualTo(originalName);
   }
 

@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.archive.ArchiveLimits;
+import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.sbom.WheelSbom;
 import org.junit.jupiter.api.Test;
@@ -87,9 +87,11 @@ final class CanonicalSbomTest {
 
   @Test
   void derivesSerialNumberFromContent() {
-    String serial = canonicalText(SAMPLE_SBOM).replaceAll(".*\"serialNumber\":\"([^\"]*)\".*\n", "$1");
+    String serial =
+        canonicalText(SAMPLE_SBOM).replaceAll(".*\"serialNumber\":\"([^\"]*)\".*\n", "$1");
     String otherSerial =
-        canonicalText(SAMPLE_SBOM.replace("\"b\"", "\"c\"")).replaceAll(".*\"serialNumber\":\"([^\"]*)\".*\n", "$1");
+        canonicalText(SAMPLE_SBOM.replace("\"b\"", "\"c\""))
+            .replaceAll(".*\"serialNumber\":\"([^\"]*)\".*\n", "$1");
     assertThat(serial)
         .matches("urn:uuid:[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-8[0-9a-f]{3}-[0-9a-f]{12}");
     assertThat(otherSerial).isNotEqualTo(serial);
@@ -98,8 +100,10 @@ final class CanonicalSbomTest {
   @Test
   void isIdempotent() {
     assertThat(canonicalize(canonicalText(SAMPLE_SBOM)).changes()).isEmpty();
-    String sbomWithNestedUrls = SAMPLE_SBOM.replace("/tmp/pip-x/demo/crates", "/file:///x//file:///");
-    assertThat(canonicalText(canonicalText(sbomWithNestedUrls))).isEqualTo(canonicalText(sbomWithNestedUrls));
+    String sbomWithNestedUrls =
+        SAMPLE_SBOM.replace("/tmp/pip-x/demo/crates", "/file:///x//file:///");
+    assertThat(canonicalText(canonicalText(sbomWithNestedUrls)))
+        .isEqualTo(canonicalText(sbomWithNestedUrls));
   }
 
   @Test
@@ -146,7 +150,9 @@ final class CanonicalSbomTest {
 
   @Test
   void rewritesSbomInWheelAndReportsChange(@TempDir Path folder) throws IOException {
-    CanonicalWheel wheel = writeCanonical(new TestWheelBuilder().file(SBOM_PATH, SAMPLE_SBOM).writeTo(folder), folder, "one");
+    CanonicalWheel wheel =
+        writeCanonical(
+            new TestWheelBuilder().file(SBOM_PATH, SAMPLE_SBOM).writeTo(folder), folder, "one");
     CanonicalWheel secondPass = writeCanonical(wheel.file(), folder, "two");
 
     assertThat(secondPass.digest()).isEqualTo(wheel.digest());
@@ -159,10 +165,14 @@ final class CanonicalSbomTest {
                     + SBOM_PATH
                     + " canonically: its time, paths of the build, its serial number, order and"
                     + " white space"),
-            new CanonicalizationChange("record", "rewrote RECORD: lines sorted, hashes of rewritten files"));
+            new CanonicalizationChange(
+                "record", "rewrote RECORD: lines sorted, hashes of rewritten files"));
     try (ValidatedWheel writtenWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
       ZipMember member =
-          writtenWheel.members().stream().filter(entry -> entry.name().equals(SBOM_PATH)).findFirst().orElseThrow();
+          writtenWheel.members().stream()
+              .filter(entry -> entry.name().equals(SBOM_PATH))
+              .findFirst()
+              .orElseThrow();
       try (InputStream in = writtenWheel.read(member)) {
         assertThat(in.readAllBytes()).isEqualTo(canonicalize(SAMPLE_SBOM).content());
       }
@@ -173,7 +183,8 @@ final class CanonicalSbomTest {
   @Test
   void leavesOversizedSbomUnchanged(@TempDir Path folder) throws IOException {
     String text = "{\"bomFormat\":\"CycloneDX\",\"components\":[" + "{},".repeat(400_000) + "{}]}";
-    CanonicalWheel wheel = writeCanonical(new TestWheelBuilder().file(SBOM_PATH, text).writeTo(folder), folder, "one");
+    CanonicalWheel wheel =
+        writeCanonical(new TestWheelBuilder().file(SBOM_PATH, text).writeTo(folder), folder, "one");
     assertThat(wheel.changes()).noneMatch(change -> change.id().equals("sbom"));
   }
 

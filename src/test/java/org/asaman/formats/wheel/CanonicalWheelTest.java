@@ -78,14 +78,16 @@ class CanonicalWheelTest {
   void writesSameBytesWithEveryPathStyle(PathStyle style) throws IOException {
     Path styledFolder = style.newFolder();
     CanonicalWheel wheel;
-    try (ValidatedWheel validatedWheel = ValidatedWheel.open(complexWheel().writeTo(styledFolder), ArchiveLimits.DEFAULT)) {
+    try (ValidatedWheel validatedWheel =
+        ValidatedWheel.open(complexWheel().writeTo(styledFolder), ArchiveLimits.DEFAULT)) {
       wheel = CanonicalWheel.write(validatedWheel, styledFolder.resolve("out"), EPOCH);
     }
 
     assertThat(wheel.digest()).isEqualTo(canonicalize(complexWheel()).digest());
     assertThat(Digest.of(Files.readAllBytes(wheel.file()))).isEqualTo(wheel.digest());
     try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
-      assertThat(CanonicalWheel.write(validatedWheel, styledFolder.resolve("out"), EPOCH).changes()).isEmpty();
+      assertThat(CanonicalWheel.write(validatedWheel, styledFolder.resolve("out"), EPOCH).changes())
+          .isEmpty();
     }
   }
 
@@ -113,7 +115,9 @@ class CanonicalWheelTest {
     CanonicalWheel wheel = canonicalize(new TestWheelBuilder().file("demo/a,b.txt", "x"));
 
     try (ValidatedWheel validatedWheel = ValidatedWheel.open(wheel.file(), ArchiveLimits.DEFAULT)) {
-      assertThat(new String(validatedWheel.read(validatedWheel.members().getLast()).readAllBytes(), UTF_8))
+      assertThat(
+              new String(
+                  validatedWheel.read(validatedWheel.members().getLast()).readAllBytes(), UTF_8))
           .isEqualTo(
               recordLine(DIST_INFO + "METADATA", METADATA)
                   + DIST_INFO
@@ -126,7 +130,8 @@ class CanonicalWheelTest {
 
   @Test
   void writesSameBytesWithAndWithoutContentCache() {
-    TestWheelBuilder builder = complexWheel().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
+    TestWheelBuilder builder =
+        complexWheel().file("demo/program", "\177ELF".getBytes(UTF_8), 0100755);
     for (int i = 0; i < 4; i++) {
       byte[] content = new byte[3 << 20]; // Only two of these fit in the cache.
       new Random(i).nextBytes(content);
@@ -168,7 +173,10 @@ class CanonicalWheelTest {
   void writesSameBytesForRepackedWheels() throws Exception {
     Path wheel = complexWheel().writeTo(folder);
     Path variantsFolder = folder.resolve("others");
-    assertThat(ReferencePython.run(WheelTestResources.text("same_content.py"), new byte[0], wheel, variantsFolder)).isEmpty();
+    assertThat(
+            ReferencePython.run(
+                WheelTestResources.text("same_content.py"), new byte[0], wheel, variantsFolder))
+        .isEmpty();
 
     Digest expected = canonicalize(wheel, "out", EPOCH).digest();
     try (Stream<Path> listing = Files.list(variantsFolder)) {
@@ -188,9 +196,16 @@ class CanonicalWheelTest {
   @Test
   void satisfiesIndexUploadRules() throws Exception {
     Path minimalWheel = canonicalize(new TestWheelBuilder()).file();
-    Path complexWheel = canonicalize(complexWheel().folder("demo").writeTo(folder), "rich", EPOCH).file();
+    Path complexWheel =
+        canonicalize(complexWheel().folder("demo").writeTo(folder), "rich", EPOCH).file();
 
-    assertThat(ReferencePython.run(WheelTestResources.text("upload_rules.py"), new byte[0], minimalWheel, complexWheel)).isEmpty();
+    assertThat(
+            ReferencePython.run(
+                WheelTestResources.text("upload_rules.py"),
+                new byte[0],
+                minimalWheel,
+                complexWheel))
+        .isEmpty();
   }
 
   @Test
@@ -228,7 +243,9 @@ class CanonicalWheelTest {
             .file("demo/setuid", new byte[0], 0104755)
             .file("demo/writable", new byte[0], 0100666)
             .file("demo/no-mode", new byte[0], 0);
-    assertThat(readMembers(canonicalize(wheel)).stream().filter(member -> member.name().startsWith("demo/")))
+    assertThat(
+            readMembers(canonicalize(wheel)).stream()
+                .filter(member -> member.name().startsWith("demo/")))
         .extracting(member -> member.name() + " " + Integer.toOctalString(member.unixMode()))
         .containsExactly(
             "demo/__init__.py 100644",
@@ -241,14 +258,17 @@ class CanonicalWheelTest {
 
   @Test
   void dropsRecordSignatures() {
-    CanonicalWheel wheel = canonicalize(new TestWheelBuilder().file(DIST_INFO + "RECORD.jws", "{}"));
+    CanonicalWheel wheel =
+        canonicalize(new TestWheelBuilder().file(DIST_INFO + "RECORD.jws", "{}"));
 
     assertThat(wheel.changes())
         .contains(
             new CanonicalizationChange(
                 "signatures",
                 "left out 1 signature of the old RECORD: demo-1.0.dist-info/RECORD.jws"));
-    assertThat(readMembers(wheel)).extracting(ZipMember::name).doesNotContain(DIST_INFO + "RECORD.jws");
+    assertThat(readMembers(wheel))
+        .extracting(ZipMember::name)
+        .doesNotContain(DIST_INFO + "RECORD.jws");
   }
 
   @Test

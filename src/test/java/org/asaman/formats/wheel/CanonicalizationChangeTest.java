@@ -19,7 +19,8 @@ class CanonicalizationChangeTest {
 
   private static final String TIMESTAMP_CHANGE =
       "times: set the time of 5 files from 2024-05-06 07:08:10 to 2011-06-29 20:23:36";
-  private static final String COMPRESSION_CHANGE = "compression: packed 2 files again: 90 bytes became 87";
+  private static final String COMPRESSION_CHANGE =
+      "compression: packed 2 files again: 90 bytes became 87";
 
   @TempDir Path folder;
 
@@ -41,10 +42,14 @@ class CanonicalizationChangeTest {
 
   /// Repacks a canonical wheel with Python as the given variant, and returns the changes from
   /// canonicalizing it again.
-  private List<String> changesAfterRepacking(String variant) throws IOException, InterruptedException {
+  private List<String> changesAfterRepacking(String variant)
+      throws IOException, InterruptedException {
     Path wheel = canonicalize(sampleWheel().writeTo(folder)).file();
     Path variantsFolder = folder.resolve("others");
-    assertThat(ReferencePython.run(WheelTestResources.text("same_content.py"), new byte[0], wheel, variantsFolder)).isEmpty();
+    assertThat(
+            ReferencePython.run(
+                WheelTestResources.text("same_content.py"), new byte[0], wheel, variantsFolder))
+        .isEmpty();
     return describeChanges(variantsFolder.resolve(variant).resolve(wheel.getFileName()));
   }
 
@@ -60,7 +65,8 @@ class CanonicalizationChangeTest {
   @Test
   void reportsRecompression() throws Exception {
     assertThat(changesAfterRepacking("stored"))
-        .containsExactly(TIMESTAMP_CHANGE, "compression: packed 3 files again: 1373 bytes became 297");
+        .containsExactly(
+            TIMESTAMP_CHANGE, "compression: packed 3 files again: 1373 bytes became 297");
   }
 
   @Test
@@ -76,20 +82,27 @@ class CanonicalizationChangeTest {
   void reportsDroppedFolderEntries() throws Exception {
     assertThat(changesAfterRepacking("folders"))
         .containsExactly(
-            "folders: left out 2 folder entries: demo, demo-1.0.dist-info", TIMESTAMP_CHANGE, COMPRESSION_CHANGE);
+            "folders: left out 2 folder entries: demo, demo-1.0.dist-info",
+            TIMESTAMP_CHANGE,
+            COMPRESSION_CHANGE);
   }
 
   @Test
   void reportsDroppedDataDescriptors() throws Exception {
     assertThat(changesAfterRepacking("descriptors"))
-        .containsExactly(TIMESTAMP_CHANGE, COMPRESSION_CHANGE, "headers: left out the data descriptors of 5 files");
+        .containsExactly(
+            TIMESTAMP_CHANGE,
+            COMPRESSION_CHANGE,
+            "headers: left out the data descriptors of 5 files");
   }
 
   @Test
   void reportsRecordOrderAndLineEndingChanges() throws Exception {
     assertThat(changesAfterRepacking("record-crlf"))
         .containsExactly(
-            TIMESTAMP_CHANGE, COMPRESSION_CHANGE, "record: rewrote RECORD: lines sorted, lines end in a line feed");
+            TIMESTAMP_CHANGE,
+            COMPRESSION_CHANGE,
+            "record: rewrote RECORD: lines sorted, lines end in a line feed");
   }
 
   @Test
@@ -124,6 +137,7 @@ class CanonicalizationChangeTest {
 
   @Test
   void truncatesLongNameLists() {
-    assertThat(CanonicalizationDiff.formatNames(List.of("a", "b", "c", "d", "e"))).isEqualTo(": a, b, c and 2 more");
+    assertThat(CanonicalizationDiff.formatNames(List.of("a", "b", "c", "d", "e")))
+        .isEqualTo(": a, b, c and 2 more");
   }
 }

@@ -58,6 +58,7 @@ final class CpuSpecificCodeDetectorTest {
   }
 
   private static Optional<String> detect(String content) throws IOException {
-    return CpuSpecificCodeDetector.detect(new ByteArrayInputStream(content.getBytes(StandardCharsets.ISO_8859_1)));
+    return CpuSpecificCodeDetector.detect(
+        new ByteArrayInputStream(content.getBytes(StandardCharsets.ISO_8859_1)));
   }
 }

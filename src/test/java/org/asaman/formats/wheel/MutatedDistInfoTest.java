@@ -29,7 +29,9 @@ class MutatedDistInfoTest {
       int offset = random.nextInt(out.length());
       switch (random.nextInt(3)) {
         case 0 -> out.deleteCharAt(offset);
-        case 1 -> out.insert(offset, MUTATION_CHARACTERS.charAt(random.nextInt(MUTATION_CHARACTERS.length())));
+        case 1 ->
+            out.insert(
+                offset, MUTATION_CHARACTERS.charAt(random.nextInt(MUTATION_CHARACTERS.length())));
         default -> out.setLength(offset);
       }
     }
@@ -45,12 +47,14 @@ class MutatedDistInfoTest {
     Random random = new Random(SEED);
     int rejectedCount = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      TestWheelBuilder wheel = new TestWheelBuilder().file(DIST_INFO + "entry_points.txt", ENTRY_POINTS);
+      TestWheelBuilder wheel =
+          new TestWheelBuilder().file(DIST_INFO + "entry_points.txt", ENTRY_POINTS);
       switch (random.nextInt(4)) {
         case 0 -> wheel.file(DIST_INFO + "METADATA", toLatin1(mutate(METADATA, random)), 0100644);
         case 1 -> wheel.file(DIST_INFO + "WHEEL", toLatin1(mutate(WHEEL, random)), 0100644);
         case 2 ->
-            wheel.file(DIST_INFO + "entry_points.txt", toLatin1(mutate(ENTRY_POINTS, random)), 0100644);
+            wheel.file(
+                DIST_INFO + "entry_points.txt", toLatin1(mutate(ENTRY_POINTS, random)), 0100644);
         default -> wheel.editRecord(text -> mutate(text, random));
       }
       List<String> errors = WheelValidationErrors.collect(wheel.writeTo(folder));

@@ -18,15 +18,19 @@ class RealWheelTest {
   @ParameterizedTest
   @ValueSource(strings = {"setuptools", "flit", "hatchling", "poetry", "pdm", "uv"})
   void acceptsWheelsFromCommonBackends(String backend) throws Exception {
-    try (ValidatedWheel wheel = ValidatedWheel.open(copySampleWheel(backend), ArchiveLimits.DEFAULT)) {
+    try (ValidatedWheel wheel =
+        ValidatedWheel.open(copySampleWheel(backend), ArchiveLimits.DEFAULT)) {
       assertThat(wheel.name().name()).isEqualTo(ProjectName.of("by-" + backend));
       assertThat(wheel.isPure()).isTrue();
       assertThat(wheel.warnings()).isEmpty();
 
-      CanonicalWheel canonicalWheel = CanonicalWheel.write(wheel, folder.resolve("out"), 1309379017);
+      CanonicalWheel canonicalWheel =
+          CanonicalWheel.write(wheel, folder.resolve("out"), 1309379017);
 
       assertThat(canonicalWheel.changes()).extracting(CanonicalizationChange::id).contains("times");
-      assertThat(ReferencePython.run(WheelTestResources.text("upload_rules.py"), new byte[0], canonicalWheel.file()))
+      assertThat(
+              ReferencePython.run(
+                  WheelTestResources.text("upload_rules.py"), new byte[0], canonicalWheel.file()))
           .isEmpty();
     }
   }

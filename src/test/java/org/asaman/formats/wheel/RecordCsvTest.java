@@ -18,7 +18,8 @@ class RecordCsvTest {
 
   private static List<List<String>> randomRows() {
     Random random = new Random(SEED);
-    return Stream.generate(() -> List.of(randomField(random), randomField(random), randomField(random)))
+    return Stream.generate(
+            () -> List.of(randomField(random), randomField(random), randomField(random)))
         .limit(2000)
         .toList();
   }
@@ -50,6 +51,8 @@ class RecordCsvTest {
         sys.stdout.buffer.write(out.getvalue().encode())
         """;
     String text = toCsv(randomRows());
-    assertThat(ReferencePython.run(script, text.getBytes(UTF_8))).as("seed %d", SEED).isEqualTo(text);
+    assertThat(ReferencePython.run(script, text.getBytes(UTF_8)))
+        .as("seed %d", SEED)
+        .isEqualTo(text);
   }
 }

@@ -1,7 +1,7 @@
 package org.asaman.formats.wheel;
 
-import static org.asaman.formats.wheel.TestWheelBuilder.FILE_NAME;
 import static org.asaman.formats.wheel.TestWheelBuilder.DIST_INFO;
+import static org.asaman.formats.wheel.TestWheelBuilder.FILE_NAME;
 import static org.asaman.formats.wheel.TestWheelBuilder.METADATA;
 import static org.asaman.formats.wheel.TestWheelBuilder.WHEEL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +31,11 @@ class ValidatedWheelTest {
       assertThat(wheel.distInfo()).isEqualTo("demo-1.0.dist-info");
       assertThat(wheel.members()).hasSize(5);
       assertThat(wheel.files().keySet())
-          .containsExactly(DIST_INFO + "METADATA", DIST_INFO + "RECORD", DIST_INFO + "WHEEL", "demo/__init__.py");
+          .containsExactly(
+              DIST_INFO + "METADATA",
+              DIST_INFO + "RECORD",
+              DIST_INFO + "WHEEL",
+              "demo/__init__.py");
       assertThat(wheel.files()).containsEntry(DIST_INFO + "METADATA", Digest.ofUtf8(METADATA));
     }
   }
@@ -56,7 +60,8 @@ class ValidatedWheelTest {
 
   @Test
   void detectsElfFileRegardlessOfExtension() {
-    try (ValidatedWheel wheel = open(new TestWheelBuilder().file("demo/core.so.1", "\u007fELF..."))) {
+    try (ValidatedWheel wheel =
+        open(new TestWheelBuilder().file("demo/core.so.1", "\u007fELF..."))) {
       assertThat(wheel.isPure()).isFalse();
       assertThat(wheel.warnings())
           .containsExactly("is tagged as pure Python, but contains machine code: demo/core.so.1");

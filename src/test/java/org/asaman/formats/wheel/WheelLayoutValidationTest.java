@@ -27,7 +27,10 @@ class WheelLayoutValidationTest {
   @Test
   void rejectsMissingDistInfo() {
     TestWheelBuilder wheel =
-        new TestWheelBuilder().without(DIST_INFO + "METADATA").without(DIST_INFO + "WHEEL").editRecord(_ -> "");
+        new TestWheelBuilder()
+            .without(DIST_INFO + "METADATA")
+            .without(DIST_INFO + "WHEEL")
+            .editRecord(_ -> "");
     assertThat(validationErrors(wheel)).containsExactly("has no .dist-info folder");
   }
 
@@ -62,7 +65,8 @@ class WheelLayoutValidationTest {
   @Test
   void rejectsDistInfoInsideDataFolder() {
     assertThat(
-            validationErrors(new TestWheelBuilder().file("demo-1.0.data/purelib/evil-1.dist-info/RECORD", "")))
+            validationErrors(
+                new TestWheelBuilder().file("demo-1.0.data/purelib/evil-1.dist-info/RECORD", "")))
         .containsExactly(
             "demo-1.0.data/purelib/evil-1.dist-info/RECORD:"
                 + " would be installed as a second .dist-info");
@@ -94,7 +98,11 @@ class WheelLayoutValidationTest {
 
   @Test
   void rejectsFolderInPlaceOfMetadata() {
-    assertThat(validationErrors(new TestWheelBuilder().without(DIST_INFO + "METADATA").folder(DIST_INFO + "METADATA")))
+    assertThat(
+            validationErrors(
+                new TestWheelBuilder()
+                    .without(DIST_INFO + "METADATA")
+                    .folder(DIST_INFO + "METADATA")))
         .containsExactly(DIST_INFO + "METADATA: is missing");
   }
 
@@ -106,7 +114,8 @@ class WheelLayoutValidationTest {
 
   @Test
   void rejectsSymlinkPointingOutsideWheel() {
-    assertThat(validationErrors(new TestWheelBuilder().symlink("demo/link", "/etc/passwd"))).isNotEmpty();
+    assertThat(validationErrors(new TestWheelBuilder().symlink("demo/link", "/etc/passwd")))
+        .isNotEmpty();
   }
 
   @Test
@@ -128,7 +137,10 @@ class WheelLayoutValidationTest {
   @Test
   void allowsCaseCollisionsOnlyInLinuxWheels() {
     Path wheel = new TestWheelBuilder().file("demo/__INIT__.py", "").writeTo(folder);
-    assertThat(WheelValidationErrors.collect(wheel)).singleElement().asString().contains("only in case");
+    assertThat(WheelValidationErrors.collect(wheel))
+        .singleElement()
+        .asString()
+        .contains("only in case");
     try (ZipArchive linuxArchive =
         ZipArchive.open("demo-1.0-py3-none-linux_x86_64.whl", wheel, ArchiveLimits.DEFAULT)) {
       assertThat(linuxArchive.members())
@@ -182,7 +194,8 @@ class WheelLayoutValidationTest {
 
   @Test
   void acceptsFolderEntriesMissingFromRecord() {
-    assertThat(validationErrors(new TestWheelBuilder().folder("demo").folder("demo-1.0.dist-info"))).isEmpty();
+    assertThat(validationErrors(new TestWheelBuilder().folder("demo").folder("demo-1.0.dist-info")))
+        .isEmpty();
   }
 
   @Test

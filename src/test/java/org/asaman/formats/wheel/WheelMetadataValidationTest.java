@@ -62,8 +62,7 @@ class WheelMetadataValidationTest {
 
   @Test
   void acceptsUnnormalizedNameAndVersion() {
-    assertThat(metadataErrors("Metadata-Version: 2.4\nName: DEMO\nVersion: v1.0.0\n"))
-        .isEmpty();
+    assertThat(metadataErrors("Metadata-Version: 2.4\nName: DEMO\nVersion: v1.0.0\n")).isEmpty();
   }
 
   @Test
@@ -130,7 +129,8 @@ class WheelMetadataValidationTest {
   void rejectsOversizedMetadata() {
     byte[] oversizedContent = new byte[(16 << 20) + 1];
     Arrays.fill(oversizedContent, (byte) 'a');
-    TestWheelBuilder wheel = new TestWheelBuilder().uncompressed().file(METADATA_PATH, oversizedContent, 0100644);
+    TestWheelBuilder wheel =
+        new TestWheelBuilder().uncompressed().file(METADATA_PATH, oversizedContent, 0100644);
     assertThat(validationErrors(wheel))
         .containsExactly(METADATA_PATH + ": is of 16777217 bytes; more than 16777216 are not read");
   }

@@ -19,7 +19,10 @@ class WheelNameTest {
   void parsesNamesLikePythonPackaging() throws IOException {
     List<String> expectedRows = WheelTestResources.text("wheel-names.tsv").lines().toList();
     assertThat(expectedRows).hasSizeGreaterThan(300);
-    assertThat(expectedRows.stream().map(line -> line.split("\t", -1)[0]).map(WheelNameTest::parseToRow))
+    assertThat(
+            expectedRows.stream()
+                .map(line -> line.split("\t", -1)[0])
+                .map(WheelNameTest::parseToRow))
         .containsExactlyElementsOf(expectedRows);
   }
 

@@ -56,13 +56,16 @@ class WheelRecordValidationTest {
 
   @Test
   void rejectsEntryForMissingFile() {
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + recordLine("demo/a.py", ""))))
+    assertThat(
+            validationErrors(
+                wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + recordLine("demo/a.py", ""))))
         .containsExactly(RECORD + ": line 2 lists 'demo/a.py', which is not a file of the wheel");
   }
 
   @Test
   void rejectsEntryForFolder() {
-    TestWheelBuilder wheel = wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + "demo/,,\n").folder("demo");
+    TestWheelBuilder wheel =
+        wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + "demo/,,\n").folder("demo");
     assertThat(validationErrors(wheel))
         .containsExactly(RECORD + ": line 2 lists 'demo/', which is not a file of the wheel");
   }
@@ -81,7 +84,8 @@ class WheelRecordValidationTest {
 
   @Test
   void rejectsBackslashPathTraversal() {
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + "demo\\..\\..\\x,,\n")))
+    assertThat(
+            validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE + "demo\\..\\..\\x,,\n")))
         .containsExactly(RECORD + ": line 2 lists 'demo\\..\\..\\x', which lies outside the wheel");
   }
 
@@ -114,7 +118,8 @@ class WheelRecordValidationTest {
 
   @Test
   void rejectsHashMismatch() {
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, recordLine(MODULE, "answer = 43\n"))))
+    assertThat(
+            validationErrors(wheelWithRecordEdit(MODULE_LINE, recordLine(MODULE, "answer = 43\n"))))
         .containsExactly(MODULE + ": its content does not have the hash that RECORD gives");
   }
 
@@ -126,7 +131,9 @@ class WheelRecordValidationTest {
 
   @Test
   void rejectsHashWithBase64Padding() throws NoSuchAlgorithmException {
-    assertThat(validationErrors(wheelWithRecordEdit(moduleHash("SHA-256"), moduleHash("SHA-256") + "=")))
+    assertThat(
+            validationErrors(
+                wheelWithRecordEdit(moduleHash("SHA-256"), moduleHash("SHA-256") + "=")))
         .containsExactly(MODULE + ": its content does not have the hash that RECORD gives");
   }
 
@@ -154,7 +161,9 @@ class WheelRecordValidationTest {
 
   @Test
   void rejectsHashWithoutAlgorithm() throws NoSuchAlgorithmException {
-    assertThat(validationErrors(wheelWithRecordEdit("sha256=" + moduleHash("SHA-256"), moduleHash("SHA-256"))))
+    assertThat(
+            validationErrors(
+                wheelWithRecordEdit("sha256=" + moduleHash("SHA-256"), moduleHash("SHA-256"))))
         .containsExactly(
             RECORD
                 + ": line 1 '"
@@ -165,7 +174,8 @@ class WheelRecordValidationTest {
   @Test
   void acceptsSha512() throws NoSuchAlgorithmException {
     String sha512 = "sha512=" + moduleHash("SHA-512");
-    assertThat(validationErrors(wheelWithRecordEdit("sha256=" + moduleHash("SHA-256"), sha512))).isEmpty();
+    assertThat(validationErrors(wheelWithRecordEdit("sha256=" + moduleHash("SHA-256"), sha512)))
+        .isEmpty();
   }
 
   @Test
@@ -177,37 +187,48 @@ class WheelRecordValidationTest {
 
   @Test
   void rejectsSizeMismatch() {
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", ",13\n"))))
+    assertThat(
+            validationErrors(
+                wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", ",13\n"))))
         .containsExactly(MODULE + ": is of 12 bytes, but RECORD says 13");
   }
 
   @Test
   void rejectsNegativeSize() {
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", ",-12\n"))))
+    assertThat(
+            validationErrors(
+                wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", ",-12\n"))))
         .containsExactly(RECORD + ": line 1: '-12' is not a size");
   }
 
   @Test
   void rejectsOverflowingSize() {
     String size = "18446744073709551628";
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", "," + size + "\n"))))
+    assertThat(
+            validationErrors(
+                wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", "," + size + "\n"))))
         .containsExactly(RECORD + ": line 1: '" + size + "' is not a size");
   }
 
   @Test
   void acceptsEntryWithoutSize() {
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", ",\n")))).isEmpty();
+    assertThat(
+            validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", ",\n"))))
+        .isEmpty();
   }
 
   @Test
   void rejectsRowWithTwoFields() {
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", "\n"))))
+    assertThat(
+            validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", "\n"))))
         .containsExactly(RECORD + ": line 1: is not a path, a hash and a size");
   }
 
   @Test
   void rejectsRowWithFourFields() {
-    assertThat(validationErrors(wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", ",12,\n"))))
+    assertThat(
+            validationErrors(
+                wheelWithRecordEdit(MODULE_LINE, MODULE_LINE.replace(",12\n", ",12,\n"))))
         .containsExactly(RECORD + ": line 1: is not a path, a hash and a size");
   }
 
@@ -254,7 +275,8 @@ class WheelRecordValidationTest {
   @Test
   void rejectsInvalidUtf8() {
     byte[] latin1 = {'d', (byte) 0xe9, ',', ',', '\n'};
-    TestWheelBuilder wheel = new TestWheelBuilder().editRecord(_ -> "").file(RECORD, latin1, 0100644);
+    TestWheelBuilder wheel =
+        new TestWheelBuilder().editRecord(_ -> "").file(RECORD, latin1, 0100644);
     assertThat(validationErrors(wheel)).containsExactly(RECORD + ": is not UTF-8");
   }
 
@@ -271,7 +293,9 @@ class WheelRecordValidationTest {
 
   @Test
   void rejectsHashForRecordItself() {
-    assertThat(validationErrors(wheelWithRecordEdit(RECORD + ",,", RECORD + ",sha256=" + "A".repeat(43) + ",")))
+    assertThat(
+            validationErrors(
+                wheelWithRecordEdit(RECORD + ",,", RECORD + ",sha256=" + "A".repeat(43) + ",")))
         .containsExactly(
             RECORD + ": line 4 gives '" + RECORD + "' a hash or size, which it cannot know");
   }
@@ -307,7 +331,8 @@ class WheelRecordValidationTest {
 
   @Test
   void acceptsCrlfAndMissingFinalNewline() {
-    TestWheelBuilder wheel = new TestWheelBuilder().editRecord(text -> text.strip().replace("\n", "\r\n"));
+    TestWheelBuilder wheel =
+        new TestWheelBuilder().editRecord(text -> text.strip().replace("\n", "\r\n"));
     assertThat(validationErrors(wheel)).isEmpty();
   }
 

@@ -24,7 +24,9 @@ final class WheelValidationErrors {
   }
 
   private static List<Problem> flatten(Problem problem) {
-    return problem instanceof Problem.Multiple(List<Problem> problems) ? problems : List.of(problem);
+    return problem instanceof Problem.Multiple(List<Problem> problems)
+        ? problems
+        : List.of(problem);
   }
 
   private static String format(Path wheel, Problem problem) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.evidence.Provenance.Kind;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.Rule;
@@ -226,7 +226,8 @@ final class BadBundles {
     changed(
         "unknown-field/own-key",
         b ->
-            at(b, "/verificationMaterial/publicKey").put("rawBytes", other.verifyingKey().toString()));
+            at(b, "/verificationMaterial/publicKey")
+                .put("rawBytes", other.verifyingKey().toString()));
     changed("unknown-field/in-envelope", b -> envelope(b).put("payload2", "AA=="));
     changed("unknown-field/key-id", b -> signature(b).put("keyid", key.verifyingKey().id()));
     changed("wrong-key/missing", b -> at(b, "/verificationMaterial/publicKey").remove("hint"));

@@ -13,15 +13,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.config.TrustConfig;
-import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.InTotoStatement;
+import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
@@ -209,7 +209,10 @@ final class WitnessesTest {
     Path file =
         folder.resolve(
             EvidenceFolder.path(
-                WheelName.parse(BadBundles.WHEEL), kind.word, key.shortId(), InTotoStatement.SUFFIX));
+                WheelName.parse(BadBundles.WHEEL),
+                kind.word,
+                key.shortId(),
+                InTotoStatement.SUFFIX));
     Files.createDirectories(file.resolveSibling(""));
     Files.write(file, content);
   }
@@ -219,7 +222,8 @@ final class WitnessesTest {
     return ask(kind, BadBundles.SHA256, 1, builder("lab", List.of(key), folder)).votes().getFirst();
   }
 
-  private static TrustConfig.TrustedBuilder builder(String name, List<VerifyingKey> keys, Path evidence) {
+  private static TrustConfig.TrustedBuilder builder(
+      String name, List<VerifyingKey> keys, Path evidence) {
     return new TrustConfig.TrustedBuilder(
         name,
         keys,
@@ -246,7 +250,8 @@ final class WitnessesTest {
   }
 
   private Witnesses witnesses(int quorum, TrustConfig.TrustedBuilder... builders) {
-    IndexClient index = new IndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
+    IndexClient index =
+        new IndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
     return new Witnesses(
         new TrustConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
   }

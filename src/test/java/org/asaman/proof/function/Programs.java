@@ -11,7 +11,8 @@ import org.asaman.engine.host.process.ChildProcess;
 final class Programs {
   private Programs() {}
 
-  static ChildProcess.ProcessResult run(Path folder, String input, String... command) throws Exception {
+  static ChildProcess.ProcessResult run(Path folder, String input, String... command)
+      throws Exception {
     return new ChildProcess(
             List.of(command), System.getenv(), folder, input, Duration.ofMinutes(30))
         .run();

@@ -31,7 +31,8 @@ final class BundleTest {
 
   @BeforeAll
   static void compile() throws Exception {
-    Needed.require(ExecutableSearchPath.of(System.getenv()).find("patchelf").isPresent(), "patchelf");
+    Needed.require(
+        ExecutableSearchPath.of(System.getenv()).find("patchelf").isPresent(), "patchelf");
     rebuilt = Samples.rebuilt(folder, SOURCE, library(2, "FEE_1"));
   }
 

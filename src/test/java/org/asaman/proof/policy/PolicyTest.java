@@ -37,7 +37,8 @@ class PolicyTest {
         "[verify]\nallow = [{ package = 'tool==1.0', result = '%s', sha256 = '%s', reason = 'read' }]\n"
             .formatted(result, sha256));
     return Policy.of(
-        Optional.empty(), FileOwnership.readConfigBeside(folder.resolve("requirements.txt")).verify());
+        Optional.empty(),
+        FileOwnership.readConfigBeside(folder.resolve("requirements.txt")).verify());
   }
 
   @ParameterizedTest

@@ -12,8 +12,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.GitFixtures;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.git.GitFixtures;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Chain;
 import org.asaman.proof.model.Finding;
@@ -82,7 +82,8 @@ class BackendPropertyTest {
     softly.assertAll();
   }
 
-  private void check(SoftAssertions softly, CacheStore store, Path project, Random random, String label)
+  private void check(
+      SoftAssertions softly, CacheStore store, Path project, Random random, String label)
       throws Exception {
     Path repository = project.resolve("repository");
     run("git", "init", "-q", repository.toString());

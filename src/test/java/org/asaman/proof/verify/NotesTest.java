@@ -63,7 +63,9 @@ class NotesTest {
   private static boolean passes(VerificationResult wheel, Result require, boolean strict) {
     return new Policy(
             require,
-            VerifyConfig.NONE.withFlagIf(VerifyFlag.REPOSITORY, true).withFlagIf(VerifyFlag.STRICT, strict))
+            VerifyConfig.NONE
+                .withFlagIf(VerifyFlag.REPOSITORY, true)
+                .withFlagIf(VerifyFlag.STRICT, strict))
         .decide(List.of(wheel), Coverage.NONE)
         .passes();
   }

@@ -68,7 +68,8 @@ public final class TestWheels {
       items.add(new CanonicalZipWriter.Item(file[0], CanonicalZipWriter.Content.of(content)));
     }
     byte[] recorded = (listed + info + "RECORD,,\n").getBytes(UTF_8);
-    items.add(new CanonicalZipWriter.Item(info + "RECORD", CanonicalZipWriter.Content.of(recorded)));
+    items.add(
+        new CanonicalZipWriter.Item(info + "RECORD", CanonicalZipWriter.Content.of(recorded)));
     Files.createDirectories(folder);
     Path wheel = folder.resolve(fileName);
     CanonicalZipWriter.write(wheel, items, 1_309_379_017);

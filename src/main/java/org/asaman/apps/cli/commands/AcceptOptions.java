@@ -28,7 +28,9 @@ final class AcceptOptions {
   @Option(
       names = "--accept",
       description =
-          "Accept findings, and write them to " + AcceptedFindingsFile.FILE_NAME + ". Asks about each package.")
+          "Accept findings, and write them to "
+              + AcceptedFindingsFile.FILE_NAME
+              + ". Asks about each package.")
   boolean enabled;
 
   @Option(
@@ -88,7 +90,8 @@ final class AcceptOptions {
             ? Set.of()
             : acceptance.obsolete(project.elsewhere().or(undecided::contains));
     dropped.stream()
-        .map(one -> "dropped, as it no longer applies: " + one.name() + ": " + one.describeSubject())
+        .map(
+            one -> "dropped, as it no longer applies: " + one.name() + ": " + one.describeSubject())
         .sorted()
         .forEach(console::note);
     AcceptedFiles.write(project.file(), reason.isEmpty() ? List.of() : added, dropped);
@@ -97,6 +100,8 @@ final class AcceptOptions {
             ? "no decision was added or dropped"
             : "wrote %s: added %s, dropped %s; commit it"
                 .formatted(
-                    project.file(), ProblemFormatter.pluralize(added.size(), "decision"), dropped.size()));
+                    project.file(),
+                    ProblemFormatter.pluralize(added.size(), "decision"),
+                    dropped.size()));
   }
 }

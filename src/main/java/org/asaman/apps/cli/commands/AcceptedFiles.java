@@ -62,6 +62,8 @@ public final class AcceptedFiles {
     }
     byte[] text = AcceptedFindingsFile.read(file).renderWithChanges(added, dropped).getBytes(UTF_8);
     ExceptionTranslator.write(
-        file, "check its folder's permissions", () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
+        file,
+        "check its folder's permissions",
+        () -> AtomicFile.writeFollowingSymlink(file, out -> out.write(text)));
   }
 }

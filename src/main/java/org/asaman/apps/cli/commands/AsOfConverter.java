@@ -9,7 +9,8 @@ import picocli.CommandLine.TypeConversionException;
 final class AsOfConverter implements ITypeConverter<ResolutionCutoff> {
   @Override
   public ResolutionCutoff convert(String text) {
-    ResolutionCutoff asOf = CommonOptions.convert(() -> ResolutionCutoff.parse(text, Instant.now()));
+    ResolutionCutoff asOf =
+        CommonOptions.convert(() -> ResolutionCutoff.parse(text, Instant.now()));
     if (asOf.instant().isAfter(Instant.now())) {
       throw new TypeConversionException("'" + text + "' lies in the future");
     }

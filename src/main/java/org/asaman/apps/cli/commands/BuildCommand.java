@@ -13,10 +13,10 @@ import org.asaman.apps.cli.terminal.ReleaseText;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.VerdictReport;
 import org.asaman.engine.build.output.BuildResult;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.evidence.Author;
@@ -153,7 +153,10 @@ public final class BuildCommand extends ProgramCommand {
           evidence
               .folder
               .map(Path::toString)
-              .orElse(release ? layout().recordsFolder(output()).toString() : "the folder of the wheels");
+              .orElse(
+                  release
+                      ? layout().recordsFolder(output()).toString()
+                      : "the folder of the wheels");
       console.note("signed what was built, in " + place);
     }
   }
@@ -184,6 +187,9 @@ public final class BuildCommand extends ProgramCommand {
   private List<String> howToUpload(BuildResult result) {
     return ReleaseText.of(
         output(),
-        result.outcomes().stream().map(PackageOutcome.Wheel.class::cast).map(this::record).toList());
+        result.outcomes().stream()
+            .map(PackageOutcome.Wheel.class::cast)
+            .map(this::record)
+            .toList());
   }
 }

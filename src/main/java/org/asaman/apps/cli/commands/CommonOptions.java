@@ -14,14 +14,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.IndexArguments;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.problem.AsamanException;
@@ -243,7 +243,8 @@ public final class CommonOptions {
   }
 
   /// What is asked of a run that brings no wheels to the user.
-  public BuildRequest request(SourceOptions what, WheelRepairSettings repair, RemoteServerOptions servers) {
+  public BuildRequest request(
+      SourceOptions what, WheelRepairSettings repair, RemoteServerOptions servers) {
     return request(what, Path.of("wheels"), false, OutputLayout.WHEELS, repair, servers);
   }
 

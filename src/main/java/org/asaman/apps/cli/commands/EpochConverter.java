@@ -8,7 +8,8 @@ import picocli.CommandLine.TypeConversionException;
 /// Reads `--sde`: seconds since 1970, an ISO date (its beginning in UTC), or an ISO date and time
 /// with its offset.
 public final class EpochConverter implements ITypeConverter<Long> {
-  private static final long LATEST = ResolutionCutoff.parse("2107-12-31").instant().getEpochSecond();
+  private static final long LATEST =
+      ResolutionCutoff.parse("2107-12-31").instant().getEpochSecond();
 
   @Override
   public Long convert(String text) {

@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ProgramVersion;
+import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
-import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.WrapFile;
@@ -83,7 +83,8 @@ public final class EvidenceCommand extends VerifyCommand {
       SignedResults results,
       Optional<SigningKey> key)
       throws InterruptedException {
-    IndexClient index = service.sdistIndex(common.request(List.of(), RemoteServerOptions.NONE), progress);
+    IndexClient index =
+        service.sdistIndex(common.request(List.of(), RemoteServerOptions.NONE), progress);
     Download download = new Download(index, service.store(), new TreeSet<>());
     EvidenceArchive archive =
         new EvidenceArchive(service.store(), download, EvidenceOptions.author(key));
@@ -130,9 +131,11 @@ public final class EvidenceCommand extends VerifyCommand {
         return Optional.empty();
       }
       DistributionFile file =
-          new DistributionFile(name, IndexClient.sanitizeUntrustedUrl(url), List.of(Hash.sha256(sha256)));
+          new DistributionFile(
+              name, IndexClient.sanitizeUntrustedUrl(url), List.of(Hash.sha256(sha256)));
       try {
-        return Optional.of(store.verifiedPath(index.downloadPinned(ProjectName.of(project), file, store)));
+        return Optional.of(
+            store.verifiedPath(index.downloadPinned(ProjectName.of(project), file, store)));
       } catch (AsamanException _) {
         missing.add(name);
         return Optional.empty();

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.InstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -140,7 +140,8 @@ public final class GenerateCommand extends ProgramCommand {
         inputs.size() > 1 && output.isPresent(),
         "-o names one file, and several are checked",
         "leave it out");
-    Path usual = FileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
+    Path usual =
+        FileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
     boolean withoutWheels =
         wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);

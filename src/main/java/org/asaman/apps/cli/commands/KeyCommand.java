@@ -57,7 +57,9 @@ public final class KeyCommand extends ProgramCommand {
   @Override
   public Integer call() {
     VerifyingKey key =
-        action == Action.NEW ? make() : SigningKey.readVerifyingKey(file, () -> passphrase(console, file));
+        action == Action.NEW
+            ? make()
+            : SigningKey.readVerifyingKey(file, () -> passphrase(console, file));
     if (pem) {
       console.lines(key.toPem());
     } else {

@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.DependencyGraphFormat;
 import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.lock.file.DependencyGraphFormat;
 import org.asaman.engine.lock.file.MultiTargetLock;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectFiles;
@@ -102,7 +102,8 @@ public final class LockCommand extends ProgramCommand {
     upgrade.moveFilesTo(named);
     Path requirement = named.project().orElseGet(named::file);
     boolean project = named.project().isPresent();
-    Path file = project ? BuildLockFile.pathForProject(requirement) : BuildLockFile.pathFor(requirement);
+    Path file =
+        project ? BuildLockFile.pathForProject(requirement) : BuildLockFile.pathFor(requirement);
     if (graph.isPresent() || why.isPresent()) {
       return print(requirement, file);
     }
@@ -114,7 +115,8 @@ public final class LockCommand extends ProgramCommand {
     } else {
       what.requirements = List.of(requirement);
     }
-    BuildRequest request = common.request(what, WheelRepairSettings.NONE, remote.choice(console.environment()));
+    BuildRequest request =
+        common.request(what, WheelRepairSettings.NONE, remote.choice(console.environment()));
     LockUpdateOptions choice =
         upgrade
             .choice(buildDeps, seeds, binaries)
@@ -122,7 +124,8 @@ public final class LockCommand extends ProgramCommand {
                 project
                     ? List.of()
                     : ProjectFiles.glob(
-                        FileOwnership.readConfigBeside(requirement).forInput(requirement).output(), "*.whl"));
+                        FileOwnership.readConfigBeside(requirement).forInput(requirement).output(),
+                        "*.whl"));
     List<String> dropped =
         BuildLockFile.readSelection(file).options().stream()
             .filter(option -> !request.packages().options().contains(option))
@@ -132,7 +135,8 @@ public final class LockCommand extends ProgramCommand {
         engine(
             common,
             (service, progress) -> {
-              BuildService.LockResult made = service.lock(withStatedPython(request), choice, progress);
+              BuildService.LockResult made =
+                  service.lock(withStatedPython(request), choice, progress);
               if (request.packages().stated().isPresent()) {
                 SettingsUpdate update =
                     ProjectReader.settingsFor(
@@ -180,7 +184,9 @@ public final class LockCommand extends ProgramCommand {
     int requested = lock.requestedPackages().size();
     int more = lock.packages().size() - requested;
     String chain = " (" + more + " built from source)";
-    return (named.project().isPresent() ? "" : ProblemFormatter.pluralize(requested, "package") + ", ")
+    return (named.project().isPresent()
+            ? ""
+            : ProblemFormatter.pluralize(requested, "package") + ", ")
         + ProblemFormatter.pluralize(lock.requirements().size(), "build tool")
         + (lock.fromSource() || more > 0 ? chain : "")
         + (lock.publishedWheels().isEmpty()
@@ -202,7 +208,9 @@ public final class LockCommand extends ProgramCommand {
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));
     graph.ifPresent(format -> console.lines(format.render(lock)));
-    why.ifPresent(name -> console.lines(DependencyGraphFormat.renderDependents(lock, CommonOptions.project(name), file)));
+    why.ifPresent(name ->
+        console.lines(
+            DependencyGraphFormat.renderDependents(lock, CommonOptions.project(name), file)));
     return ExitCode.OK;
   }
 }

@@ -61,7 +61,8 @@ final class OneRequirement {
 
   /// The file of the current folder.
   private static Optional<Path> usual() {
-    return SourceOptions.preferredInput().or(() -> DependencyFileFinder.findFallbackLock(Path.of("")));
+    return SourceOptions.preferredInput()
+        .or(() -> DependencyFileFinder.findFallbackLock(Path.of("")));
   }
 
   /// The project of this file or folder, or else of the current folder.

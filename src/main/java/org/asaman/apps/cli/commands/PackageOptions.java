@@ -31,8 +31,10 @@ final class PackageOptions {
   /// The options, over the choice of a synced project.
   PackageSelection of(List<Path> files) {
     PackageSelection before =
-        stored.orElseGet(
-            () -> files.size() == 1 ? PackageSelection.readFor(files.getFirst()) : PackageSelection.DEFAULT);
+        stored.orElseGet(() ->
+            files.size() == 1
+                ? PackageSelection.readFor(files.getFirst())
+                : PackageSelection.DEFAULT);
     Set<OnlyBinary> published = new TreeSet<>();
     for (String text : SelectionOptions.names(onlyBinary)) {
       published.add(ExceptionTranslator.parseArgument(() -> parse(text), "--only-binary: ", ""));

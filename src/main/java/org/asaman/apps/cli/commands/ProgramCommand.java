@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.Interruption;
-import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ProgramVersion;
-import org.asaman.engine.service.BuildService;
+import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.service.BuildService;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -40,7 +40,9 @@ public abstract class ProgramCommand implements Callable<Integer> {
 
   /// The options that those settings give.
   public List<String> defaults() {
-    return project().map(file -> FileOwnership.readConfigBeside(file).forInput(file).options()).orElse(List.of());
+    return project()
+        .map(file -> FileOwnership.readConfigBeside(file).forInput(file).options())
+        .orElse(List.of());
   }
 
   /// What a command has the engine do.

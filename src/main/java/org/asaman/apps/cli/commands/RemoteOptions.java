@@ -74,7 +74,9 @@ final class RemoteOptions {
       paramLabel = "N",
       order = Help.SERVER,
       description =
-          "Send up to N builds to the server at once (default: " + RemoteServerOptions.DEFAULT_JOBS + ").")
+          "Send up to N builds to the server at once (default: "
+              + RemoteServerOptions.DEFAULT_JOBS
+              + ").")
   Optional<Integer> jobs = Optional.empty();
 
   RemoteServerOptions choice(Map<String, String> environment) {

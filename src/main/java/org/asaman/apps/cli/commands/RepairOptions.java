@@ -33,7 +33,8 @@ final class RepairOptions {
   boolean strip;
 
   WheelRepairSettings repair() {
-    return new WheelRepairSettings(repair ? Optional.of(platform.orElse(WheelRepairSettings.AUTO)) : Optional.empty(), strip);
+    return new WheelRepairSettings(
+        repair ? Optional.of(platform.orElse(WheelRepairSettings.AUTO)) : Optional.empty(), strip);
   }
 
   void checkUsage(boolean raw) {

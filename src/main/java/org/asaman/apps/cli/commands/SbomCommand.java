@@ -9,15 +9,15 @@ import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.service.BuildService;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.formats.config.PythonName;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.config.PythonName;
 import org.asaman.proof.evidence.BillOfMaterials;
 import org.asaman.proof.evidence.Part;
 import org.asaman.sync.ProjectSbom;
@@ -93,7 +93,9 @@ public final class SbomCommand extends ProgramCommand {
   public Integer call() throws InterruptedException {
 
     List<String> pythons =
-        common.pythons.stream().map(name -> PythonName.parseMinorVersion(name).orElse(name)).toList();
+        common.pythons.stream()
+            .map(name -> PythonName.parseMinorVersion(name).orElse(name))
+            .toList();
     BillOfMaterials bill =
         engine(
             common,
@@ -139,7 +141,8 @@ public final class SbomCommand extends ProgramCommand {
             .withPythons(List.of());
     return new SyncRequest(
         layout,
-        build.withRequirementsAndSettings(build.requirements(), build.settings().withConfig(layout.settings())),
+        build.withRequirementsAndSettings(
+            build.requirements(), build.settings().withConfig(layout.settings())),
         LockUpdateOptions.DEFAULT,
         LockOptions.DEFAULT,
         SyncRequest.Mode.DESCRIBE,

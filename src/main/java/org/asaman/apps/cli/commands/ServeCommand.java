@@ -148,7 +148,8 @@ public final class ServeCommand extends ProgramCommand {
   @Override
   public Integer call() throws InterruptedException {
     requirements = PipedInput.captureAll(requirements, System.in);
-    throwUsageIf(port < 0 || port > 65_535, "--port " + port + " is no port", "use one up to 65535");
+    throwUsageIf(
+        port < 0 || port > 65_535, "--port " + port + " is no port", "use one up to 65535");
     throwUsageIf(
         certificateKey.isPresent() && certificate.isEmpty(),
         "--tls-key is without --tls-cert",

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ProgramVersion;
+import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
 import org.asaman.apps.serve.IndexServer;
@@ -19,24 +19,24 @@ import org.asaman.apps.serve.Jobs;
 import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.service.BuildService;
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
-import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -140,7 +140,8 @@ final class ServeRun implements Jobs {
   /// Every wheel is verified as if it was the only one: what is true of all is said once.
   private ProgressListener once() {
     return event -> {
-      if (!(event instanceof ProgressEvent.Note || event instanceof ProgressEvent.Warning) || notes.add(event)) {
+      if (!(event instanceof ProgressEvent.Note || event instanceof ProgressEvent.Warning)
+          || notes.add(event)) {
         shown.onEvent(event);
       }
     };
@@ -165,7 +166,8 @@ final class ServeRun implements Jobs {
                     InstantSource.system(),
                     log))) {
       String address = address(server.port());
-      shown.note("listening on " + address + ", with packages " + listed.index().describeLocations());
+      shown.note(
+          "listening on " + address + ", with packages " + listed.index().describeLocations());
       if (!options.requirements.isEmpty()) {
         verifyListed(server);
       }
@@ -202,7 +204,8 @@ final class ServeRun implements Jobs {
   private int jobs() {
     return options.remote.addresses.isEmpty()
         ? options.common.jobs
-        : Math.max(options.common.jobs, options.remote.jobs.orElse(RemoteServerOptions.DEFAULT_JOBS));
+        : Math.max(
+            options.common.jobs, options.remote.jobs.orElse(RemoteServerOptions.DEFAULT_JOBS));
   }
 
   /// Waits until all that the files list is verified, by whatever server, and reports it.
@@ -276,7 +279,8 @@ final class ServeRun implements Jobs {
               ? ProblemFormatter.oneLine(odd.problem())
               : line.origin() + ": " + other + " does not come from an index, and is not served");
     }
-    if (!(line.target() instanceof RequirementTarget.Named(Requirement named)) || named.url().isPresent()) {
+    if (!(line.target() instanceof RequirementTarget.Named(Requirement named))
+        || named.url().isPresent()) {
       return List.of();
     }
     try {
@@ -360,16 +364,24 @@ final class ServeRun implements Jobs {
           options
               .common
               .request(
-                  what, folder.resolve("wheels"), false, OutputLayout.WHEELS, WheelRepairSettings.NONE, servers)
+                  what,
+                  folder.resolve("wheels"),
+                  false,
+                  OutputLayout.WHEELS,
+                  WheelRepairSettings.NONE,
+                  servers)
               .withPython(listed.python().executable())
               .withDefaultCutoff(
-                  ResolutionCutoff.candidates(file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
+                  ResolutionCutoff.candidates(
+                          file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
                       .getFirst());
       return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
-        case PackageOutcome.Published _ -> throw new IllegalStateException("only a source was asked for");
+        case PackageOutcome.Published _ ->
+            throw new IllegalStateException("only a source was asked for");
         case PackageOutcome.Wheel wheel -> {
           String subject = source.project() + " " + source.version();
-          shown.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
+          shown.onEvent(
+              new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
           yield wheel.file();
         }
         case PackageOutcome.Failed failed -> throw new AsamanException(failed.problem());

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.host.files.FileArguments;
 import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.formats.config.Config;
+import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.formats.applock.DependencyFileFinder;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.requirements.PipedInput;
@@ -101,7 +101,9 @@ public final class SourceOptions {
         .or(() -> locked ? Optional.of("--locked") : Optional.empty())
         .or(() -> bundle.map(_ -> "--bundle"))
         .or(() ->
-            buildDeps == BuildDepsMode.SOURCE ? Optional.of("--build-deps=source") : Optional.empty());
+            buildDeps == BuildDepsMode.SOURCE
+                ? Optional.of("--build-deps=source")
+                : Optional.empty());
   }
 
   /// All source distributions that are named, by themselves or by their folder.

@@ -13,12 +13,12 @@ import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.VerdictReport;
 import org.asaman.engine.execution.sandbox.SandboxKind;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.source.sdist.BuildSystemTable;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -133,7 +133,8 @@ public final class StressCommand extends ProgramCommand {
         .flatMap(verdict -> verdict.record().stream())
         .forEach(record ->
             folder.add(
-                record, store.verifiedPath(new Digest(record.wheel().sha256(), record.wheel().size()))));
+                record,
+                store.verifiedPath(new Digest(record.wheel().sha256(), record.wheel().size()))));
   }
 
   /// Whether everybody gets the same wheel of a project, by `asaman.backend`.

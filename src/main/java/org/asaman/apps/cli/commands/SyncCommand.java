@@ -15,10 +15,10 @@ import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.LockOptions;
+import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.formats.applock.InstallFilter;
@@ -258,7 +258,8 @@ public final class SyncCommand extends ProgramCommand {
     throwUsageIf(
         IndexOptions.localPath(address)
             .filter(path ->
-                !SecretRedactor.redact(text).equals(text) || (text.contains("?") && Files.notExists(path)))
+                !SecretRedactor.redact(text).equals(text)
+                    || (text.contains("?") && Files.notExists(path)))
             .isPresent(),
         "--wheels-from: '"
             + SecretRedactor.redact(text).replaceFirst("\\?.*", "?TOKEN")

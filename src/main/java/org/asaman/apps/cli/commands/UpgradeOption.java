@@ -44,7 +44,8 @@ final class UpgradeOption {
     }
   }
 
-  LockUpdateOptions choice(Optional<BuildDepsMode> from, List<String> seeds, List<String> binaries) {
+  LockUpdateOptions choice(
+      Optional<BuildDepsMode> from, List<String> seeds, List<String> binaries) {
     boolean all = names.contains(ALL);
     return new LockUpdateOptions(
         from,

@@ -17,16 +17,16 @@ import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Help;
+import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.cli.terminal.Progress;
 import org.asaman.apps.cli.terminal.ResultFiles;
-import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.service.BuildService;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.config.TrustConfig;
@@ -335,7 +335,9 @@ public class VerifyCommand extends ProgramCommand {
         "verify them one by one");
     // Who signs here counts already.
     Optional<TrustConfig> trust =
-        config.trust().map(all -> key.map(own -> all.withoutLocalBuilder(own.verifyingKey())).orElse(all));
+        config
+            .trust()
+            .map(all -> key.map(own -> all.withoutLocalBuilder(own.verifyingKey())).orElse(all));
     Projects projects =
         AcceptedFiles.read(
             named,

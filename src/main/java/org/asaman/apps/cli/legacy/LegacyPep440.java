@@ -13,8 +13,8 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.BuildTag;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.JsonNode;
@@ -71,7 +71,8 @@ public final class LegacyPep440 {
 
   private static Optional<String> pick(JsonNode question) {
     List<String> versions = question.path("vs").valueStream().map(JsonNode::asString).toList();
-    return SpecifierSet.parse(text(question, "spec")).selectNewestString(versions, PrereleaseMode.IF_NEEDED);
+    return SpecifierSet.parse(text(question, "spec"))
+        .selectNewestString(versions, PrereleaseMode.IF_NEEDED);
   }
 
   private static boolean evaluate(JsonNode question) {

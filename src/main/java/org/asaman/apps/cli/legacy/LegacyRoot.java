@@ -79,7 +79,8 @@ final class LegacyRoot extends ProgramCommand {
         !distribution.equals("debian"),
         "unknown distribution '" + distribution + "'",
         "use debian");
-    throwUsageIf(!suite.matches(NAME), "'" + suite + "' is not a suite", "name one such as bookworm");
+    throwUsageIf(
+        !suite.matches(NAME), "'" + suite + "' is not a suite", "name one such as bookworm");
     include.forEach(name ->
         throwUsageIf(!name.matches(NAME), "'" + name + "' is not a package", "correct --include"));
     throwUsageIf(

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.ProgramVersion;
+import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.report.Page;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
@@ -148,7 +148,9 @@ final class LegacySurvey extends LegacyVerification {
     }
     BuildRequest request = common.request(List.of(), RemoteServerOptions.NONE);
     Plan plan =
-        engine(common, (service, progress) -> choose(names, key, service.sdistIndex(request, progress)));
+        engine(
+            common,
+            (service, progress) -> choose(names, key, service.sdistIndex(request, progress)));
     ResultFiles.write(file, JsonMapper.shared().writeValueAsString(plan) + "\n", "--output");
     return plan;
   }

@@ -80,7 +80,8 @@ public final class AcceptDialog {
               next,
               (questions.size() - left.size()) + " of " + questions.size(),
               left.stream().filter(other -> other.kind().equals(next.kind())).toList());
-      Set<ProjectName> answered = answer.stream().map(AcceptedFinding::name).collect(Collectors.toSet());
+      Set<ProjectName> answered =
+          answer.stream().map(AcceptedFinding::name).collect(Collectors.toSet());
       left.removeIf(other -> answered.contains(other.name()));
       keep.accept(answer);
       all.addAll(answer);
@@ -126,7 +127,8 @@ public final class AcceptDialog {
   }
 
   /// Shows the other packages, and asks for one reason. With a reason, nothing stays open.
-  private List<AcceptedFinding> accept(ProjectName name, List<Objection> open, List<Question> others) {
+  private List<AcceptedFinding> accept(
+      ProjectName name, List<Objection> open, List<Question> others) {
     others.forEach(other -> show(other, false));
     List<AcceptedFinding> decided = new ArrayList<>();
     reason()
@@ -162,7 +164,11 @@ public final class AcceptDialog {
       PathPattern pattern = new PathPattern(text.isEmpty() ? offer : text);
       List<Objection> covered = open.stream().filter(one -> one.matches(pattern)).toList();
       console.note(
-          "It covers " + covered.size() + " of " + ProblemFormatter.pluralize(open.size(), "finding") + ".");
+          "It covers "
+              + covered.size()
+              + " of "
+              + ProblemFormatter.pluralize(open.size(), "finding")
+              + ".");
       Optional<String> reason = covered.isEmpty() || ended ? Optional.empty() : reason();
       if (reason.isEmpty()) {
         return List.of();
@@ -171,7 +177,9 @@ public final class AcceptDialog {
       return covered.stream()
           .map(Objection::check)
           .distinct()
-          .map(check -> new AcceptedFinding(name, check, new AcceptedFinding.Paths(pattern), "", reason.get()))
+          .map(check ->
+              new AcceptedFinding(
+                  name, check, new AcceptedFinding.Paths(pattern), "", reason.get()))
           .toList();
     } catch (IllegalArgumentException e) {
       console.note(String.valueOf(e.getMessage()));

@@ -25,7 +25,8 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
   public int of(BuildResult result) {
     List<Problem> problems =
         result.outcomes().stream()
-            .flatMap(o -> o instanceof PackageOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
+            .flatMap(
+                o -> o instanceof PackageOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
             .distinct()
             .toList();
     problems.forEach(problem -> console.problem(problem));
@@ -136,7 +137,8 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     ResultFiles.writeJson(console, file, ReportJson.text(document));
   }
 
-  private static Map<String, Object> entry(BuildResult.InterpreterResult run, PackageOutcome outcome) {
+  private static Map<String, Object> entry(
+      BuildResult.InterpreterResult run, PackageOutcome outcome) {
     Map<String, Object> entry = new LinkedHashMap<>();
     switch (outcome) {
       case PackageOutcome.Wheel wheel -> {

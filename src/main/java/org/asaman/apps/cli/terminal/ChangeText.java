@@ -194,7 +194,8 @@ public final class ChangeText {
       return " in all builds";
     }
     String names =
-        ProblemFormatter.abbreviateList(users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
+        ProblemFormatter.abbreviateList(
+            users.names().stream().map(ProjectName::value).toList(), MOST_NAMED);
     return names.isEmpty() ? "" : " in " + names;
   }
 }

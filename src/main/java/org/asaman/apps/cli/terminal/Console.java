@@ -181,7 +181,8 @@ public final class Console {
   }
 
   private List<String> wrapped(String text, SystemStream stream) {
-    return Wrapping.prose(PrintableText.escape(text), text.length() > NARROWEST ? width(stream) : 0);
+    return Wrapping.prose(
+        PrintableText.escape(text), text.length() > NARROWEST ? width(stream) : 0);
   }
 
   /// 0 unless the stream is a terminal.

@@ -78,7 +78,8 @@ final class RunningWork {
       return steps * LEAST_SHARE < step.totalSteps().getAsInt() || spent < LEAST_TIME.toNanos()
           ? OptionalLong.empty()
           : OptionalLong.of(
-              latest.get().time() + spent / steps * (step.totalSteps().getAsInt() - step.completedSteps()));
+              latest.get().time()
+                  + spent / steps * (step.totalSteps().getAsInt() - step.completedSteps()));
     }
 
     private void enter(String next) {
@@ -94,7 +95,9 @@ final class RunningWork {
         latest = Optional.of(new Sighting(step, clock.getAsLong()));
         // A lower count or another total belongs to the next tool of the build.
         if (before
-            .filter(old -> old.completedSteps() < step.completedSteps() && old.totalSteps().equals(step.totalSteps()))
+            .filter(old ->
+                old.completedSteps() < step.completedSteps()
+                    && old.totalSteps().equals(step.totalSteps()))
             .isEmpty()) {
           first = latest;
         }

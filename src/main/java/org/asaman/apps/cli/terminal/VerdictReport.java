@@ -60,7 +60,8 @@ public record VerdictReport(
         (verdict.isSdist() ? verdict.filename() : verdict.subject()) + ": " + verdict.result());
     verdict
         .problem()
-        .ifPresent(problem -> ProblemFormatter.lines(problem).forEach(line -> console.line("  " + line)));
+        .ifPresent(
+            problem -> ProblemFormatter.lines(problem).forEach(line -> console.line("  " + line)));
     verdict.causes().forEach(this::tell);
   }
 

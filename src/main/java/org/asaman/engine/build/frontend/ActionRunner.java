@@ -5,20 +5,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.BuildStepCount;
-import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.execution.remote.ActionCache;
 import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.problem.AsamanException;
@@ -70,20 +70,27 @@ public final class ActionRunner {
       SourcePackage source, String phase, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(source.subject(), phase));
-    return executeWithObserver(source, action, environment, progressObserver(source.subject(), phase));
+    return executeWithObserver(
+        source, action, environment, progressObserver(source.subject(), phase));
   }
 
   /// Executes a build action and records its duration. The package's previous build duration, if
   /// known, is reported to the listener as an estimate.
-  ActionResult executeBuild(SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
+  ActionResult executeBuild(
+      SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     BuildDurationCache durationCache = new BuildDurationCache(sourceFetcher.store());
     listener.onEvent(new ProgressEvent.Phase(source.subject(), ActionExecutor.BUILD_PHASE));
     durationCache
         .find(source.name())
-        .ifPresent(duration -> listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), duration)));
+        .ifPresent(duration ->
+            listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), duration)));
     ActionResult result =
-        executeWithObserver(source, action, environment, progressObserver(source.subject(), ActionExecutor.BUILD_PHASE));
+        executeWithObserver(
+            source,
+            action,
+            environment,
+            progressObserver(source.subject(), ActionExecutor.BUILD_PHASE));
     if (result.exitCode() == 0) {
       durationCache.put(source.name(), Duration.ofSeconds(result.seconds()));
     }
@@ -101,8 +108,11 @@ public final class ActionRunner {
     return new ActionExecutor.Observer() {
       @Override
       public void onPhase(String executorPhase) {
-        String label = phase.equals(ActionExecutor.BUILD_PHASE) ? executorPhase : phase + ": " + executorPhase;
-        listener.onEvent(new ProgressEvent.Phase(subject, executorPhase.equals(ActionExecutor.BUILD_PHASE) ? phase : label));
+        String label =
+            phase.equals(ActionExecutor.BUILD_PHASE) ? executorPhase : phase + ": " + executorPhase;
+        listener.onEvent(
+            new ProgressEvent.Phase(
+                subject, executorPhase.equals(ActionExecutor.BUILD_PHASE) ? phase : label));
       }
 
       @Override
@@ -130,7 +140,9 @@ public final class ActionRunner {
       ActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
     executor.registerInput(sourceFetcher.inputDirectory(source));
     system.compilers().map(Supplier::get).ifPresent(executor::registerInput);
-    environment.ifPresent(preparedEnvironment -> executor.registerInput(environmentFactory.asActionInput(source.subject(), preparedEnvironment)));
+    environment.ifPresent(preparedEnvironment ->
+        executor.registerInput(
+            environmentFactory.asActionInput(source.subject(), preparedEnvironment)));
   }
 
   /// Returns the local or remote executor for a package's actions.
@@ -145,7 +157,8 @@ public final class ActionRunner {
     if (!executesRemotely()) {
       return localExecutor(pins);
     }
-    ActionExecutor remoteExecutor = executionCluster.orElseThrow().executor(system.workerRequirements(pins));
+    ActionExecutor remoteExecutor =
+        executionCluster.orElseThrow().executor(system.workerRequirements(pins));
     return (action, observer) -> {
       if (!action.executionProperties().hasNetwork()) {
         return remoteExecutor.execute(action, observer);

@@ -2,8 +2,8 @@ package org.asaman.engine.build.frontend;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -82,7 +82,10 @@ public sealed interface BackendResponse {
 
   private static BackendResponse readOutputs(ActionResult result, CacheStore store) {
     Optional<JsonNode> resultJson = readJson(result, "result.json", store);
-    if (resultJson.isEmpty() && result.findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + REQUIRES_FILE).isPresent()) {
+    if (resultJson.isEmpty()
+        && result
+            .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + REQUIRES_FILE)
+            .isPresent()) {
       return new Requires(readRequirements(result, "missing", store).orElse(List.of()));
     }
     String fileName = resultJson.map(json -> json.path("wheel").asString("")).orElse("");
@@ -99,7 +102,8 @@ public sealed interface BackendResponse {
     return readRequirements(result, "requires", store);
   }
 
-  private static Optional<List<String>> readRequirements(ActionResult result, String field, CacheStore store) {
+  private static Optional<List<String>> readRequirements(
+      ActionResult result, String field, CacheStore store) {
     return readJson(result, REQUIRES_FILE, store)
         .map(json ->
             json.path(field).valueStream().map(requirement -> requirement.asString("")).toList());
@@ -132,10 +136,14 @@ public sealed interface BackendResponse {
 
   /// Formats requirements for an error message, limiting both their number and their length.
   static String abbreviate(List<String> requirements) {
-    return ProblemFormatter.abbreviateList(requirements.stream().map(BackendResponse::abbreviate).toList(), MAX_DISPLAYED_REQUIREMENTS);
+    return ProblemFormatter.abbreviateList(
+        requirements.stream().map(BackendResponse::abbreviate).toList(),
+        MAX_DISPLAYED_REQUIREMENTS);
   }
 
   static String abbreviate(String text) {
-    return text.length() > MAX_DISPLAYED_CHARS ? text.substring(0, MAX_DISPLAYED_CHARS) + "…" : text;
+    return text.length() > MAX_DISPLAYED_CHARS
+        ? text.substring(0, MAX_DISPLAYED_CHARS) + "…"
+        : text;
   }
 }

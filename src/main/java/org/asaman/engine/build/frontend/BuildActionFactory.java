@@ -9,24 +9,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.crates.VendoredCrates;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
@@ -68,14 +68,18 @@ public final class BuildActionFactory {
             String.valueOf(python.getParent()),
             system.variables(),
             system.compilers().isPresent(),
-            system.toolchain().map(toolchain -> toolchain.spec().environmentVariables()).orElse(Map.of()));
+            system
+                .toolchain()
+                .map(toolchain -> toolchain.spec().environmentVariables())
+                .orElse(Map.of()));
     this.timeout = settings.timeout();
     this.runnerScript = loadRunnerScript(interpreter.platform());
     this.salt =
         interpreter.fingerprint()
             + (settings.isolation()
                 ? ""
-                : "\nwith its own packages\n" + interpreter.listInstalledPackages(context.environment()))
+                : "\nwith its own packages\n"
+                    + interpreter.listInstalledPackages(context.environment()))
             + (sandbox == SandboxKind.NONE ? "\nwithout a sandbox\n" : "");
   }
 
@@ -117,15 +121,23 @@ public final class BuildActionFactory {
         addScript(inputRoot, workingDirectory, scriptName + ".py");
       }
     }
-    inputRoot.addFile(workingDirectory + "/request.json", store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
-    environment.ifPresent(tree -> inputRoot.addDirectory(workingDirectory + "/" + ENVIRONMENT_DIRECTORY, tree));
+    inputRoot.addFile(
+        workingDirectory + "/request.json",
+        store.put(createRequestJson(source, satisfiedRequirements, goal, variant)));
+    environment.ifPresent(
+        tree -> inputRoot.addDirectory(workingDirectory + "/" + ENVIRONMENT_DIRECTORY, tree));
     String script = OperatingSystem.isWindows() ? "windows.py" : "runner.py";
     if (OperatingSystem.isWindows()) {
       addScript(inputRoot, workingDirectory, script);
     }
     String python =
         environment.isPresent()
-            ? "/" + workingDirectory + "/" + ENVIRONMENT_DIRECTORY + "/" + OperatingSystem.current().scriptPath("python")
+            ? "/"
+                + workingDirectory
+                + "/"
+                + ENVIRONMENT_DIRECTORY
+                + "/"
+                + OperatingSystem.current().scriptPath("python")
             : interpreter.executable().toString();
     ActionCommand command =
         new ActionCommand(
@@ -158,7 +170,8 @@ public final class BuildActionFactory {
   /// archives that Meson would download.
   private Digest createSourceTree(SourcePackage source, Optional<VendoredCrates> crates) {
     Digest tree = source.tree();
-    for (var cargoLock : crates.map(VendoredCrates::generatedLocks).orElse(NO_CARGO_LOCKS).entrySet()) {
+    for (var cargoLock :
+        crates.map(VendoredCrates::generatedLocks).orElse(NO_CARGO_LOCKS).entrySet()) {
       tree = new MerkleTreeStore(store).withFile(tree, cargoLock.getKey(), cargoLock.getValue());
     }
     if (source.pins().wraps().isEmpty()) {
@@ -168,8 +181,10 @@ public final class BuildActionFactory {
     source
         .pins()
         .wraps()
-        .forEach(
-            wrap -> mesonCache.addFile(source.resolveProjectPath(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()), wrap.content()));
+        .forEach(wrap ->
+            mesonCache.addFile(
+                source.resolveProjectPath(MesonWrapFetcher.PACKAGE_CACHE_FOLDER + wrap.name()),
+                wrap.content()));
     return new MerkleTreeStore(store).merge(tree, mesonCache.store(store));
   }
 
@@ -178,7 +193,10 @@ public final class BuildActionFactory {
   public ExecutionProperties executionProperties(PackagePins pins, BuildVariant variant) {
     return system
         .rootfsDigest(pins)
-        .map(digest -> variant.executionProperties().with(ExecutionProperties.ROOTFS_DIGEST, digest.toString()))
+        .map(digest ->
+            variant
+                .executionProperties()
+                .with(ExecutionProperties.ROOTFS_DIGEST, digest.toString()))
         .orElse(variant.executionProperties());
   }
 
@@ -187,12 +205,15 @@ public final class BuildActionFactory {
   }
 
   private byte[] createRequestJson(
-      SourcePackage source, Optional<List<String>> satisfiedRequirements, Goal goal, BuildVariant variant) {
+      SourcePackage source,
+      Optional<List<String>> satisfiedRequirements,
+      Goal goal,
+      BuildVariant variant) {
     Map<String, Object> configSettings = new LinkedHashMap<>();
     source
         .configSettings()
-        .forEach(
-            (key, values) -> configSettings.put(key, values.size() == 1 ? values.getFirst() : values));
+        .forEach((key, values) ->
+            configSettings.put(key, values.size() == 1 ? values.getFirst() : values));
     Map<String, Object> request = new LinkedHashMap<>();
     request.put("backend", source.buildSystem().backend());
     request.put("backend_path", source.buildSystem().backendPath());
@@ -200,7 +221,11 @@ public final class BuildActionFactory {
     request.put("directory", source.config().directory());
     request.put("only_ask", goal == Goal.QUERY_REQUIREMENTS);
     request.put("epoch", variables.epoch());
-    request.put("known", satisfiedRequirements.map(requirements -> requirements.stream().sorted().toList()).orElse(null));
+    request.put(
+        "known",
+        satisfiedRequirements
+            .map(requirements -> requirements.stream().sorted().toList())
+            .orElse(null));
     request.put(
         "interpreter",
         Map.of(
@@ -231,6 +256,7 @@ public final class BuildActionFactory {
   }
 
   private void addScript(MerkleTreeBuilder inputRoot, String workingDirectory, String name) {
-    inputRoot.addFile(workingDirectory + "/" + name, store.putText(Resource.text("engine/frontend/" + name)));
+    inputRoot.addFile(
+        workingDirectory + "/" + name, store.putText(Resource.text("engine/frontend/" + name)));
   }
 }

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.formats.requirements.Release;
 
@@ -54,7 +54,10 @@ public record BuildEnvironmentVariables(
   }
 
   private static String scriptsDirectory(Release release, BuildVariant variant) {
-    return "/" + workingDirectory(release, variant) + "/env/" + OperatingSystem.current().scriptsFolder();
+    return "/"
+        + workingDirectory(release, variant)
+        + "/env/"
+        + OperatingSystem.current().scriptsFolder();
   }
 
   /// Returns the flags that asaman passes to rustc in addition to the package's own.
@@ -118,7 +121,12 @@ public record BuildEnvironmentVariables(
     }
     packageVariables.forEach((name, value) ->
         variables.merge(
-            name, value, (defaultValue, packageValue) -> APPENDED_VARIABLES.contains(name) ? defaultValue + " " + packageValue : packageValue));
+            name,
+            value,
+            (defaultValue, packageValue) ->
+                APPENDED_VARIABLES.contains(name)
+                    ? defaultValue + " " + packageValue
+                    : packageValue));
     variant.applyTo(variables);
     return variables;
   }
@@ -142,7 +150,12 @@ public record BuildEnvironmentVariables(
             Map.entry("LANG", "C.UTF-8"),
             Map.entry("LC_ALL", "C.UTF-8"),
             Map.entry("TZ", "UTC"),
-            Map.entry("PATH", scriptsDirectory(release, variant) + File.pathSeparator + compilerPath + basePath()),
+            Map.entry(
+                "PATH",
+                scriptsDirectory(release, variant)
+                    + File.pathSeparator
+                    + compilerPath
+                    + basePath()),
             Map.entry("PYTHONHASHSEED", "0"),
             Map.entry("PYTHONDONTWRITEBYTECODE", "1"),
             Map.entry("PYTHONNOUSERSITE", "1"),

@@ -32,11 +32,14 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
     for (BuildFailurePattern pattern : BuildFailurePattern.ALL) {
       // Search backwards, because the last matching line is closest to the failure.
       for (int lineIndex = logLines.size() - 1; lineIndex >= 0; lineIndex--) {
-        String nextLine = lineIndex + 1 < logLines.size() ? " " + logLines.get(lineIndex + 1).strip() : "";
+        String nextLine =
+            lineIndex + 1 < logLines.size() ? " " + logLines.get(lineIndex + 1).strip() : "";
         Matcher matcher = pattern.regex().matcher(logLines.get(lineIndex) + nextLine);
         if (matcher.find()) {
           BuildFailureExplanation explanation =
-              new BuildFailureExplanation(excerpt(logLines, lineIndex), pattern.createHint(matcher, logLines, lineIndex, advisor));
+              new BuildFailureExplanation(
+                  excerpt(logLines, lineIndex),
+                  pattern.createHint(matcher, logLines, lineIndex, advisor));
           if (!explanation.hint().isAlreadyApplied()) {
             return explanation;
           }

@@ -10,7 +10,8 @@ import org.asaman.formats.problem.SuggestedBuildSettings;
 /// @param suggestedSettings the settings to add, present only if `asaman sync --fix` may apply them
 /// @param isAlreadyApplied true if the settings already contain the fix, so the failure may have
 ///   another cause
-public record BuildFailureHint(String text, Optional<SuggestedBuildSettings> suggestedSettings, boolean isAlreadyApplied) {
+public record BuildFailureHint(
+    String text, Optional<SuggestedBuildSettings> suggestedSettings, boolean isAlreadyApplied) {
   public static BuildFailureHint of(String text) {
     return of(text, Optional.empty());
   }

@@ -34,25 +34,31 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   private static final Pattern URL_PATTERN =
       Pattern.compile(
           "((?:https?|git|ftp)://[^ '\"<>,;)\\]]+?(?:\\.tar\\.[a-z0-9]+|\\.tgz|\\.zip|\\.tar|\\.git|\\.whl|\\.crate))(?![A-Za-z0-9])");
-  private static final Pattern FILE_PATTERN = Pattern.compile("for file: \\[(?:[^\\]]*/)?([^/\\]]+)\\]");
-  private static final Pattern SUBPROJECT_PATTERN = Pattern.compile("Subproject ([^ ]+) is buildable: NO");
+  private static final Pattern FILE_PATTERN =
+      Pattern.compile("for file: \\[(?:[^\\]]*/)?([^/\\]]+)\\]");
+  private static final Pattern SUBPROJECT_PATTERN =
+      Pattern.compile("Subproject ([^ ]+) is buildable: NO");
   private static final Pattern HOST_PATTERN =
       Pattern.compile("resolve host(?: address)?:? [‘'\"]?([A-Za-z0-9.-]+\\.[A-Za-z0-9-]+)");
 
   private static final String RUST_VERSION_REGEX = "([0-9]{1,4}\\.[0-9]{1,6}(?:\\.[0-9]{1,6})?)";
   private static final Pattern INSTALLED_RUST_PATTERN =
       Pattern.compile(
-          "(?:rustc (?=[0-9.][^ ]*+ is not supported)|rustc version is |Cargo \\()" + RUST_VERSION_REGEX);
-  private static final Pattern REQUIRED_RUST_PATTERN = Pattern.compile("requires rustc " + RUST_VERSION_REGEX);
+          "(?:rustc (?=[0-9.][^ ]*+ is not supported)|rustc version is |Cargo \\()"
+              + RUST_VERSION_REGEX);
+  private static final Pattern REQUIRED_RUST_PATTERN =
+      Pattern.compile("requires rustc " + RUST_VERSION_REGEX);
 
   /// The version to suggest if the log names none: the first Rust that supports both the 2024
   /// edition and version 4 of `Cargo.lock`.
   private static final String DEFAULT_REQUIRED_RUST = "1.85";
 
   /// Returns the hint for a match of this pattern at `lineIndex` in the log.
-  BuildFailureHint createHint(Matcher match, List<String> log, int lineIndex, BuildFixAdvisor advisor) {
+  BuildFailureHint createHint(
+      Matcher match, List<String> log, int lineIndex, BuildFixAdvisor advisor) {
     String capturedText = match.groupCount() > 0 ? match.group(1) : "";
-    String expandedArgument = match.groupCount() > 0 ? argument.replace("$1", capturedText) : argument;
+    String expandedArgument =
+        match.groupCount() > 0 ? argument.replace("$1", capturedText) : argument;
     return switch (kind) {
       case "do" -> BuildFailureHint.of(expandedArgument);
       case "requires" -> advisor.suggestBuildRequirement(expandedArgument);
@@ -60,7 +66,11 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
       case "older" -> advisor.suggestOlderProgram(argument);
       case "link" -> advisor.suggestLinkerFlag(argument);
       case "folder" -> advisor.suggestIncludePath(capturedText, argument);
-      case "fetch" -> downloadHint(advisor, match.groupCount() > 0 ? expandedArgument : describeDownload(log, lineIndex), "");
+      case "fetch" ->
+          downloadHint(
+              advisor,
+              match.groupCount() > 0 ? expandedArgument : describeDownload(log, lineIndex),
+              "");
       case "network" -> downloadHint(advisor, expandedArgument, "");
       case "wrap" ->
           downloadHint(
@@ -71,9 +81,11 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
       case "variable" -> advisor.explainUnsetVariable(capturedText, argument);
       case "version" -> advisor.suggestVersionOverride();
       case "strict" ->
-          advisor.suggestCompilerFlags("since version 14, GCC refuses this old C code", "-fpermissive", "CFLAGS");
+          advisor.suggestCompilerFlags(
+              "since version 14, GCC refuses this old C code", "-fpermissive", "CFLAGS");
       case "cflag" ->
-          advisor.suggestCompilerFlags("the build needs the compiler option " + argument, argument, "CFLAGS");
+          advisor.suggestCompilerFlags(
+              "the build needs the compiler option " + argument, argument, "CFLAGS");
       case "flag" ->
           advisor.suggestCompilerFlags(
               "the build needs the compiler option " + argument, argument, "CFLAGS", "CXXFLAGS");
@@ -83,11 +95,14 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
               "CMAKE_POLICY_VERSION_MINIMUM",
               "3.5");
       case "rust" -> BuildFailureHint.of(rustUpgradeHint(log, advisor.distro()));
-      default -> advisor.suggestSystemPackage(Kind.valueOf(kind.toUpperCase(Locale.ROOT)), expandedArgument);
+      default ->
+          advisor.suggestSystemPackage(
+              Kind.valueOf(kind.toUpperCase(Locale.ROOT)), expandedArgument);
     };
   }
 
-  private static BuildFailureHint downloadHint(BuildFixAdvisor advisor, String description, String alternative) {
+  private static BuildFailureHint downloadHint(
+      BuildFixAdvisor advisor, String description, String alternative) {
     return BuildFailureHint.of(
         "the build downloads "
             + description
@@ -100,14 +115,18 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   private static String describeDownload(List<String> log, int lineIndex) {
     return findNearestCapture(URL_PATTERN, log, lineIndex)
         .or(() -> findNearestCapture(FILE_PATTERN, log, lineIndex).map(file -> "a file " + file))
-        .or(() -> findNearestCapture(SUBPROJECT_PATTERN, log, lineIndex).map(name -> "the subproject " + name))
-        .or(() -> findNearestCapture(HOST_PATTERN, log, lineIndex).map(host -> "something from " + host))
+        .or(() ->
+            findNearestCapture(SUBPROJECT_PATTERN, log, lineIndex)
+                .map(name -> "the subproject " + name))
+        .or(() ->
+            findNearestCapture(HOST_PATTERN, log, lineIndex).map(host -> "something from " + host))
         .orElse("something");
   }
 
   /// Returns the first capture group from the matching line closest to `lineIndex`, starting with
   /// that line itself.
-  private static Optional<String> findNearestCapture(Pattern pattern, List<String> log, int lineIndex) {
+  private static Optional<String> findNearestCapture(
+      Pattern pattern, List<String> log, int lineIndex) {
     return IntStream.rangeClosed(0, DOWNLOAD_CONTEXT_LINES)
         .flatMap(distance -> IntStream.of(lineIndex - distance, lineIndex + distance))
         .filter(i -> i >= 0 && i < log.size())
@@ -118,8 +137,11 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
 
   private static String rustUpgradeHint(List<String> log, DistroPackageNames distro) {
     String requiredVersion =
-        findCaptures(log, REQUIRED_RUST_PATTERN).max(Comparator.comparing(Version::parse)).orElse(DEFAULT_REQUIRED_RUST);
-    Optional<String> installedVersion = findCaptures(log, INSTALLED_RUST_PATTERN).reduce((_, last) -> last);
+        findCaptures(log, REQUIRED_RUST_PATTERN)
+            .max(Comparator.comparing(Version::parse))
+            .orElse(DEFAULT_REQUIRED_RUST);
+    Optional<String> installedVersion =
+        findCaptures(log, INSTALLED_RUST_PATTERN).reduce((_, last) -> last);
     return "it needs Rust "
         + requiredVersion
         + " or newer"

@@ -66,7 +66,9 @@ record BuildFixAdvisor(
       return BuildFailureHint.of(distro.installHint(kind, name));
     }
     String message = "it needs " + kind.describe(name);
-    Optional<String> condaPackage = DistroPackageNames.findCondaPackage(kind, name).or(() -> findCondaPackageByStem(kind, name));
+    Optional<String> condaPackage =
+        DistroPackageNames.findCondaPackage(kind, name)
+            .or(() -> findCondaPackageByStem(kind, name));
     if (condaPackage.isEmpty()) {
       return BuildFailureHint.of(
           message
@@ -91,7 +93,8 @@ record BuildFixAdvisor(
 
   /// Looks up a conda package by a library's base name. For example, `gsl-config`, `-lgsl` and the
   /// pkg-config module `libgsl` usually come from the same package.
-  private static Optional<String> findCondaPackageByStem(DistroPackageNames.Kind kind, String name) {
+  private static Optional<String> findCondaPackageByStem(
+      DistroPackageNames.Kind kind, String name) {
     String stem = name.replaceFirst("^lib", "").replaceFirst("[-_]config$", "");
     boolean refersToLibrary =
         kind != DistroPackageNames.Kind.HEADER
@@ -100,7 +103,8 @@ record BuildFixAdvisor(
         .filter(_ -> refersToLibrary)
         .flatMap(lookupKind ->
             Stream.of(stem, "lib" + stem)
-                .flatMap(candidate -> DistroPackageNames.findCondaPackage(lookupKind, candidate).stream()))
+                .flatMap(candidate ->
+                    DistroPackageNames.findCondaPackage(lookupKind, candidate).stream()))
         .findFirst();
   }
 
@@ -110,7 +114,8 @@ record BuildFixAdvisor(
     return config
         .libraries()
         .filter(libraries ->
-            libraries.isEmpty() || libraries.stream().map(PackageConfig::libraryName).anyMatch(library::equals))
+            libraries.isEmpty()
+                || libraries.stream().map(PackageConfig::libraryName).anyMatch(library::equals))
         .isPresent();
   }
 
@@ -137,14 +142,16 @@ record BuildFixAdvisor(
     // Without --no-as-needed, Python's linker flags would drop a library that precedes the object
     // files that use it.
     Map<String, String> variables =
-        appendMissingFlags("", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
+        appendMissingFlags(
+            "", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
     Map<SuggestedBuildSettings.Setting, List<String>> libraries =
         DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.LIBRARY, library)
             .filter(condaPackage ->
                 distro.equals(DistroPackageNames.CONDA_FORGE)
                     && !isLibraryConfigured(condaPackage)
                     && !variables.isEmpty())
-            .map(condaPackage -> Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(condaPackage)))
+            .map(condaPackage ->
+                Map.of(SuggestedBuildSettings.Setting.LIBRARIES, List.of(condaPackage)))
             .orElse(Map.of());
     return toHint(
         new SuggestedBuildSettings(
@@ -157,7 +164,10 @@ record BuildFixAdvisor(
   BuildFailureHint suggestCompilerFlags(String reason, String flags, String... variableNames) {
     return toHint(
         new SuggestedBuildSettings(
-            projectName(), reason, Map.of(), appendMissingFlags(PYTHON_DEFAULT_CFLAGS + " ", flags, variableNames)));
+            projectName(),
+            reason,
+            Map.of(),
+            appendMissingFlags(PYTHON_DEFAULT_CFLAGS + " ", flags, variableNames)));
   }
 
   /// Suggests an `-I` flag for a subfolder of `/usr/include`, which the compiler does not search by
@@ -177,7 +187,8 @@ record BuildFixAdvisor(
 
   /// Appends `flags` to each variable that lacks them, and returns only the changed variables. An
   /// unset variable starts from `defaultValue`.
-  private Map<String, String> appendMissingFlags(String defaultValue, String flags, String... variableNames) {
+  private Map<String, String> appendMissingFlags(
+      String defaultValue, String flags, String... variableNames) {
     return Stream.of(variableNames)
         .filter(name -> !environment.getOrDefault(name, "").contains(flags))
         .collect(
@@ -246,7 +257,8 @@ record BuildFixAdvisor(
     if (manualHint.isPresent()) {
       return manualHint.get();
     }
-    ProjectName tool = findProjectForModule(name).filter(project -> !project.equals(release.name())).orElse(null);
+    ProjectName tool =
+        findProjectForModule(name).filter(project -> !project.equals(release.name())).orElse(null);
     if (tool == null) {
       return BuildFailureHint.of(
           message
@@ -254,14 +266,16 @@ record BuildFixAdvisor(
               + describeSettingsTable());
     }
     return configuredRequirements().anyMatch(requirement -> requirement.name().equals(tool))
-        ? BuildFailureHint.alreadyApplied(message + ", which this version of " + tool + " does not bring")
+        ? BuildFailureHint.alreadyApplied(
+            message + ", which this version of " + tool + " does not bring")
         : toHint(
             new SuggestedBuildSettings(
                 projectName(),
                 "the build needs " + tool + ", which the package does not declare",
                 Map.of(
                     SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
-                    List.of(tool.value() + applicationPackages.getOrDefault(tool, SpecifierSet.ANY))),
+                    List.of(
+                        tool.value() + applicationPackages.getOrDefault(tool, SpecifierSet.ANY))),
                 Map.of()));
   }
 
@@ -281,7 +295,8 @@ record BuildFixAdvisor(
   }
 
   private Stream<ProjectName> knownProjects() {
-    return Stream.concat(PROJECTS_BY_MODULE.values().stream(), applicationPackages.keySet().stream());
+    return Stream.concat(
+        PROJECTS_BY_MODULE.values().stream(), applicationPackages.keySet().stream());
   }
 
   /// Suggests a version bound for a build tool that is too new or too old. The suggestion applies
@@ -293,18 +308,29 @@ record BuildFixAdvisor(
     return findManualFixHint(message)
         .orElseGet(() -> {
           List<Requirement> requirements =
-              config.buildRequires().orElse(declaredRequirements).stream().map(Requirement::parse).toList();
-          List<Requirement> compatibleRequirements = requirements.stream().filter(requirement -> !areIncompatible(requirement, bound)).toList();
-          if (configuredRequirements().anyMatch(requirement -> requirement.equals(bound) || areIncompatible(requirement, bound))) {
+              config.buildRequires().orElse(declaredRequirements).stream()
+                  .map(Requirement::parse)
+                  .toList();
+          List<Requirement> compatibleRequirements =
+              requirements.stream()
+                  .filter(requirement -> !areIncompatible(requirement, bound))
+                  .toList();
+          if (configuredRequirements()
+              .anyMatch(requirement ->
+                  requirement.equals(bound) || areIncompatible(requirement, bound))) {
             return BuildFailureHint.alreadyApplied(
-                message + "; check 'build-requires' and 'extra-build-requires' in " + describeSettingsTable());
+                message
+                    + "; check 'build-requires' and 'extra-build-requires' in "
+                    + describeSettingsTable());
           }
           if (compatibleRequirements.size() == requirements.size()) {
             return toHint(
                 new SuggestedBuildSettings(
                     release.toString(),
                     message,
-                    Map.of(SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES, List.of(bound.toString())),
+                    Map.of(
+                        SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
+                        List.of(bound.toString())),
                     Map.of()));
           }
           String reason = message + ", and its source rules that out";
@@ -319,7 +345,10 @@ record BuildFixAdvisor(
                               .map(Requirement::toString)
                               .toList()),
                       Map.of()))
-              : BuildFailureHint.of(reason + "; list all its build tools as 'build-requires' in " + describeSettingsTable());
+              : BuildFailureHint.of(
+                  reason
+                      + "; list all its build tools as 'build-requires' in "
+                      + describeSettingsTable());
         });
   }
 
@@ -327,7 +356,8 @@ record BuildFixAdvisor(
   /// name a known project, followed only by version specifiers or the `toml` extra.
   private boolean isSafeToCopy(Requirement requirement) {
     return knownProjects().anyMatch(requirement.name()::equals)
-        && requirement.toString()
+        && requirement
+            .toString()
             .substring(requirement.name().value().length())
             .matches("(\\[toml])?[<>=!~,.*0-9]*");
   }

@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.crates.VendoredCrates;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -48,7 +48,10 @@ public record BuildFrontend(
   private static final Version SETUPTOOLS_WITH_BDIST_WHEEL = Version.parse("70.1");
 
   private record Request(
-      SourcePackage source, BuildRequirementProvider provider, BuildActionFactory.Goal goal, BuildVariant variant) {
+      SourcePackage source,
+      BuildRequirementProvider provider,
+      BuildActionFactory.Goal goal,
+      BuildVariant variant) {
     boolean isQueryOnly() {
       return goal == BuildActionFactory.Goal.QUERY_REQUIREMENTS;
     }
@@ -85,19 +88,24 @@ public record BuildFrontend(
 
   /// Builds a package, or reuses a cached result, and returns the final attempt. The caller must
   /// check whether that attempt succeeded.
-  public Attempt build(SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
+  public Attempt build(
+      SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
       throws InterruptedException {
     return run(new Request(source, provider, BuildActionFactory.Goal.BUILD, variant));
   }
 
   /// Queries the backend for its build requirements until the environment satisfies them all.
   /// Builds no wheel.
-  public Attempt queryRequirements(SourcePackage source, BuildRequirementProvider provider) throws InterruptedException {
+  public Attempt queryRequirements(SourcePackage source, BuildRequirementProvider provider)
+      throws InterruptedException {
     Attempt attempt =
-        run(new Request(source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
+        run(
+            new Request(
+                source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
     return switch (BackendResponse.fromResult(attempt.result(), store)) {
       case BackendResponse.Requires _ -> attempt;
-      case BackendResponse.Failed(String message) -> throw logs.buildError(source, attempt.result(), message);
+      case BackendResponse.Failed(String message) ->
+          throw logs.buildError(source, attempt.result(), message);
       case BackendResponse.Built _ ->
           throw logs.buildError(
               source,
@@ -113,19 +121,22 @@ public record BuildFrontend(
     if (request.provider() instanceof BuildRequirementProvider.Locked locked) {
       checkPinnedTools(request.source(), locked, BuildVariant.NONE);
     }
-    List<String> predictedRequirements = predictDynamicRequirements(request.source(), request.provider());
+    List<String> predictedRequirements =
+        predictDynamicRequirements(request.source(), request.provider());
     Attempt attempt = runUntilSatisfied(request, predictedRequirements);
     boolean isPredictionWrong =
         !predictedRequirements.isEmpty()
             && BackendResponse.readRequirements(attempt.result(), store)
-                .filter(actualRequirements -> !actualRequirements.containsAll(predictedRequirements))
+                .filter(
+                    actualRequirements -> !actualRequirements.containsAll(predictedRequirements))
                 .isPresent();
     return isPredictionWrong ? runUntilSatisfied(request, List.of()) : attempt;
   }
 
   /// Throws if a required build tool is not pinned, or if a pinned tool is required by neither the
   /// package nor the settings.
-  public void checkPinnedTools(SourcePackage source, BuildRequirementProvider.Locked provider, BuildVariant variant)
+  public void checkPinnedTools(
+      SourcePackage source, BuildRequirementProvider.Locked provider, BuildVariant variant)
       throws InterruptedException {
     List<PinnedBuildRequirement> pins = provider.requirements().pins();
     List<String> allowedRequirements = new ArrayList<>(provider.allowedRequirements());
@@ -143,7 +154,8 @@ public record BuildFrontend(
               installedTools.stream().map(BuildToolWheel::name).collect(Collectors.toSet());
           Attempt attempt =
               runAttempt(
-                  new Request(source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, queryVariant),
+                  new Request(
+                      source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, queryVariant),
                   ResolvedBuildRequirements.of(
                       pins.stream().filter(pin -> installedNames.contains(pin.name())).toList()),
                   Optional.of(List.of()),
@@ -153,17 +165,20 @@ public record BuildFrontend(
             cacheResult(attempt.toolchainAction(), attempt);
           } else if (queryVariant.equals(variant)
               && !source.isFolder()
-              && BackendResponse.fromResult(attempt.result(), store) instanceof BackendResponse.Failed(String message)) {
+              && BackendResponse.fromResult(attempt.result(), store)
+                  instanceof BackendResponse.Failed(String message)) {
             throw logs.buildError(source, attempt.result(), message);
           }
-          return parseRequirements(source, BackendResponse.readRequirements(attempt.result(), store).orElse(List.of()));
+          return parseRequirements(
+              source, BackendResponse.readRequirements(attempt.result(), store).orElse(List.of()));
         });
   }
 
   /// Predicts the requirements that the backend will report: old versions of setuptools request
   /// `wheel`. Installing them up front avoids creating the environment twice. [#run] verifies the
   /// prediction afterwards.
-  private List<String> predictDynamicRequirements(SourcePackage source, BuildRequirementProvider provider) {
+  private List<String> predictDynamicRequirements(
+      SourcePackage source, BuildRequirementProvider provider) {
     if (!(provider instanceof BuildRequirementProvider.Resolved) || !usesSetuptools(source)) {
       return List.of();
     }
@@ -180,19 +195,27 @@ public record BuildFrontend(
 
   private static boolean needsWheelPackage(List<PinnedBuildRequirement> pins) {
     return pins.stream()
-        .anyMatch(pin -> pin.name().equals(SETUPTOOLS) && pin.version().compareTo(SETUPTOOLS_WITH_BDIST_WHEEL) < 0);
+        .anyMatch(pin ->
+            pin.name().equals(SETUPTOOLS)
+                && pin.version().compareTo(SETUPTOOLS_WITH_BDIST_WHEEL) < 0);
   }
 
   /// Resolves and fetches the build tools for the first call of a package's backend.
-  public List<BuildToolWheel> fetchInitialTools(SourcePackage source, BuildRequirementProvider provider) {
-    return provider.wheelProvider()
-        .fetchAll(source.subject(), resolveRequirements(source, predictDynamicRequirements(source, provider), provider).pins());
+  public List<BuildToolWheel> fetchInitialTools(
+      SourcePackage source, BuildRequirementProvider provider) {
+    return provider
+        .wheelProvider()
+        .fetchAll(
+            source.subject(),
+            resolveRequirements(source, predictDynamicRequirements(source, provider), provider)
+                .pins());
   }
 
   /// Calls the backend repeatedly, adding the requirements that it reports, until none are missing.
   ///
   /// @param predictedRequirements installed from the start, to save one call of the backend
-  private Attempt runUntilSatisfied(Request request, List<String> predictedRequirements) throws InterruptedException {
+  private Attempt runUntilSatisfied(Request request, List<String> predictedRequirements)
+      throws InterruptedException {
     SourcePackage source = request.source();
     BuildRequirementProvider provider = request.provider();
     List<String> dynamicRequirements = new ArrayList<>(predictedRequirements);
@@ -202,20 +225,29 @@ public record BuildFrontend(
     }
     Set<String> seenRequirements = new LinkedHashSet<>(source.buildRequirements());
     seenRequirements.addAll(dynamicRequirements);
-    ResolvedBuildRequirements requirements = resolveRequirements(source, dynamicRequirements, provider);
+    ResolvedBuildRequirements requirements =
+        resolveRequirements(source, dynamicRequirements, provider);
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
       Optional<List<String>> satisfiedRequirements =
-          provider instanceof BuildRequirementProvider.Preinstalled || !source.usesBackendRequirements()
+          provider instanceof BuildRequirementProvider.Preinstalled
+                  || !source.usesBackendRequirements()
               ? Optional.empty()
               : Optional.of(listSatisfiedRequirements(seenRequirements, requirements));
       Attempt attempt =
-          runAttempt(request, requirements, satisfiedRequirements, List.copyOf(dynamicRequirements), List.copyOf(previousAttempts));
-      if (!(BackendResponse.fromResult(attempt.result(), store) instanceof BackendResponse.Requires response)) {
+          runAttempt(
+              request,
+              requirements,
+              satisfiedRequirements,
+              List.copyOf(dynamicRequirements),
+              List.copyOf(previousAttempts));
+      if (!(BackendResponse.fromResult(attempt.result(), store)
+          instanceof BackendResponse.Requires response)) {
         return attempt;
       }
       cacheResult(attempt.toolchainAction(), attempt);
       previousAttempts.add(attempt);
-      List<String> newRequirements = response.missing().stream().filter(seenRequirements::add).toList();
+      List<String> newRequirements =
+          response.missing().stream().filter(seenRequirements::add).toList();
       if (newRequirements.isEmpty() || satisfiedRequirements.isEmpty()) {
         if (request.isQueryOnly()) {
           return attempt;
@@ -227,7 +259,9 @@ public record BuildFrontend(
         throw new AsamanException(
             new Problem.StaleLock(
                 locked.pinFile(),
-                source.subject() + ": its backend asks for more: " + BackendResponse.abbreviate(newRequirements),
+                source.subject()
+                    + ": its backend asks for more: "
+                    + BackendResponse.abbreviate(newRequirements),
                 source.name().value()));
       }
       if (!requirements.satisfiesAll(parseRequirements(source, newRequirements), markers)) {
@@ -243,7 +277,8 @@ public record BuildFrontend(
 
   /// Returns the requirement strings that the environment satisfies, followed by the names of all
   /// installed projects.
-  private static List<String> listSatisfiedRequirements(Set<String> seenRequirements, ResolvedBuildRequirements requirements) {
+  private static List<String> listSatisfiedRequirements(
+      Set<String> seenRequirements, ResolvedBuildRequirements requirements) {
     return Stream.concat(
             seenRequirements.stream(), requirements.pins().stream().map(pin -> pin.name().value()))
         .distinct()
@@ -282,7 +317,8 @@ public record BuildFrontend(
       case BuildRequirementProvider.Preinstalled _ -> ResolvedBuildRequirements.NONE;
       case BuildRequirementProvider.Locked locked -> locked.requirements();
       case BuildRequirementProvider.Resolved resolved -> {
-        List<Requirement> requirements = new ArrayList<>(parseRequirements(source, source.buildRequirements()));
+        List<Requirement> requirements =
+            new ArrayList<>(parseRequirements(source, source.buildRequirements()));
         requirements.addAll(parseRequirements(source, dynamicRequirements));
         yield resolved.resolver().apply(requirements);
       }
@@ -303,7 +339,10 @@ public record BuildFrontend(
             : Optional.of(prepareEnvironment(request, requirements));
     Optional<VendoredCrates> crates =
         crateProvider.vendorIfNeeded(
-            source, request.provider(), environment.map(PreparedEnvironment::wheels), request.variant());
+            source,
+            request.provider(),
+            environment.map(PreparedEnvironment::wheels),
+            request.variant());
     Action pureAction =
         actionFactory.create(
             source,
@@ -340,10 +379,12 @@ public record BuildFrontend(
         previousAttempts);
   }
 
-  private PreparedEnvironment prepareEnvironment(Request request, ResolvedBuildRequirements requirements) {
+  private PreparedEnvironment prepareEnvironment(
+      Request request, ResolvedBuildRequirements requirements) {
     String subject = request.source().subject();
     listener.onEvent(new ProgressEvent.Phase(subject, "environment"));
-    return environmentFactory.prepare(subject, request.provider().wheelProvider().fetchAll(subject, requirements.pins()));
+    return environmentFactory.prepare(
+        subject, request.provider().wheelProvider().fetchAll(subject, requirements.pins()));
   }
 
   static List<Requirement> parseRequirements(SourcePackage source, List<String> texts) {

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -51,7 +51,9 @@ public record BuildLogs(
             source.buildSystem().requires(),
             !isolation
                 ? BuildFixAdvisor.BuildToolSource.INTERPRETER
-                : source.isFolder() ? BuildFixAdvisor.BuildToolSource.PROJECT : BuildFixAdvisor.BuildToolSource.PACKAGE,
+                : source.isFolder()
+                    ? BuildFixAdvisor.BuildToolSource.PROJECT
+                    : BuildFixAdvisor.BuildToolSource.PACKAGE,
             distro.get(),
             applicationPackages.get()));
   }
@@ -61,7 +63,8 @@ public record BuildLogs(
     return switch (BackendResponse.fromResult(result, store)) {
       case BackendResponse.Built built -> built;
       case BackendResponse.Failed(String message) -> throw buildError(source, result, message);
-      case BackendResponse.Requires _ -> throw new IllegalStateException("attempts ended too early");
+      case BackendResponse.Requires _ ->
+          throw new IllegalStateException("attempts ended too early");
     };
   }
 
@@ -88,7 +91,9 @@ public record BuildLogs(
 
   /// Returns the hint for a package whose build produces no usable wheel.
   public String workaroundHint(SourcePackage source) {
-    return source.isOwnProject() ? "correct its build" : buildStrategy.onlyBinaryHint(source.name());
+    return source.isOwnProject()
+        ? "correct its build"
+        : buildStrategy.onlyBinaryHint(source.name());
   }
 
   public static AsamanException nativeCodeError(SourcePackage source) {

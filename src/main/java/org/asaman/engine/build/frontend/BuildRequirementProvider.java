@@ -3,9 +3,9 @@ package org.asaman.engine.build.frontend;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
+import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Requirement;
 
@@ -17,7 +17,9 @@ public sealed interface BuildRequirementProvider {
   record Preinstalled(BuildToolWheelProvider wheelProvider) implements BuildRequirementProvider {}
 
   /// Resolves the build requirements, and resolves again if the backend reports additional ones.
-  record Resolved(Function<List<Requirement>, ResolvedBuildRequirements> resolver, BuildToolWheelProvider wheelProvider)
+  record Resolved(
+      Function<List<Requirement>, ResolvedBuildRequirements> resolver,
+      BuildToolWheelProvider wheelProvider)
       implements BuildRequirementProvider {}
 
   /// Uses only the build tools pinned in a build lock, build record or recipe.

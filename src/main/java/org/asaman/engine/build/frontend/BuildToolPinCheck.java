@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolGraph;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.FileHasher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
@@ -27,7 +27,8 @@ public final class BuildToolPinCheck {
 
   /// @param configuredPythonVersions the values of `python_full_version` that the settings imply,
   ///   or an empty list to accept any version
-  public BuildToolPinCheck(CacheStore store, Map<String, String> markers, List<String> configuredPythonVersions) {
+  public BuildToolPinCheck(
+      CacheStore store, Map<String, String> markers, List<String> configuredPythonVersions) {
     this.configuredPythonVersions = configuredPythonVersions;
     this.store = store;
     this.markers = markers;
@@ -62,17 +63,21 @@ public final class BuildToolPinCheck {
       // those tools.
       for (BuildVariant queryVariant :
           List.of(
-              variant, BuildEnvironmentVariables.withoutSystemPrograms(source, variant), variant.forSdist())) {
+              variant,
+              BuildEnvironmentVariables.withoutSystemPrograms(source, variant),
+              variant.forSdist())) {
         // Install a tool only after the backend has requested it. Otherwise a malicious tool could
         // forge the response that justifies its own pin.
         boolean madeProgress = true;
         while (madeProgress && !graph.unreachableTools().isEmpty()) {
-          madeProgress = graph.addOptional(backend.queryRequirements(graph.reachableTools(), queryVariant));
+          madeProgress =
+              graph.addOptional(backend.queryRequirements(graph.reachableTools(), queryVariant));
         }
       }
     }
     if (graph.unsatisfiedRequirements().isEmpty() && !graph.unreachableTools().isEmpty()) {
-      throw provider.pinFile()
+      throw provider
+          .pinFile()
           .invalidPin(
               source.subject()
                   + ": no requirement and no setting leads to the build tool "
@@ -90,33 +95,43 @@ public final class BuildToolPinCheck {
         .filter(constraint -> pinnedTools.stream().anyMatch(tool -> forbids(constraint, tool)))
         .forEach(constraint -> unmetRequirements.add(constraint.requirement()));
     if (!unmetRequirements.isEmpty()) {
-      throw provider.pinFile()
+      throw provider
+          .pinFile()
           .invalidPin(
               source.subject()
                   + ": its build tools do not meet "
-                  + BackendResponse.abbreviate(unmetRequirements.stream().map(Requirement::toString).toList()));
+                  + BackendResponse.abbreviate(
+                      unmetRequirements.stream().map(Requirement::toString).toList()));
     }
   }
 
   /// Throws if the Python patch release that a hermetic build lock pins adds or drops a build
   /// requirement or constraint through an environment marker, compared with the Python version in
   /// the settings.
-  private void requireSameMarkerResults(SourcePackage source, PinFile pinFile, BuildToolGraph graph) {
+  private void requireSameMarkerResults(
+      SourcePackage source, PinFile pinFile, BuildToolGraph graph) {
     List<List<String>> differences =
-        configuredPythonVersions.stream().map(version -> findMarkerDifferences(version, source, graph)).toList();
+        configuredPythonVersions.stream()
+            .map(version -> findMarkerDifferences(version, source, graph))
+            .toList();
     if (!differences.isEmpty() && differences.stream().noneMatch(List::isEmpty)) {
       String pinnedVersion = markers.getOrDefault("python_full_version", "");
       throw pinFile.invalidPin(
           "%s: only the lock chooses Python %s, which decides the marker of %s"
-              .formatted(source.subject(), pinnedVersion, BackendResponse.abbreviate(differences.getFirst())),
+              .formatted(
+                  source.subject(),
+                  pinnedVersion,
+                  BackendResponse.abbreviate(differences.getFirst())),
           "name " + pinnedVersion + " in the setting 'python'");
     }
   }
 
-  private List<String> findMarkerDifferences(String pythonVersion, SourcePackage source, BuildToolGraph graph) {
+  private List<String> findMarkerDifferences(
+      String pythonVersion, SourcePackage source, BuildToolGraph graph) {
     Map<String, String> otherMarkers =
         PackageConfig.mergeMaps(
-            markers, Map.of("python_full_version", pythonVersion, "implementation_version", pythonVersion));
+            markers,
+            Map.of("python_full_version", pythonVersion, "implementation_version", pythonVersion));
     List<InstallerSettings.Constraint> activeConstraints = source.installer().constraints(markers);
     Stream<Requirement> droppedConstraints =
         source.installer().constraints(otherMarkers).stream()
@@ -139,6 +154,7 @@ public final class BuildToolPinCheck {
   }
 
   private List<Requirement> readDependencies(BuildToolWheel tool) {
-    return dependencyCache.get(tool.digest(), () -> BuildToolGraph.readDependencies(store.verifiedPath(tool.digest())));
+    return dependencyCache.get(
+        tool.digest(), () -> BuildToolGraph.readDependencies(store.verifiedPath(tool.digest())));
   }
 }

@@ -4,8 +4,8 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.source.crates.CrateVersionConstraints;
 
 /// Deviations from the default build conditions, such as a different path or umask. Variants test
 /// whether a condition affects the wheel, or imitate a publisher's build.
@@ -22,7 +22,11 @@ public record BuildVariant(
     SortedMap<String, Object> runnerOptions,
     ExecutionProperties executionProperties) {
   public static final BuildVariant NONE =
-      new BuildVariant(BuildEnvironmentVariables.BUILD_ROOT, new TreeMap<>(), new TreeMap<>(), ExecutionProperties.DEFAULT);
+      new BuildVariant(
+          BuildEnvironmentVariables.BUILD_ROOT,
+          new TreeMap<>(),
+          new TreeMap<>(),
+          ExecutionProperties.DEFAULT);
 
   private static final String UMASK_OPTION = "umask";
   private static final String CRATES_OPTION = "crates";
@@ -51,7 +55,8 @@ public record BuildVariant(
 
   public void applyTo(SortedMap<String, String> environment) {
     variables.forEach((name, value) ->
-        value.ifPresentOrElse(newValue -> environment.put(name, newValue), () -> environment.remove(name)));
+        value.ifPresentOrElse(
+            newValue -> environment.put(name, newValue), () -> environment.remove(name)));
   }
 
   private BuildVariant withOverride(String name, Optional<String> value) {
@@ -86,10 +91,13 @@ public record BuildVariant(
   }
 
   CrateVersionConstraints crateConstraints() {
-    return runnerOptions.get(CRATES_OPTION) instanceof CrateVersionConstraints constraints ? constraints : CrateVersionConstraints.NEWEST;
+    return runnerOptions.get(CRATES_OPTION) instanceof CrateVersionConstraints constraints
+        ? constraints
+        : CrateVersionConstraints.NEWEST;
   }
 
   public BuildVariant withExecutionProperty(String property, String value) {
-    return new BuildVariant(buildRoot, variables, runnerOptions, executionProperties.with(property, value));
+    return new BuildVariant(
+        buildRoot, variables, runnerOptions, executionProperties.with(property, value));
   }
 }

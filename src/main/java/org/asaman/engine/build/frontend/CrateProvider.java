@@ -8,16 +8,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.asaman.engine.source.crates.Crate;
-import org.asaman.engine.source.crates.CrateVendorer;
-import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.source.crates.VendoredCrates;
-import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.CrateVendorer;
+import org.asaman.engine.source.crates.CrateVersionConstraints;
+import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -32,12 +32,16 @@ public final class CrateProvider {
   private final Function<SourcePackage, CrateVendorer> vendorerFactory;
   private final boolean writesLock;
   private final ProgressListener listener;
-  private final Map<CrateVendorer.Request, VendoredCrates> cratesByRequest = new ConcurrentHashMap<>();
+  private final Map<CrateVendorer.Request, VendoredCrates> cratesByRequest =
+      new ConcurrentHashMap<>();
   private final Set<String> warnedPackages = ConcurrentHashMap.newKeySet();
 
   /// @param writesLock true if this run pins the crate versions that it chooses in the build lock
   public CrateProvider(
-      CacheStore store, Function<SourcePackage, CrateVendorer> vendorerFactory, boolean writesLock, ProgressListener listener) {
+      CacheStore store,
+      Function<SourcePackage, CrateVendorer> vendorerFactory,
+      boolean writesLock,
+      ProgressListener listener) {
     this.writesLock = writesLock;
     this.store = store;
     this.vendorerFactory = vendorerFactory;
@@ -45,7 +49,8 @@ public final class CrateProvider {
   }
 
   public static boolean hasRustBuildTool(List<BuildToolWheel> toolWheels) {
-    return toolWheels.stream().anyMatch(wheel -> RUST_BUILD_TOOLS.contains(wheel.name().toString()));
+    return toolWheels.stream()
+        .anyMatch(wheel -> RUST_BUILD_TOOLS.contains(wheel.name().toString()));
   }
 
   /// Returns the vendored crates for a build, or empty if the package has no Cargo project or none
@@ -59,7 +64,8 @@ public final class CrateProvider {
       BuildVariant variant)
       throws InterruptedException {
     boolean needsCrates =
-        !source.cargo().isEmpty() && installedTools.map(CrateProvider::hasRustBuildTool).orElse(true);
+        !source.cargo().isEmpty()
+            && installedTools.map(CrateProvider::hasRustBuildTool).orElse(true);
     // Locked crates are checked even if the build does not use them, as the SBOM lists them.
     if (provider instanceof BuildRequirementProvider.Locked locked
         && locked
@@ -72,8 +78,11 @@ public final class CrateProvider {
     if (!needsCrates) {
       return Optional.empty();
     }
-    VendoredCrates vendoredCrates = vendor(source, LockedCrates.NONE.generatedLocks(), variant.crateConstraints());
-    if (!writesLock && !vendoredCrates.generatedLocks().isEmpty() && warnedPackages.add(source.subject())) {
+    VendoredCrates vendoredCrates =
+        vendor(source, LockedCrates.NONE.generatedLocks(), variant.crateConstraints());
+    if (!writesLock
+        && !vendoredCrates.generatedLocks().isEmpty()
+        && warnedPackages.add(source.subject())) {
       listener.warn(
           source.subject()
               + ": has no Cargo.lock, so asaman chose the versions of its crates; "
@@ -93,7 +102,8 @@ public final class CrateProvider {
     };
   }
 
-  public Map<Crate, Digest> fetchCrateArchives(SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
+  public Map<Crate, Digest> fetchCrateArchives(
+      SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
       throws InterruptedException {
     Map<Crate, Digest> files = new TreeMap<>();
     VendoredCrates vendoredCrates = vendorLocked(source, lockedCrates, pinFile);
@@ -103,19 +113,24 @@ public final class CrateProvider {
           "has a crate from git, which a bundle cannot hold",
           "leave it out, and build it with a network");
     }
-    vendoredCrates.crates().forEach(crate -> files.put(crate, store.findBySha256(crate.sha256()).orElseThrow()));
+    vendoredCrates
+        .crates()
+        .forEach(crate -> files.put(crate, store.findBySha256(crate.sha256()).orElseThrow()));
     return files;
   }
 
-  private VendoredCrates vendorLocked(SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
+  private VendoredCrates vendorLocked(
+      SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
       throws InterruptedException {
-    CrateVendorer.Request request = createRequest(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
+    CrateVendorer.Request request =
+        createRequest(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
     if (pinFile.strict()
         && pinFile.kind() == PinFile.Kind.REQUIREMENTS_LOCK
         && !cratesByRequest.containsKey(request)) {
       vendorerFactory.apply(source).refetch(request);
     }
-    VendoredCrates vendoredCrates = vendor(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
+    VendoredCrates vendoredCrates =
+        vendor(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
     if (!vendoredCrates.crates().equals(lockedCrates.crates())) {
       throw new AsamanException(
           new Problem.StaleLock(
@@ -127,7 +142,9 @@ public final class CrateProvider {
   }
 
   private VendoredCrates vendor(
-      SourcePackage source, SortedMap<String, String> generatedLocks, CrateVersionConstraints constraints)
+      SourcePackage source,
+      SortedMap<String, String> generatedLocks,
+      CrateVersionConstraints constraints)
       throws InterruptedException {
     CrateVendorer.Request request = createRequest(source, generatedLocks, constraints);
     VendoredCrates vendoredCrates = cratesByRequest.get(request);
@@ -142,7 +159,8 @@ public final class CrateProvider {
             ? AsamanException.badArchive(
                 invalidInput.file() + ":" + invalidInput.line(),
                 "",
-                invalidInput.message() + (invalidInput.hint().isEmpty() ? "" : "; " + invalidInput.hint()))
+                invalidInput.message()
+                    + (invalidInput.hint().isEmpty() ? "" : "; " + invalidInput.hint()))
             : e;
       }
       cratesByRequest.put(request, vendoredCrates);
@@ -151,7 +169,9 @@ public final class CrateProvider {
   }
 
   private CrateVendorer.Request createRequest(
-      SourcePackage source, SortedMap<String, String> generatedLocks, CrateVersionConstraints constraints) {
+      SourcePackage source,
+      SortedMap<String, String> generatedLocks,
+      CrateVersionConstraints constraints) {
     SortedMap<String, Digest> lockDigests = new TreeMap<>();
     generatedLocks.forEach((path, text) -> lockDigests.put(path, store.putText(text)));
     return new CrateVendorer.Request(
@@ -165,11 +185,14 @@ public final class CrateProvider {
   }
 
   /// Converts vendored crates to the form stored in build locks and build records.
-  public static LockedCrates toLockedCrates(Optional<VendoredCrates> vendoredCrates, CacheStore store) {
+  public static LockedCrates toLockedCrates(
+      Optional<VendoredCrates> vendoredCrates, CacheStore store) {
     SortedMap<String, String> lockContents = new TreeMap<>();
     vendoredCrates
         .map(VendoredCrates::generatedLocks)
-        .ifPresent(lockDigests -> lockDigests.forEach((path, digest) -> lockContents.put(path, store.readText(digest))));
-    return new LockedCrates(vendoredCrates.map(VendoredCrates::crates).orElse(List.of()), lockContents);
+        .ifPresent(lockDigests ->
+            lockDigests.forEach((path, digest) -> lockContents.put(path, store.readText(digest))));
+    return new LockedCrates(
+        vendoredCrates.map(VendoredCrates::crates).orElse(List.of()), lockContents);
   }
 }

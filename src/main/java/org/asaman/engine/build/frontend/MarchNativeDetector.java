@@ -63,7 +63,8 @@ public final class MarchNativeDetector {
   private static Optional<String> findInCompilerCommand(String fullLine) {
     String line = fullLine.substring(0, Math.min(fullLine.length(), MAX_LINE_LENGTH));
     return findNativeFlag(line)
-        .filter(_ -> COMPILER_PATTERN.matcher(line).find() && COMPILE_OPTION_PATTERN.matcher(line).find())
+        .filter(_ ->
+            COMPILER_PATTERN.matcher(line).find() && COMPILE_OPTION_PATTERN.matcher(line).find())
         .map(flag -> "its compiler is called with " + flag);
   }
 

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -24,7 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Creates the action that runs `load.py` to import a wheel in a sandbox. In a hermetic build the
 /// action gets only the shared root file system, without the package's own compilers and libraries.
-public record LoadTestActionFactory(CacheStore store, TargetSystem system, BuildActionFactory buildActionFactory) {
+public record LoadTestActionFactory(
+    CacheStore store, TargetSystem system, BuildActionFactory buildActionFactory) {
   static final String RESPONSE_FILE = "load.json";
   private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(2);
 
@@ -80,7 +81,8 @@ public record LoadTestActionFactory(CacheStore store, TargetSystem system, Build
           wheel,
           /* copiedBinaries= */ List.of(),
           /* selfContained= */ false,
-          Stream.concat(MANYLINUX_LIBRARIES.stream(), Stream.of("libcuda.so*", "libnvidia-*")).toList());
+          Stream.concat(MANYLINUX_LIBRARIES.stream(), Stream.of("libcuda.so*", "libnvidia-*"))
+              .toList());
     }
   }
 
@@ -101,14 +103,21 @@ public record LoadTestActionFactory(CacheStore store, TargetSystem system, Build
     request.put("python", system.buildStrategy().loadTestPython());
     request.put("emulator", system.buildStrategy().emulatorCommand());
     request.put("seconds", IMPORT_TIMEOUT.toSeconds());
-    String workingDirectory = BuildEnvironmentVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
+    String workingDirectory =
+        BuildEnvironmentVariables.workingDirectory(wheel.release(), BuildVariant.NONE);
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
-    inputRoot.addFile(workingDirectory + "/request.json", store.put(JsonMapper.shared().writeValueAsBytes(request)));
+    inputRoot.addFile(
+        workingDirectory + "/request.json",
+        store.put(JsonMapper.shared().writeValueAsBytes(request)));
     for (String script : List.of("load.py", "imports.py")) {
-      inputRoot.addFile(workingDirectory + "/" + script, store.putText(Resource.text("engine/load/" + script)));
+      inputRoot.addFile(
+          workingDirectory + "/" + script, store.putText(Resource.text("engine/load/" + script)));
     }
     inputRoot.addFile(workingDirectory + "/own.whl", wheel.digest());
-    dependencies.available().forEach((name, file) -> inputRoot.addFile(workingDirectory + "/dependencies/" + name, file));
+    dependencies
+        .available()
+        .forEach(
+            (name, file) -> inputRoot.addFile(workingDirectory + "/dependencies/" + name, file));
     ActionCommand command =
         new ActionCommand(
             system
@@ -117,7 +126,10 @@ public record LoadTestActionFactory(CacheStore store, TargetSystem system, Build
             system
                 .python()
                 .libraryPath()
-                .addTo(buildActionFactory.variables().baseVariables(wheel.release(), BuildVariant.NONE)),
+                .addTo(
+                    buildActionFactory
+                        .variables()
+                        .baseVariables(wheel.release(), BuildVariant.NONE)),
             workingDirectory,
             List.of(BuildActionFactory.OUTPUT_DIRECTORY));
     return new Action(

@@ -13,7 +13,10 @@ import org.asaman.formats.problem.SuggestedBuildSettings;
 /// @param advice settings that may fix the failure; not stored, so only the run that tested the
 ///   wheel has them
 public record LoadTestResult(
-    Status status, String reason, List<String> imported, @JsonIgnore Optional<SuggestedBuildSettings> advice) {
+    Status status,
+    String reason,
+    List<String> imported,
+    @JsonIgnore Optional<SuggestedBuildSettings> advice) {
   public LoadTestResult(Status status, String reason, List<String> imported) {
     this(status, reason, imported, Optional.empty());
   }

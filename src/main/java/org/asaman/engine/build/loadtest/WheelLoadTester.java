@@ -3,31 +3,31 @@ package org.asaman.engine.build.loadtest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.ActionRunner;
 import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.BuildFailureHint;
-import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
+import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlLiterals;
@@ -64,7 +64,10 @@ public record WheelLoadTester(
             || wheel.source().config().get(PackageSettings.IMPORTS).isPresent());
   }
 
-  public Verdict testBuilt(BuiltWheel wheel, CompletedWheels.Dependencies dependencies, PublishedWheelPaths publishedPaths)
+  public Verdict testBuilt(
+      BuiltWheel wheel,
+      CompletedWheels.Dependencies dependencies,
+      PublishedWheelPaths publishedPaths)
       throws InterruptedException {
     SourcePackage source = wheel.source();
     Optional<List<String>> imports =
@@ -72,9 +75,12 @@ public record WheelLoadTester(
             .defaults(Platform.BUILD_HOST)
             .mergeWithUserConfig(source.config(), source.installer(), source.release())
             .get(PackageSettings.IMPORTS);
-    LoadTestActionFactory.WheelUnderTest wheelUnderTest = LoadTestActionFactory.WheelUnderTest.ofBuilt(wheel, system);
+    LoadTestActionFactory.WheelUnderTest wheelUnderTest =
+        LoadTestActionFactory.WheelUnderTest.ofBuilt(wheel, system);
     Response response =
-        execute(wheel.release(), actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
+        execute(
+            wheel.release(),
+            actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
     if (response.skipReason().isPresent()) {
       return reportSkipped(
           source.release(),
@@ -87,10 +93,13 @@ public record WheelLoadTester(
 
     boolean hasAllDependencies =
         dependencies.missing().isEmpty()
-            && failures.stream().noneMatch(failure -> failure.kind() == LoadTestFailure.Kind.SYSTEM_LIBRARY);
+            && failures.stream()
+                .noneMatch(failure -> failure.kind() == LoadTestFailure.Kind.SYSTEM_LIBRARY);
     boolean isDisabled = imports.filter(List::isEmpty).isPresent();
     Optional<LoadTestFailure> defect =
-        failures.stream().filter(failure -> isWheelDefect(failure, hasAllDependencies, source, publishedPaths)).findFirst();
+        failures.stream()
+            .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, publishedPaths))
+            .findFirst();
     if (defect.isPresent()) {
       Optional<BuildFailureHint> settingsHint = suggestSettings(defect.get(), source);
       LoadTestResult failedResult =
@@ -101,7 +110,8 @@ public record WheelLoadTester(
               settingsHint.flatMap(BuildFailureHint::suggestedSettings));
       String message = "does not load: " + defect.get();
       if (system.rules().requiresLoadTest() && !isDisabled) {
-        BuildFailureHint hint = settingsHint.orElseGet(() -> BuildFailureHint.of(manualFixHint(defect.get(), source)));
+        BuildFailureHint hint =
+            settingsHint.orElseGet(() -> BuildFailureHint.of(manualFixHint(defect.get(), source)));
         return new Verdict(
             failedResult,
             Optional.of(
@@ -127,8 +137,13 @@ public record WheelLoadTester(
     if (failures.isEmpty()) {
       return isDisabled
           ? reportSkipped(
-              source.release(), "the setting 'imports' names no module", importedModules, Severity.NOTE)
-          : new Verdict(new LoadTestResult(LoadTestResult.Status.LOADS, "", importedModules), Optional.empty());
+              source.release(),
+              "the setting 'imports' names no module",
+              importedModules,
+              Severity.NOTE)
+          : new Verdict(
+              new LoadTestResult(LoadTestResult.Status.LOADS, "", importedModules),
+              Optional.empty());
     }
     return reportSkipped(
         source.release(),
@@ -147,7 +162,8 @@ public record WheelLoadTester(
         || imports
             .map(List::isEmpty)
             .orElseGet(() ->
-                !new PublishedWheelPaths(ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()))
+                !new PublishedWheelPaths(
+                        ZipArchive.listFileNames(store.verifiedPath(wheel)).orElse(List.of()))
                     .hasMachineCode())) {
       return;
     }
@@ -157,15 +173,23 @@ public record WheelLoadTester(
       Verdict _ =
           reportSkipped(
               release,
-              "it has more than " + ProblemFormatter.formatMegabytes(MAX_TOTAL_WHEEL_BYTES) + " with its dependencies",
+              "it has more than "
+                  + ProblemFormatter.formatMegabytes(MAX_TOTAL_WHEEL_BYTES)
+                  + " with its dependencies",
               List.of(),
               Severity.NOTE);
       return;
     }
-    LoadTestActionFactory.WheelUnderTest wheelUnderTest = LoadTestActionFactory.WheelUnderTest.ofPublished(release, wheel);
-    Response response = execute(release, actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
+    LoadTestActionFactory.WheelUnderTest wheelUnderTest =
+        LoadTestActionFactory.WheelUnderTest.ofPublished(release, wheel);
+    Response response =
+        execute(
+            release,
+            actionFactory.create(wheelUnderTest, dependencies, imports, runner.systemToolchain()));
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
-    response.skipReason().ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.NOTE));
+    response
+        .skipReason()
+        .ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.NOTE));
     response.failures().stream()
         .findFirst()
         .ifPresent(failure -> {
@@ -198,7 +222,9 @@ public record WheelLoadTester(
                 imports,
                 runner.systemToolchain()));
     listener.onEvent(new ProgressEvent.Waiting(release.displayName()));
-    response.skipReason().ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.WARNING));
+    response
+        .skipReason()
+        .ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.WARNING));
     String python = "Python " + system.python().target().python();
     Optional<LoadTestFailure> defect =
         response.failures().stream()
@@ -232,7 +258,9 @@ public record WheelLoadTester(
             HermeticBuildRules.NEWEST
                 .defaults(Platform.BUILD_HOST)
                 .mergeWithUserConfig(
-                    config.forPackage(release.name(), release.version()), InstallerSettings.NONE, release))
+                    config.forPackage(release.name(), release.version()),
+                    InstallerSettings.NONE,
+                    release))
         .flatMap(config -> config.get(PackageSettings.IMPORTS).stream())
         .findFirst();
   }
@@ -242,7 +270,10 @@ public record WheelLoadTester(
   /// @param skipReason why the test produced no result
   /// @param logPath the file with the test's output, or an empty string
   private record Response(
-      List<String> importedModules, List<LoadTestFailure> failures, Optional<String> skipReason, String logPath) {
+      List<String> importedModules,
+      List<LoadTestFailure> failures,
+      Optional<String> skipReason,
+      String logPath) {
     static Response skipped(String skipReason, String logPath) {
       return new Response(List.of(), List.of(), Optional.of(skipReason), logPath);
     }
@@ -253,7 +284,9 @@ public record WheelLoadTester(
     ActionResult result;
     try {
       result =
-          cachedResult.isPresent() ? cachedResult.get() : runner.execute(release.displayName(), "load", action);
+          cachedResult.isPresent()
+              ? cachedResult.get()
+              : runner.execute(release.displayName(), "load", action);
     } catch (SetupException e) {
       if (!(e.error().problem() instanceof Problem.SandboxUnavailable)) {
         throw e;
@@ -262,12 +295,14 @@ public record WheelLoadTester(
       // sandbox.
       return Response.skipped("this machine has no sandbox", "");
     }
-    JsonNode json = BackendResponse.readJson(result, LoadTestActionFactory.RESPONSE_FILE, store).orElse(null);
+    JsonNode json =
+        BackendResponse.readJson(result, LoadTestActionFactory.RESPONSE_FILE, store).orElse(null);
     if (json == null) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
       String logPath = logs.save(release, result).toString();
       return Response.skipped(
-          "the test itself ended with the exit code " + result.exitCode() + "; see " + logPath, logPath);
+          "the test itself ended with the exit code " + result.exitCode() + "; see " + logPath,
+          logPath);
     }
     List<LoadTestFailure> failures =
         json.path("findings").valueStream().map(LoadTestFailure::fromJson).toList();
@@ -294,7 +329,8 @@ public record WheelLoadTester(
     return dependencies.missing().isEmpty()
         ? ""
         : " (this run has no "
-            + ProblemFormatter.abbreviateList(dependencies.missing().stream().map(ProjectName::value).toList(), 5)
+            + ProblemFormatter.abbreviateList(
+                dependencies.missing().stream().map(ProjectName::value).toList(), 5)
             + ")";
   }
 
@@ -313,7 +349,8 @@ public record WheelLoadTester(
     return isExpected ? Severity.NOTE : Severity.WARNING;
   }
 
-  private Verdict reportSkipped(Release release, String reason, List<String> importedModules, Severity severity) {
+  private Verdict reportSkipped(
+      Release release, String reason, List<String> importedModules, Severity severity) {
     String message = release.displayName() + ": not tried, as " + reason;
     listener.onEvent(
         severity == Severity.NOTE
@@ -330,14 +367,18 @@ public record WheelLoadTester(
                         .map(". "::concat)
                         .orElse("")));
     return new Verdict(
-        new LoadTestResult(LoadTestResult.Status.NOT_TRIED, reason, importedModules), Optional.empty());
+        new LoadTestResult(LoadTestResult.Status.NOT_TRIED, reason, importedModules),
+        Optional.empty());
   }
 
   /// Returns true if the failure is caused by the wheel itself rather than by the test environment.
   ///
   /// @param hasAllDependencies true if the test had all dependencies and system libraries
   private boolean isWheelDefect(
-      LoadTestFailure failure, boolean hasAllDependencies, SourcePackage source, PublishedWheelPaths publishedPaths) {
+      LoadTestFailure failure,
+      boolean hasAllDependencies,
+      SourcePackage source,
+      PublishedWheelPaths publishedPaths) {
     return switch (failure.kind()) {
       case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
       // Repairing a hermetic wheel located all its libraries, so a missing dependency cannot
@@ -345,11 +386,14 @@ public record WheelLoadTester(
       case LIBRARY -> hasAllDependencies || system.bundlesLibraries();
       case SHARED_SYMBOL, LOADER -> hasAllDependencies;
       case OPENED_LIBRARY ->
-          publishedPaths.hasLibrary(failure.detail()) || findPinnedLibrary(failure, source).isPresent();
+          publishedPaths.hasLibrary(failure.detail())
+              || findPinnedLibrary(failure, source).isPresent();
       case DEPENDENCY ->
           publishedPaths.hasModule(failure.detail()) || failure.detail().equals(failure.location());
       case OWN_MODULE ->
-          publishedPaths.paths().isEmpty() ? hasAllDependencies : publishedPaths.hasModule(failure.detail());
+          publishedPaths.paths().isEmpty()
+              ? hasAllDependencies
+              : publishedPaths.hasModule(failure.detail());
       case SYSTEM_LIBRARY, NEEDS_HOST, TIMEOUT, IMPORT_ERROR, ERROR -> false;
     };
   }
@@ -375,14 +419,17 @@ public record WheelLoadTester(
 
   private String manualFixHint(LoadTestFailure defect, SourcePackage source) {
     String workaround = logs.workaroundHint(source);
-    String systemLibrariesSetting = "system-libraries = " + TomlLiterals.array(List.of(defect.detail()));
+    String systemLibrariesSetting =
+        "system-libraries = " + TomlLiterals.array(List.of(defect.detail()));
     return switch (defect.kind()) {
       case EMBEDS_PYTHON ->
           "such a program fits only the Python that built it; take another server or tool, or build with this machine's Python by the setting hermetic = false";
       case LIBRARY ->
           "copy it to where the package looks for it"
               + source.settingSnippet(
-                  formatIncludeSetting(defect, source) + "\n# Or else leave it to the system: " + systemLibrariesSetting);
+                  formatIncludeSetting(defect, source)
+                      + "\n# Or else leave it to the system: "
+                      + systemLibrariesSetting);
       case OPENED_LIBRARY ->
           "take it from the system that runs the wheel"
               + source.settingSnippet(
@@ -405,11 +452,14 @@ public record WheelLoadTester(
                 DistroPackageNames.Kind.LIBRARY,
                 BundledLibrary.stemOf(defect.detail()).replaceFirst("^lib", ""))
             .orElse("the package of conda-forge that has it");
-    return (libraryPath.isPresent() ? "" : "libraries = " + TomlLiterals.array(List.of(condaPackage)) + "\n")
+    return (libraryPath.isPresent()
+            ? ""
+            : "libraries = " + TomlLiterals.array(List.of(condaPackage)) + "\n")
         + "include = "
         + TomlLiterals.inlineTable(
             Map.of(
                 libraryPath.orElse("lib/" + defect.detail()),
-                TomlLiterals.string(defect.location().replaceFirst("[./].*", "") + "/" + defect.detail())));
+                TomlLiterals.string(
+                    defect.location().replaceFirst("[./].*", "") + "/" + defect.detail())));
   }
 }

@@ -1,12 +1,13 @@
 package org.asaman.engine.build.output;
 
 import java.util.List;
+import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.scheduler.PackageOutcome;
 
 /// The results of a build run, for each interpreter that had something to build.
-public record BuildResult(List<InterpreterResult> interpreterResults, List<RequirementsInput> inputs) {
+public record BuildResult(
+    List<InterpreterResult> interpreterResults, List<RequirementsInput> inputs) {
   public BuildResult {
     interpreterResults = List.copyOf(interpreterResults);
   }

@@ -9,25 +9,25 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.BuildLogs;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.source.sdist.SdistListing;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.PublishedWheelPaths;
 import org.asaman.formats.wheel.WheelContents;
@@ -66,11 +66,13 @@ public final class IncompleteWheelCheck {
   WheelCheckResults check(BuiltWheel wheel) {
     PublishedWheelPaths publishedPaths = publishedPaths(wheel.source());
     if (publishedPaths.paths().isEmpty()) {
-      return new WheelCheckResults(Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
+      return new WheelCheckResults(
+          Optional.empty(), List.of(), wheel.prebuiltBinaries(), Optional.empty());
     }
     List<String> paths = ZipArchive.listFileNames(store.verifiedPath(wheel.digest())).orElseThrow();
     WheelContents builtContents = WheelContents.of(paths);
-    List<String> missingFiles = builtContents.findMissingPaths(WheelContents.of(publishedPaths.paths()));
+    List<String> missingFiles =
+        builtContents.findMissingPaths(WheelContents.of(publishedPaths.paths()));
     if (!missingFiles.isEmpty()) {
       String message =
           "lacks "
@@ -79,15 +81,19 @@ public final class IncompleteWheelCheck {
               + ProblemFormatter.abbreviateList(missingFiles, MAX_LISTED_FILES);
       if (builtContents.files().isEmpty()) {
         throw BuildLogs.errorWithoutLog(
-            wheel.source(), "its wheel is empty, and " + message, missingFilesHint(wheel, missingFiles));
+            wheel.source(),
+            "its wheel is empty, and " + message,
+            missingFilesHint(wheel, missingFiles));
       }
-      listener.warn(wheel.subject() + ": " + message + "; " + missingFilesHint(wheel, missingFiles));
+      listener.warn(
+          wheel.subject() + ": " + message + "; " + missingFilesHint(wheel, missingFiles));
     }
     List<String> missingLibraries = publishedPaths.librariesNotIn(paths);
     Supplier<PublishedWheelPaths> pinnedLibraries =
         new Lazy<>(() ->
             new PublishedWheelPaths(
-                List.copyOf(system.libraries(wheel.source().pins()).readPinnedLibraries().keySet())));
+                List.copyOf(
+                    system.libraries(wheel.source().pins()).readPinnedLibraries().keySet())));
     missingLibraries.stream()
         .collect(
             Collectors.groupingBy(
@@ -97,24 +103,33 @@ public final class IncompleteWheelCheck {
         .forEach((hint, names) ->
             listener.note(
                 "%s: only the published wheel bundles %s; %s"
-                    .formatted(wheel.subject(), ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES), hint)));
-    return new WheelCheckResults(Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
+                    .formatted(
+                        wheel.subject(),
+                        ProblemFormatter.abbreviateList(names, 3 * MAX_LISTED_FILES),
+                        hint)));
+    return new WheelCheckResults(
+        Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
   }
 
   /// Returns the hint for a library that only the published wheel bundles. Suggests the `libraries`
   /// setting only where it can help: if the package would link the library itself, and the build
   /// did not have it.
   private String missingLibraryHint(
-      BuiltWheel wheel, List<String> paths, Supplier<PublishedWheelPaths> pinnedLibraries, String library) {
+      BuiltWheel wheel,
+      List<String> paths,
+      Supplier<PublishedWheelPaths> pinnedLibraries,
+      String library) {
     if (!system.bundlesLibraries()) {
       return "this one does without them, or takes them from your system";
     }
-    if (library.startsWith("libbrotli") && new PublishedWheelPaths(paths).hasLibrary("libfreetype.so")) {
+    if (library.startsWith("libbrotli")
+        && new PublishedWheelPaths(paths).hasLibrary("libfreetype.so")) {
       return "conda-forge's FreeType is built without them, so if you need WOFF2 fonts, "
           + publishedWheelHint(wheel);
     }
     return pinnedLibraries.get().hasLibrary(library + ".so")
-        ? "this build had them and did not use them, so if you miss a feature, " + publishedWheelHint(wheel)
+        ? "this build had them and did not use them, so if you miss a feature, "
+            + publishedWheelHint(wheel)
         : "if you miss a feature, set 'libraries' in " + wheel.source().settingsLocation();
   }
 
@@ -133,7 +148,8 @@ public final class IncompleteWheelCheck {
     SourcePackage.SdistFile sdist = wheel.source().sdist();
     Set<String> sdistPaths =
         SdistListing.read(sdist.fileName(), sdist.digest(), store).files().keySet();
-    return sdistPaths.stream().anyMatch(path -> ("/" + path).endsWith("/" + missingFiles.getFirst()))
+    return sdistPaths.stream()
+            .anyMatch(path -> ("/" + path).endsWith("/" + missingFiles.getFirst()))
         ? "its build backend probably needs a git checkout or other build tools to find them; set extra-build-requires or patches for it, or "
             + fallbackHint
         : "its sdist does not have them; if you need them, add them with the setting sources, or "
@@ -163,13 +179,15 @@ public final class IncompleteWheelCheck {
       return List.of(cachedPaths.get().split("\0"));
     }
     Digest noWheelKey =
-        Digest.ofLines(cacheKey, sdistIndex.describeLocations(), LocalDate.now(ZoneOffset.UTC).toString());
+        Digest.ofLines(
+            cacheKey, sdistIndex.describeLocations(), LocalDate.now(ZoneOffset.UTC).toString());
     if (indexUnreachable.get() || store.findValue(noWheelKey).isPresent()) {
       return List.of();
     }
     try {
       Optional<DistributionFile> wheel = findPublishedWheel(source);
-      List<String> names = wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(List.of());
+      List<String> names =
+          wheel.flatMap(file -> sdistIndex.listWheelEntries(file, store)).orElse(List.of());
       if (wheel.isPresent() && names.isEmpty()) {
         listener.onEvent(
             new ProgressEvent.VerboseMessage(
@@ -178,7 +196,8 @@ public final class IncompleteWheelCheck {
       } else if (wheel.isEmpty() && sdistIndex.isOffline()) {
         reportSkippedOnce("no index is used");
       } else if (!sdistIndex.isOffline()) {
-        store.putValue(wheel.isEmpty() ? noWheelKey : Digest.ofUtf8(cacheKey), String.join("\0", names));
+        store.putValue(
+            wheel.isEmpty() ? noWheelKey : Digest.ofUtf8(cacheKey), String.join("\0", names));
       }
       return names;
     } catch (AsamanException | SetupException _) {
@@ -195,7 +214,9 @@ public final class IncompleteWheelCheck {
     IndexClient index = sdistIndex.isOffline() ? sdistIndex : sdistIndex.withoutFindLinks();
     List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
     List<DistributionFile> files =
-        index.listFiles(source.name()).stream().filter(file -> file.belongsTo(source.release())).toList();
+        index.listFiles(source.name()).stream()
+            .filter(file -> file.belongsTo(source.release()))
+            .toList();
     return files.stream().anyMatch(file -> !file.isWheel() && file.mayHaveAnyHash(sdistHashes))
         ? wheelSelector.select(source.release(), files)
         : Optional.empty();
@@ -204,7 +225,9 @@ public final class IncompleteWheelCheck {
   private void reportSkippedOnce(String reason) {
     if (!skipReported.getAndSet(true)) {
       listener.note(
-          "wheels are not compared with the published ones, as " + reason + "; they may lack modules");
+          "wheels are not compared with the published ones, as "
+              + reason
+              + "; they may lack modules");
     }
   }
 }

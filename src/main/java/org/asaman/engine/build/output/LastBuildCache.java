@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.build.loadtest.LoadTestResult;
-import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.plan.BuildPlan;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.RequirementLine;
@@ -37,7 +37,10 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
   ///
   /// @param machineState describes the machine's Python, compilers and indexes, for the cache key
   public static Optional<LastBuildCache> of(
-      BuildPlan plan, Supplier<String> machineState, BuildContext context, ProgressListener listener) {
+      BuildPlan plan,
+      Supplier<String> machineState,
+      BuildContext context,
+      ProgressListener listener) {
     BuildRequest request = plan.request();
     BuildSettings settings = request.settings();
     List<RequirementLine> requirements =
@@ -65,7 +68,11 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
             machineState.get(),
             LocalDate.now(ZoneOffset.UTC),
             requirements.stream()
-                .map(requirement -> requirement.target() + " " + requirement.hashes() + requirement.configSettings())
+                .map(requirement ->
+                    requirement.target()
+                        + " "
+                        + requirement.hashes()
+                        + requirement.configSettings())
                 .toList(),
             Stream.concat(
                     plan.inputs().stream().map(RequirementsInput::installer),
@@ -108,7 +115,9 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
             Path file = folder.write(wheel.fileName(), wheel.wheel(), wheel.record());
             runCache.onEvent(
                 new ProgressEvent.Finished(
-                    wheel.name() + " " + wheel.version(), ProgressEvent.Outcome.CACHED, file.toString()));
+                    wheel.name() + " " + wheel.version(),
+                    ProgressEvent.Outcome.CACHED,
+                    file.toString()));
             outcomes.add(
                 new PackageOutcome.Wheel(
                     wheel.name(),
@@ -147,7 +156,9 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
 
   private static WheelCheckResults parseChecks(JsonNode node) {
     return new WheelCheckResults(
-        Optional.of(node.required("lacks")).filter(JsonNode::isArray).map(LastBuildCache::parseStrings),
+        Optional.of(node.required("lacks"))
+            .filter(JsonNode::isArray)
+            .map(LastBuildCache::parseStrings),
         parseStrings(node.required("lacksLibraries")),
         parseStrings(node.required("copied")),
         Optional.of(node.required("load"))

@@ -17,10 +17,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.FileSnapshot;
@@ -73,7 +73,13 @@ public final class LastRunCache implements ProgressListener {
 
     String serialize() {
       return String.join(
-          FIELD_SEPARATOR, inputsHash, result, variablePattern, encode(messages), encode(files), encode(queries));
+          FIELD_SEPARATOR,
+          inputsHash,
+          result,
+          variablePattern,
+          encode(messages),
+          encode(files),
+          encode(queries));
     }
 
     private static String encode(List<String> values) {
@@ -105,11 +111,14 @@ public final class LastRunCache implements ProgressListener {
   /// run's inputs. Call this just before [#save].
   public void watchReads() {
     List<Path> watchedPaths =
-        Stream.concat(fileStates.keySet().stream(), Stream.of(store.root().toAbsolutePath())).toList();
-    Predicate<Path> isWatched = path -> watchedPaths.stream().anyMatch(path.normalize()::startsWith);
+        Stream.concat(fileStates.keySet().stream(), Stream.of(store.root().toAbsolutePath()))
+            .toList();
+    Predicate<Path> isWatched =
+        path -> watchedPaths.stream().anyMatch(path.normalize()::startsWith);
     for (Path file : FileSnapshot.trackedFiles()) {
       if (!isWatched.test(file)) {
-        fileStates.put(file, HostFileCache.fingerprintTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
+        fileStates.put(
+            file, HostFileCache.fingerprintTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
       }
     }
     FileSnapshot.forEachQuery((query, firstResult) -> {
@@ -155,7 +164,9 @@ public final class LastRunCache implements ProgressListener {
     Optional<Entry> entry = store.findText(key).flatMap(Entry::parse).filter(this::isUpToDate);
     Optional<T> result = entry.map(Entry::result).flatMap(parser);
     if (result.isPresent()) {
-      entry.orElseThrow().messages().stream().map(LastRunCache::parseMessage).forEach(listener::onEvent);
+      entry.orElseThrow().messages().stream()
+          .map(LastRunCache::parseMessage)
+          .forEach(listener::onEvent);
     }
     return result;
   }
@@ -166,7 +177,10 @@ public final class LastRunCache implements ProgressListener {
         .equals(
             hashInputs(
                 entry.files().stream().map(Path::of).map(HostFileCache::fingerprintTree).toList(),
-                entry.queries().stream().map(FileSystemQuery::parse).map(FileSystemQuery::execute).toList(),
+                entry.queries().stream()
+                    .map(FileSystemQuery::parse)
+                    .map(FileSystemQuery::execute)
+                    .toList(),
                 entry.variablePattern()));
   }
 
@@ -189,13 +203,16 @@ public final class LastRunCache implements ProgressListener {
       Collection<Optional<Digest>> files,
       Collection<SortedMap<Path, String>> results,
       String namePattern) {
-    return Digest.ofUtf8(List.of(files, results, environment.digest(namePattern)).toString()).hash();
+    return Digest.ofUtf8(List.of(files, results, environment.digest(namePattern)).toString())
+        .hash();
   }
 
   private static ProgressEvent parseMessage(String line) {
     String text = line.replaceFirst("^.", "");
     return line.startsWith("W")
         ? new ProgressEvent.Warning(text)
-        : line.startsWith("D") ? new ProgressEvent.WarningDetail(text) : new ProgressEvent.Note(text);
+        : line.startsWith("D")
+            ? new ProgressEvent.WarningDetail(text)
+            : new ProgressEvent.Note(text);
   }
 }

@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.StaleTempFileCleaner;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.files.StaleTempFileCleaner;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -113,7 +113,11 @@ public final class OutputFolder {
       return target;
     }
     ExceptionTranslator.write(
-        target, HINT, () -> AtomicFile.writeWorldReadable(target, out -> Files.copy(store.verifiedPath(content), out)));
+        target,
+        HINT,
+        () ->
+            AtomicFile.writeWorldReadable(
+                target, out -> Files.copy(store.verifiedPath(content), out)));
     return target;
   }
 

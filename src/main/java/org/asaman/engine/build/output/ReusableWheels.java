@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 
 /// Tracks the wheels built so far in a run with several interpreters, so that later interpreters
 /// can reuse compatible wheels instead of rebuilding them.
@@ -39,7 +39,8 @@ public final class ReusableWheels {
   /// @param supportedTags called only if there is a candidate wheel
   Optional<PackageOutcome.Wheel> find(SourcePackage source, Supplier<Set<WheelTag>> supportedTags) {
     return wheels.getOrDefault(SourceKey.of(source), List.of()).stream()
-        .filter(wheel -> WheelName.of(wheel.file()).tags().stream().anyMatch(supportedTags.get()::contains))
+        .filter(wheel ->
+            WheelName.of(wheel.file()).tags().stream().anyMatch(supportedTags.get()::contains))
         .findFirst();
   }
 }

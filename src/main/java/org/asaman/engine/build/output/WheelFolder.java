@@ -150,7 +150,8 @@ public record WheelFolder(
 
   /// Checks that a wheel has a trusted owner, is internally consistent, and matches its file name
   /// and its build record.
-  private static CheckedWheel validate(Path file, Path requirements, Release release, boolean foreign) {
+  private static CheckedWheel validate(
+      Path file, Path requirements, Release release, boolean foreign) {
     FileOwnership.requireTrusted(file, requirements);
     LfsPointer.rejectPointer(file);
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
@@ -161,7 +162,9 @@ public record WheelFolder(
               .filter(WheelFolder::hasRecord)
               .map(WheelFolder::recordPath)
               .map(BuildRecord::read);
-      if (record.filter(buildRecord -> !buildRecord.wheel().sha256().equals(digest.hash())).isPresent()) {
+      if (record
+          .filter(buildRecord -> !buildRecord.wheel().sha256().equals(digest.hash()))
+          .isPresent()) {
         throw AsamanException.badFile(
             file,
             "is not the wheel that asaman built (its build record differs)",

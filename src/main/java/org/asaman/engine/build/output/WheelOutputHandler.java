@@ -8,32 +8,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.PublishedWheelDownloader;
-import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.build.loadtest.CompletedWheels;
 import org.asaman.engine.build.loadtest.LoadTestResult;
 import org.asaman.engine.build.loadtest.WheelLoadTester;
-import org.asaman.engine.build.loadtest.CompletedWheels;
-import org.asaman.engine.plan.PublishedWheelPlan;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.build.scheduler.WheelHandler;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.build.wheel.PublishedWheelDownloader;
+import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.plan.PublishedWheelPlan;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 
 /// Checks each built wheel, tests that it loads, and writes it to the output folder with its build
 /// record.
@@ -62,7 +62,8 @@ public record WheelOutputHandler(
 
   /// Returns a handler that passes each wheel to this handler and then to `next`. This handler's
   /// results are added to `pendingOutcomes`.
-  public <T> WheelHandler<T> andThen(WheelHandler<T> next, Collection<PendingOutcome> pendingOutcomes) {
+  public <T> WheelHandler<T> andThen(
+      WheelHandler<T> next, Collection<PendingOutcome> pendingOutcomes) {
     return new WheelHandler<>() {
       @Override
       public T onBuilt(BuiltWheel wheel) throws InterruptedException {
@@ -78,10 +79,12 @@ public record WheelOutputHandler(
   }
 
   /// Downloads the published wheels, runs the deferred load tests, and returns all outcomes.
-  public List<PackageOutcome> finish(List<PendingOutcome> buildOutcomes, List<PublishedWheelPlan> publishedPlans, int jobs)
+  public List<PackageOutcome> finish(
+      List<PendingOutcome> buildOutcomes, List<PublishedWheelPlan> publishedPlans, int jobs)
       throws InterruptedException {
     List<PendingOutcome> outcomes = new ArrayList<>(buildOutcomes);
-    downloadPublished(publishedPlans).forEach(outcome -> outcomes.add(() -> loadTestPublished(outcome)));
+    downloadPublished(publishedPlans)
+        .forEach(outcome -> outcomes.add(() -> loadTestPublished(outcome)));
     return ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
   }
 
@@ -112,7 +115,8 @@ public record WheelOutputHandler(
     return outcome;
   }
 
-  private List<PackageOutcome> downloadPublished(List<PublishedWheelPlan> publishedPlans) throws InterruptedException {
+  private List<PackageOutcome> downloadPublished(List<PublishedWheelPlan> publishedPlans)
+      throws InterruptedException {
     return ParallelTasks.mapIo(
         publishedPlans,
         plan -> {
@@ -149,7 +153,8 @@ public record WheelOutputHandler(
         .find(source, supportedTags)
         .map(wheel -> {
           listener.onEvent(
-              new ProgressEvent.Finished(source.subject(), ProgressEvent.Outcome.CACHED, wheel.file().toString()));
+              new ProgressEvent.Finished(
+                  source.subject(), ProgressEvent.Outcome.CACHED, wheel.file().toString()));
           completedWheels.add(source.release(), wheel.digest());
           return wheel::asReused;
         });
@@ -166,32 +171,47 @@ public record WheelOutputHandler(
     yankedCheck.check(builtWheel);
     WheelCheckResults checks = incompleteCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
-    boolean needsLoadTest = WheelLoadTester.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
+    boolean needsLoadTest =
+        WheelLoadTester.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
     if (needsLoadTest && !completedWheels.resolveDependencies(builtWheel).missing().isEmpty()) {
       long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
       listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
       return () -> loadTestAndWrite(builtWheel, checks, System.nanoTime() - elapsedNanos);
     }
     PackageOutcome outcome =
-        needsLoadTest ? loadTestAndWrite(builtWheel, checks, builtWheel.startNanos()) : writeWheel(builtWheel, checks, builtWheel.startNanos());
+        needsLoadTest
+            ? loadTestAndWrite(builtWheel, checks, builtWheel.startNanos())
+            : writeWheel(builtWheel, checks, builtWheel.startNanos());
     return () -> outcome;
   }
 
-  private PackageOutcome loadTestAndWrite(BuiltWheel builtWheel, WheelCheckResults checks, long startNanos)
+  private PackageOutcome loadTestAndWrite(
+      BuiltWheel builtWheel, WheelCheckResults checks, long startNanos)
       throws InterruptedException {
     try {
-      WheelLoadTester.Verdict loadTest = loadTester.testBuilt(builtWheel, completedWheels.resolveDependencies(builtWheel), incompleteCheck.publishedPaths(builtWheel.source()));
+      WheelLoadTester.Verdict loadTest =
+          loadTester.testBuilt(
+              builtWheel,
+              completedWheels.resolveDependencies(builtWheel),
+              incompleteCheck.publishedPaths(builtWheel.source()));
       return loadTest
           .rejection()
-          .map(problem -> reportFailure(builtWheel, problem, startNanos, Optional.of(loadTest.result())))
-          .orElseGet(() -> writeWheel(builtWheel, checks.withLoadTest(loadTest.result()), startNanos));
+          .map(problem ->
+              reportFailure(builtWheel, problem, startNanos, Optional.of(loadTest.result())))
+          .orElseGet(
+              () -> writeWheel(builtWheel, checks.withLoadTest(loadTest.result()), startNanos));
     } catch (AsamanException e) {
       return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());
     }
   }
 
-  private PackageOutcome reportFailure(BuiltWheel builtWheel, Problem problem, long startNanos, Optional<LoadTestResult> loadResult) {
-    listener.onEvent(new ProgressEvent.Finished(builtWheel.subject(), ProgressEvent.Outcome.FAILED, ""));
+  private PackageOutcome reportFailure(
+      BuiltWheel builtWheel,
+      Problem problem,
+      long startNanos,
+      Optional<LoadTestResult> loadResult) {
+    listener.onEvent(
+        new ProgressEvent.Finished(builtWheel.subject(), ProgressEvent.Outcome.FAILED, ""));
     return new PackageOutcome.Failed(
         builtWheel.subject(),
         Optional.of(builtWheel.release().name()),
@@ -200,15 +220,19 @@ public record WheelOutputHandler(
         loadResult);
   }
 
-  private PackageOutcome writeWheel(BuiltWheel builtWheel, WheelCheckResults checks, long startNanos) {
+  private PackageOutcome writeWheel(
+      BuiltWheel builtWheel, WheelCheckResults checks, long startNanos) {
     SourcePackage source = builtWheel.source();
     Digest record = store.put(builder.createRecord(builtWheel).toBytes());
-    output.replacementEvent(builtWheel.fileName(), builtWheel.digest()).ifPresent(listener::onEvent);
+    output
+        .replacementEvent(builtWheel.fileName(), builtWheel.digest())
+        .ifPresent(listener::onEvent);
     Path file = output.write(builtWheel.fileName(), builtWheel.digest(), record);
     if (layout != OutputLayout.WHEELS) {
       writeSdist(source.sdist());
     }
-    ProgressEvent.Outcome outcome = builtWheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
+    ProgressEvent.Outcome outcome =
+        builtWheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
     listener.onEvent(new ProgressEvent.Finished(source.subject(), outcome, file.toString()));
     PackageOutcome.Wheel wheel =
         new PackageOutcome.Wheel(

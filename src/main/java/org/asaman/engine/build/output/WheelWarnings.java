@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageSettings;
@@ -28,7 +28,8 @@ public record WheelWarnings(
 
   void report(BuiltWheel wheel) {
     List<String> warnings = new ArrayList<>();
-    wheel.attempt()
+    wheel
+        .attempt()
         .requirements()
         .cutoff()
         .filter(cutoff -> !locked && cutoff.reason() == ResolutionCutoff.Reason.TODAY)
@@ -86,8 +87,10 @@ public record WheelWarnings(
         .ifPresent(warning -> listener.onEvent(new ProgressEvent.VerboseMessage(warning)));
   }
 
-  private static Optional<String> bundledLibraryNames(BuiltWheel wheel, Predicate<RepairedWheel.BundledPackage> filter) {
-    return wheel.repaired()
+  private static Optional<String> bundledLibraryNames(
+      BuiltWheel wheel, Predicate<RepairedWheel.BundledPackage> filter) {
+    return wheel
+        .repaired()
         .map(repairedWheel ->
             repairedWheel.bundledPackages().stream()
                 .filter(filter)

@@ -2,9 +2,9 @@ package org.asaman.engine.build.output;
 
 import java.util.List;
 import org.asaman.engine.build.wheel.BuiltWheel;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.IndexClient;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.SetupException;
@@ -34,14 +34,17 @@ public final class YankedReleaseCheck {
     List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
     try {
       index.listFiles(source.name()).stream()
-          .filter(file -> file.filename().equals(source.sdist().fileName()) && file.mayHaveAnyHash(sdistHashes))
+          .filter(file ->
+              file.filename().equals(source.sdist().fileName()) && file.mayHaveAnyHash(sdistHashes))
           .flatMap(file -> file.yanked().stream())
           .findFirst()
           .ifPresent(reason ->
               listener.warn(
                   wheel.subject()
                       + ": the index has yanked this release"
-                      + (reason.isBlank() ? "" : " (" + PrintableText.truncate(reason, MAX_REASON_LENGTH) + ")")
+                      + (reason.isBlank()
+                          ? ""
+                          : " (" + PrintableText.truncate(reason, MAX_REASON_LENGTH) + ")")
                       + "; lock another version"));
     } catch (AsamanException | SetupException _) {
       indexUnreachable = true;

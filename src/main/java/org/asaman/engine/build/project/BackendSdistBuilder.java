@@ -6,24 +6,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildActionFactory;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildLogs;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
+import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.wheel.BuiltDistribution;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.build.frontend.BuildActionFactory;
-import org.asaman.engine.build.frontend.BuildLogs;
-import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.source.sdist.CanonicalSdist;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.lock.file.BuildLockFile;
+import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.CanonicalSdist;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -33,10 +33,15 @@ import org.asaman.formats.problem.Problem;
 /// Builds an sdist by calling the build backend in the sandbox, and rewrites the archive in
 /// canonical, reproducible form.
 public record BackendSdistBuilder(
-    CacheStore store, TargetSystem system, BuildSettings settings, BuildFrontend frontend, BuildLogs logs) {
+    CacheStore store,
+    TargetSystem system,
+    BuildSettings settings,
+    BuildFrontend frontend,
+    BuildLogs logs) {
   private static final String SDIST = "sdist";
 
-  public BuiltWheel build(SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
+  public BuiltWheel build(
+      SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
       throws InterruptedException {
     long startNanos = System.nanoTime();
     BuildFrontend.Attempt attempt = frontend.build(source, provider, variant.forSdist());
@@ -60,7 +65,8 @@ public record BackendSdistBuilder(
 
   /// Reads the sdist from an action's outputs and stores its canonical form in the cache. Throws if
   /// the action produced no sdist.
-  public BuiltDistribution readSdist(SourcePackage source, ActionResult result, ResolvedBuildRequirements requirements) {
+  public BuiltDistribution readSdist(
+      SourcePackage source, ActionResult result, ResolvedBuildRequirements requirements) {
     String fileName =
         BackendResponse.readJson(result, "result.json", store)
             .map(json -> json.path(SDIST).asString(""))
@@ -74,7 +80,8 @@ public record BackendSdistBuilder(
                     source,
                     result,
                     result.exitCode() != 0
-                            && BackendResponse.fromResult(result, store) instanceof BackendResponse.Failed(String reason)
+                            && BackendResponse.fromResult(result, store)
+                                instanceof BackendResponse.Failed(String reason)
                         ? reason
                         : "the build backend made no source distribution"))
             .digest();
@@ -122,7 +129,8 @@ public record BackendSdistBuilder(
   /// resolve the same tools.
   private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
-    if (settings.layout() != OutputLayout.RELEASE || settings.epoch() != BuildSettings.DEFAULT_EPOCH) {
+    if (settings.layout() != OutputLayout.RELEASE
+        || settings.epoch() != BuildSettings.DEFAULT_EPOCH) {
       return settings.epoch();
     }
     return requirements

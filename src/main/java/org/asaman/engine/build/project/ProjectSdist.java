@@ -1,9 +1,9 @@
 package org.asaman.engine.build.project;
 
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.source.fetch.SdistRequest;
 
 /// An sdist built from a project folder.
 ///

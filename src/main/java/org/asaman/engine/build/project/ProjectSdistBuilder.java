@@ -4,31 +4,31 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
+import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.SourcePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.source.checkout.ProjectCheckout;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.ProjectPlan;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.source.checkout.ProjectCheckout;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -64,7 +64,8 @@ public record ProjectSdistBuilder(
         sourceFetcher.readFolder(
             checkout.files(),
             projectFolder,
-            ProjectSdistSettings.read(projectFolder, checkout.subdirectory(), context.environment())));
+            ProjectSdistSettings.read(
+                projectFolder, checkout.subdirectory(), context.environment())));
   }
 
   /// Builds the project's sdist, or reuses `existingSdist` if this run has already built it for
@@ -72,12 +73,14 @@ public record ProjectSdistBuilder(
   public ProjectSdist buildOrReuse(ProjectPlan plan, Optional<ProjectSdist> existingSdist)
       throws InterruptedException {
     ProjectSnapshot snapshot = readProject(plan.folder());
-    ResolutionCutoff cutoff = plan.cutoff().orElseGet(() -> chooseCutoff(plan, snapshot, existingSdist));
+    ResolutionCutoff cutoff =
+        plan.cutoff().orElseGet(() -> chooseCutoff(plan, snapshot, existingSdist));
     if (existingSdist.isPresent()) {
       return new ProjectSdist(
           existingSdist.get().buildResult(),
           existingSdist.get().file(),
-          new PinSource.Project(plan, cutoff, sourcePreparer.withPins(plan, snapshot.source()).pins()));
+          new PinSource.Project(
+              plan, cutoff, sourcePreparer.withPins(plan, snapshot.source()).pins()));
     }
     ProjectSdist sdist = build(plan, snapshot, cutoff);
     if (isRelease()) {
@@ -93,7 +96,8 @@ public record ProjectSdistBuilder(
       throws InterruptedException {
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
     PinSource.Project pins = new PinSource.Project(plan, cutoff, source.pins());
-    BuiltWheel buildResult = sdistBuilder.build(source, selectTools(pins, source), BuildVariant.NONE);
+    BuiltWheel buildResult =
+        sdistBuilder.build(source, selectTools(pins, source), BuildVariant.NONE);
     listener.onEvent(new ProgressEvent.Waiting(source.subject()));
     return new ProjectSdist(
         buildResult,
@@ -106,17 +110,22 @@ public record ProjectSdistBuilder(
 
   /// Builds a wheel directly from a project folder, without an sdist, as uv does for a local build
   /// dependency.
-  public BuiltWheel buildToolWheel(Path projectFolder, InstallerConfig installerConfig) throws InterruptedException {
+  public BuiltWheel buildToolWheel(Path projectFolder, InstallerConfig installerConfig)
+      throws InterruptedException {
     ProjectPlan plan =
         ProjectPlan.unlocked(
             projectFolder,
             installerConfig.withSourcesOf(
-                InstallerConfigReader.readForProject(projectFolder, context.environment(), python.markers())));
+                InstallerConfigReader.readForProject(
+                    projectFolder, context.environment(), python.markers())));
     ProjectSnapshot snapshot = readProject(projectFolder);
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
     return wheelBuilder.build(
         source,
-        selectTools(new PinSource.Project(plan, chooseCutoff(plan, snapshot, Optional.empty()), source.pins()), source),
+        selectTools(
+            new PinSource.Project(
+                plan, chooseCutoff(plan, snapshot, Optional.empty()), source.pins()),
+            source),
         WheelRepairSettings.NONE);
   }
 
@@ -135,17 +144,22 @@ public record ProjectSdistBuilder(
   }
 
   /// Returns the cutoff date for resolving the build tools of a project that has no build lock.
-  private ResolutionCutoff chooseCutoff(ProjectPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
+  private ResolutionCutoff chooseCutoff(
+      ProjectPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
     ResolutionCutoff cutoff =
         settings
             .asOf()
             .or(() ->
                 isRelease()
-                    ? snapshot.checkout().readCommitTime().map(commitTime -> ResolutionCutoff.ofCommit(commitTime, python))
+                    ? snapshot
+                        .checkout()
+                        .readCommitTime()
+                        .map(commitTime -> ResolutionCutoff.ofCommit(commitTime, python))
                     : Optional.empty())
             .orElse(ResolutionCutoff.today(Instant.now()));
     // A verifier reads the cutoff date from the sdist, so no wheel may use an earlier one.
-    if (existingSdist.isPresent() && !existingSdist.get().pins().cutoff().instant().isBefore(cutoff.instant())) {
+    if (existingSdist.isPresent()
+        && !existingSdist.get().pins().cutoff().instant().isBefore(cutoff.instant())) {
       return existingSdist.get().pins().cutoff();
     }
     if (cutoff.reason() == ResolutionCutoff.Reason.TODAY
@@ -179,7 +193,8 @@ public record ProjectSdistBuilder(
     warnAboutFiles("uncommitted changes", checkout.findUncommittedChanges(), "commit or undo them");
     warnAboutFiles(
         "untracked files in " + sdist.fileName(),
-        checkout.findUntrackedFiles(SdistListing.read(sdist.fileName(), sdist.digest(), context.store())),
+        checkout.findUntrackedFiles(
+            SdistListing.read(sdist.fileName(), sdist.digest(), context.store())),
         "commit or remove them");
   }
 

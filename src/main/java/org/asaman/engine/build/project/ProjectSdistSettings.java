@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageSetting;
@@ -22,7 +22,8 @@ public final class ProjectSdistSettings {
 
   private ProjectSdistSettings() {}
 
-  static PackageConfig read(Path projectFolder, String directory, Map<String, String> hostEnvironment) {
+  static PackageConfig read(
+      Path projectFolder, String directory, Map<String, String> hostEnvironment) {
     Path pyproject = projectFolder.resolve("pyproject.toml");
     Config config = FileOwnership.readConfigBeside(pyproject);
     PackageConfig packageConfig =
@@ -39,10 +40,12 @@ public final class ProjectSdistSettings {
     SortedMap<String, String> variables = new TreeMap<>(hostEnvironment);
     variables
         .keySet()
-        .removeIf(
-            name -> !BuildEnvironmentVariables.VERSION_OVERRIDE_VARIABLES.contains(name.replaceFirst("_FOR_.*", "")));
+        .removeIf(name ->
+            !BuildEnvironmentVariables.VERSION_OVERRIDE_VARIABLES.contains(
+                name.replaceFirst("_FOR_.*", "")));
     variables.putAll(packageConfig.environment());
-    return packageConfig.filterByStage(PackageSetting.Stage.BUILD)
+    return packageConfig
+        .filterByStage(PackageSetting.Stage.BUILD)
         .reset(PackageSettings.BUILD_REQUIRES)
         .reset(PackageSettings.EXTRA_BUILD_REQUIRES)
         .reset(PackageSettings.CONFIG_SETTINGS)

@@ -9,44 +9,44 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.project.BackendSdistBuilder;
+import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.CanonicalWheelCache;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.source.checkout.GeneratedDirectories;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
-import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.CrateProvider;
-import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
-import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.TargetSystemFactory;
-import org.asaman.engine.build.project.BackendSdistBuilder;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.checkout.GeneratedDirectories;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.sdist.CommitArchive;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageSetting;
@@ -129,12 +129,15 @@ public record RecipeRebuilder(
   /// a rootfs.
   public RecipeRebuilder withHermeticToolchain(PinnedToolchain toolchain, long epoch) {
     return rebuilderFactory.apply(
-        systemFactory.pinToolchain(plan.withSettings(plan.request().settings().withEpoch(epoch)), toolchain));
+        systemFactory.pinToolchain(
+            plan.withSettings(plan.request().settings().withEpoch(epoch)), toolchain));
   }
 
   /// Returns the absolute path of a package's source inside the sandbox.
   public static String sourceFolder(SourcePackage source) {
-    return "/" + BuildEnvironmentVariables.workingDirectory(source.release(), BuildVariant.NONE) + "/src";
+    return "/"
+        + BuildEnvironmentVariables.workingDirectory(source.release(), BuildVariant.NONE)
+        + "/src";
   }
 
   public SourcePackage fetchSdist(SdistRequest request) {
@@ -142,7 +145,8 @@ public record RecipeRebuilder(
   }
 
   /// Reads a folder as the source of a release. Temporary files go to `workDirectory`.
-  public SourcePackage readFolder(Path projectFolder, Release release, PackageConfig config, Path workDirectory) {
+  public SourcePackage readFolder(
+      Path projectFolder, Release release, PackageConfig config, Path workDirectory) {
     String archiveName = "repository.tar.gz";
     return sourceFetcher.readArchive(
         new CommitArchive(plan.request().settings().epoch(), GeneratedDirectories::isGenerated)
@@ -173,7 +177,8 @@ public record RecipeRebuilder(
     }
     return sourceFetcher.readArchive(
         SourcePackage.Kind.COMMIT,
-        new SourcePackage.SdistFile(archiveName, archive, Optional.empty(), Optional.of(commit.time())),
+        new SourcePackage.SdistFile(
+            archiveName, archive, Optional.empty(), Optional.of(commit.time())),
         release,
         config);
   }
@@ -188,13 +193,15 @@ public record RecipeRebuilder(
   }
 
   /// Builds an sdist with the package's backend, and returns its path in `workDirectory`.
-  public Path buildSdist(SourcePackage source, ToolSelection.Resolved tools, BuildVariant variant, Path workDirectory)
+  public Path buildSdist(
+      SourcePackage source, ToolSelection.Resolved tools, BuildVariant variant, Path workDirectory)
       throws InterruptedException {
     SourcePackage pinnedSource = applyToolSelection(source, tools);
     return sdistBuilder.materialize(
         sdistBuilder.build(
             pinnedSource,
-            toolSelector.selectAsOf(pinnedSource, tools.cutoff(), Instant.now().truncatedTo(ChronoUnit.DAYS)),
+            toolSelector.selectAsOf(
+                pinnedSource, tools.cutoff(), Instant.now().truncatedTo(ChronoUnit.DAYS)),
             variant),
         workDirectory);
   }
@@ -209,20 +216,28 @@ public record RecipeRebuilder(
   /// @param allowedRequirements the tools that the recipe's build method needs in addition to the
   ///   package's requirements
   public void checkUntrustedTools(
-      SourcePackage source, ToolSelection.Exact tools, Set<String> allowedRequirements, BuildVariant variant)
+      SourcePackage source,
+      ToolSelection.Exact tools,
+      Set<String> allowedRequirements,
+      BuildVariant variant)
       throws InterruptedException {
     frontend.checkPinnedTools(
         source,
-        toolSelector.fromUntrustedRecipe(tools.recipeFile(), tools.pins(), List.copyOf(allowedRequirements)),
+        toolSelector.fromUntrustedRecipe(
+            tools.recipeFile(), tools.pins(), List.copyOf(allowedRequirements)),
         new BuildVariant(
-            variant.buildRoot(), variant.variables(), new TreeMap<>(), variant.executionProperties()));
+            variant.buildRoot(),
+            variant.variables(),
+            new TreeMap<>(),
+            variant.executionProperties()));
   }
 
   /// Builds a wheel, or reuses the cached result of an identical build.
   public RebuiltWheel build(SourcePackage originalSource, ToolSelection tools, BuildVariant variant)
       throws InterruptedException {
     SourcePackage source = applyToolSelection(originalSource, tools);
-    BuildFrontend.Attempt attempt = frontend.build(source, requirementProvider(source, tools), variant);
+    BuildFrontend.Attempt attempt =
+        frontend.build(source, requirementProvider(source, tools), variant);
     BackendResponse.Built response = frontend.logs().requireWheel(source, attempt.result());
     Action action = frontend.cacheResult(attempt, response.isForAnyPlatform());
     RebuiltWheel rebuiltWheel = toRebuiltWheel(response, attempt, action, List.of());
@@ -230,23 +245,36 @@ public record RecipeRebuilder(
         ? canonicalize(
             source,
             rebuiltWheel,
-            variant.variable("SOURCE_DATE_EPOCH").map(Long::valueOf).orElse(BuildSettings.DEFAULT_EPOCH))
+            variant
+                .variable("SOURCE_DATE_EPOCH")
+                .map(Long::valueOf)
+                .orElse(BuildSettings.DEFAULT_EPOCH))
         : rebuiltWheel;
   }
 
   /// Builds, canonicalizes and repairs a wheel with the same steps as `asaman build`.
-  public RebuiltWheel buildAndRepair(SourcePackage source, ToolSelection tools, WheelRepairSettings repairSettings)
+  public RebuiltWheel buildAndRepair(
+      SourcePackage source, ToolSelection tools, WheelRepairSettings repairSettings)
       throws InterruptedException {
     SourcePackage pinnedSource =
-        new MesonWrapFetcher(sourceFetcher, applyToolSelection(source, tools), MesonWrapFetcher.AllowedHosts.PUBLIC)
+        new MesonWrapFetcher(
+                sourceFetcher,
+                applyToolSelection(source, tools),
+                MesonWrapFetcher.AllowedHosts.PUBLIC)
             .fetchPinned(
-                new PinFile(Path.of(BuildLockFile.PROJECT_LOCK_NAME), PinFile.Kind.RECORD_OR_RECIPE),
+                new PinFile(
+                    Path.of(BuildLockFile.PROJECT_LOCK_NAME), PinFile.Kind.RECORD_OR_RECIPE),
                 new NativeDependencyScanner(source, store())
                     .readProjectLock()
-                    .map(lock -> lock.bestMatch(plan.python().target()).projectEntry().pins().wraps())
+                    .map(lock ->
+                        lock.bestMatch(plan.python().target()).projectEntry().pins().wraps())
                     .orElse(List.of()));
     BuiltWheel wheel =
-        context.withSourceLock(source.tree(), () -> wheelBuilder.build(pinnedSource, requirementProvider(pinnedSource, tools), repairSettings));
+        context.withSourceLock(
+            source.tree(),
+            () ->
+                wheelBuilder.build(
+                    pinnedSource, requirementProvider(pinnedSource, tools), repairSettings));
     return toRebuiltWheel(
         new BackendResponse.Built(wheel.fileName(), wheel.digest()),
         wheel.attempt(),
@@ -307,9 +335,15 @@ public record RecipeRebuilder(
   public RebuiltWheel canonicalize(SourcePackage source, RebuiltWheel rebuiltWheel, long epoch) {
     Digest digest =
         new CanonicalWheelCache(store(), epoch)
-            .canonicalize(source, new BackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
+            .canonicalize(
+                source, new BackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
             .digest();
     return new RebuiltWheel(
-        rebuiltWheel.fileName(), digest, rebuiltWheel.toolWheels(), rebuiltWheel.actionDigest(), rebuiltWheel.crates(), rebuiltWheel.libraries());
+        rebuiltWheel.fileName(),
+        digest,
+        rebuiltWheel.toolWheels(),
+        rebuiltWheel.actionDigest(),
+        rebuiltWheel.crates(),
+        rebuiltWheel.libraries());
   }
 }

@@ -5,30 +5,30 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.asaman.engine.build.frontend.ActionRunner;
+import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildActionFactory;
+import org.asaman.engine.build.frontend.BuildFrontend;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.project.BackendSdistBuilder;
+import org.asaman.engine.build.project.ProjectSdist;
+import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltDistribution;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
 import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.ActionRunner;
-import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.build.frontend.BuildActionFactory;
-import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.project.ProjectSdist;
-import org.asaman.engine.build.project.BackendSdistBuilder;
-import org.asaman.engine.execution.remote.RemoteCluster;
-import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -50,7 +50,8 @@ public record VariantRebuilder(
     List<ProjectSdist> projectSdists,
     Supplier<Optional<String>> fakeClockProbe,
     CachePolicy cachePolicy) {
-  private static final BuildVariant UNCHANGED_REBUILD = BuildVariant.NONE.withExecutionProperty(ExecutionProperties.NONCE, "1");
+  private static final BuildVariant UNCHANGED_REBUILD =
+      BuildVariant.NONE.withExecutionProperty(ExecutionProperties.NONCE, "1");
 
   public sealed interface RebuildResult {
     /// A successful rebuild. `digest` identifies the final file, and `rawDigest` the file that the
@@ -82,7 +83,8 @@ public record VariantRebuilder(
   }
 
   public boolean supportsTerminal(BuiltWheel wheel) {
-    return !(runner.executorFor(wheel.source()) instanceof LocalExecutor localExecutor) || localExecutor.canAllocateTerminal();
+    return !(runner.executorFor(wheel.source()) instanceof LocalExecutor localExecutor)
+        || localExecutor.canAllocateTerminal();
   }
 
   /// Returns the build record for the wheel's original build.
@@ -100,7 +102,8 @@ public record VariantRebuilder(
   /// Rebuilds a wheel under the variant's conditions. Successful results are cached by action
   /// digest.
   public RebuildResult rebuild(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
-    Action action = actionFactory.withToolchain(runner.systemToolchain(), createAction(wheel, variant));
+    Action action =
+        actionFactory.withToolchain(runner.systemToolchain(), createAction(wheel, variant));
     Optional<ActionResult> cachedResult =
         cachePolicy == CachePolicy.REFRESH ? Optional.empty() : runner.cache().get(action);
     ActionResult result =
@@ -119,7 +122,10 @@ public record VariantRebuilder(
   public void cacheAsUnchangedRebuild(BuiltWheel wheel) throws InterruptedException {
     runner
         .cache()
-        .put(actionFactory.withToolchain(runner.systemToolchain(), createAction(wheel, UNCHANGED_REBUILD)), wheel.attempt().result());
+        .put(
+            actionFactory.withToolchain(
+                runner.systemToolchain(), createAction(wheel, UNCHANGED_REBUILD)),
+            wheel.attempt().result());
   }
 
   private Action createAction(BuiltWheel wheel, BuildVariant variant) {
@@ -155,19 +161,24 @@ public record VariantRebuilder(
   private static Duration fakeClockTimeout(BuiltWheel wheel, BuildVariant variant, Action action) {
     long originalSeconds = wheel.attempt().result().seconds();
     int slowdownFactor =
-        variant.executionProperties().processors() == 1 ? Runtime.getRuntime().availableProcessors() : 1;
+        variant.executionProperties().processors() == 1
+            ? Runtime.getRuntime().availableProcessors()
+            : 1;
     Duration timeout =
-        Duration.ofSeconds(slowdownFactor * (originalSeconds == 0 ? 600 : Math.max(120, 10 * originalSeconds)));
+        Duration.ofSeconds(
+            slowdownFactor * (originalSeconds == 0 ? 600 : Math.max(120, 10 * originalSeconds)));
     return Collections.min(List.of(timeout, action.timeouts().total()));
   }
 
   /// Rebuilds a wheel on a remote cluster, without reusing or caching the build's result.
-  public RebuildResult rebuildOn(RemoteCluster cluster, BuiltWheel wheel, ActionExecutor.Observer observer)
+  public RebuildResult rebuildOn(
+      RemoteCluster cluster, BuiltWheel wheel, ActionExecutor.Observer observer)
       throws InterruptedException {
     if (runner.executesRemotely() && wheel.repaired().isPresent()) {
       // The primary cluster would repair the wheel that this cluster builds, and so would control
       // both sides of the comparison.
-      return new RebuildResult.Failure("a repaired wheel can be compared with one server at a time only");
+      return new RebuildResult.Failure(
+          "a repaired wheel can be compared with one server at a time only");
     }
     if (wheel.source().config().allowsNetwork()) {
       throw new AsamanException(
@@ -177,19 +188,23 @@ public record VariantRebuilder(
               "run asaman stress without --remote"));
     }
 
-    SystemToolchain remoteToolchain = cluster.toolchain(system.workerRequirements(wheel.source().pins()));
+    SystemToolchain remoteToolchain =
+        cluster.toolchain(system.workerRequirements(wheel.source().pins()));
     ActionExecutor executor = cluster.executor(system.workerRequirements(wheel.source().pins()));
     runner.offerInputs(executor, wheel.source(), wheel.attempt().environment());
     ActionResult result =
-        executor.execute(actionFactory.withToolchain(remoteToolchain, createAction(wheel, BuildVariant.NONE)), observer);
+        executor.execute(
+            actionFactory.withToolchain(remoteToolchain, createAction(wheel, BuildVariant.NONE)),
+            observer);
     return toRebuildResult(wheel, result, BuildVariant.NONE);
   }
 
-  private RebuildResult toRebuildResult(BuiltWheel original, ActionResult result, BuildVariant variant)
-      throws InterruptedException {
+  private RebuildResult toRebuildResult(
+      BuiltWheel original, ActionResult result, BuildVariant variant) throws InterruptedException {
     if (original.source().isFolder() && result.exitCode() == 0) {
       try {
-        BuiltDistribution sdist = sdistBuilder.readSdist(original.source(), result, original.attempt().requirements());
+        BuiltDistribution sdist =
+            sdistBuilder.readSdist(original.source(), result, original.attempt().requirements());
         return new RebuildResult.Wheel(sdist.fileName(), sdist.digest(), sdist.rawDigest());
       } catch (AsamanException e) {
         return new RebuildResult.Failure(ProblemFormatter.oneLine(e.problem()));
@@ -199,25 +214,34 @@ public record VariantRebuilder(
       case BackendResponse.Built rawWheel -> postProcess(original, rawWheel, variant);
       case BackendResponse.Requires(var requirements) ->
           new RebuildResult.Failure(
-              "its backend asks for other build tools: " + BackendResponse.abbreviate(requirements));
+              "its backend asks for other build tools: "
+                  + BackendResponse.abbreviate(requirements));
       case BackendResponse.Failed(String message) -> {
         List<String> lines = wheelBuilder.logs().explain(original.source(), result).lines();
-        yield new RebuildResult.Failure(lines.isEmpty() ? message : message + ": " + lines.getLast());
+        yield new RebuildResult.Failure(
+            lines.isEmpty() ? message : message + ": " + lines.getLast());
       }
     };
   }
 
   /// Validates and canonicalizes a rebuilt wheel. If the original was repaired, repeats the repair
   /// under the rebuild's variant.
-  private RebuildResult postProcess(BuiltWheel original, BackendResponse.Built rawWheel, BuildVariant variant)
+  private RebuildResult postProcess(
+      BuiltWheel original, BackendResponse.Built rawWheel, BuildVariant variant)
       throws InterruptedException {
     SourcePackage source = original.source();
     try {
-      WheelRepairSettings repairSettings = original.repaired().map(RepairedWheel::settings).orElse(WheelRepairSettings.NONE);
+      WheelRepairSettings repairSettings =
+          original.repaired().map(RepairedWheel::settings).orElse(WheelRepairSettings.NONE);
       BackendResponse.Built finalWheel =
           wheelBuilder
               .postProcess(
-                  source, rawWheel, wheelBuilder.canonicalWheels().canonicalize(source, rawWheel), repairSettings, variant, cachePolicy)
+                  source,
+                  rawWheel,
+                  wheelBuilder.canonicalWheels().canonicalize(source, rawWheel),
+                  repairSettings,
+                  variant,
+                  cachePolicy)
               .wheel();
       return new RebuildResult.Wheel(finalWheel.fileName(), finalWheel.digest(), rawWheel.digest());
     } catch (AsamanException e) {

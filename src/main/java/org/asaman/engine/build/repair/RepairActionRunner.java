@@ -6,20 +6,20 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionTimeout;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.ActionRunner;
 import org.asaman.engine.build.frontend.BackendResponse;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -107,16 +107,22 @@ public record RepairActionRunner(
                 ? List.of("repair.py", "portable.py")
                 : List.of("repair.py");
     scripts.forEach(name ->
-        inputRoot.addFile(workingDirectory + "/" + name, store.putText(Resource.text("engine/repair/" + name))));
-    inputRoot.addFile(workingDirectory + "/request.json", store.putText(JSON.writeValueAsString(request)));
+        inputRoot.addFile(
+            workingDirectory + "/" + name, store.putText(Resource.text("engine/repair/" + name))));
+    inputRoot.addFile(
+        workingDirectory + "/request.json", store.putText(JSON.writeValueAsString(request)));
     inputRoot.addDirectory(workingDirectory + "/env", environment.directoryDigest());
-    SortedMap<String, String> variables = actionFactory.variables().baseVariables(source.release(), variant);
+    SortedMap<String, String> variables =
+        actionFactory.variables().baseVariables(source.release(), variant);
     // auditwheel decodes RECORD with the locale's encoding.
     variables.put("PYTHONUTF8", "1");
     variant.applyTo(variables);
     ActionCommand command =
         new ActionCommand(
-            system.buildStrategy().wrapCommand(List.of("/" + workingDirectory + "/env/bin/python", scripts.getFirst())),
+            system
+                .buildStrategy()
+                .wrapCommand(
+                    List.of("/" + workingDirectory + "/env/bin/python", scripts.getFirst())),
             system.python().libraryPath().addTo(variables),
             workingDirectory,
             List.of(BuildActionFactory.OUTPUT_DIRECTORY));

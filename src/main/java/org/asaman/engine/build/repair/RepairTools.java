@@ -3,12 +3,12 @@ package org.asaman.engine.build.repair;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
@@ -17,7 +17,10 @@ import org.asaman.formats.resource.Resource;
 /// Provides auditwheel and the other tools that repair wheels. Their versions and hashes are pinned
 /// in the resource `repair-tools.txt`.
 public record RepairTools(
-    CacheStore store, TargetSystem system, BuildToolWheelProvider wheelProvider, Optional<String> offlineSource) {
+    CacheStore store,
+    TargetSystem system,
+    BuildToolWheelProvider wheelProvider,
+    Optional<String> offlineSource) {
   /// A pinned repair tool, with the file name of its x86-64 wheel.
   private record Tool(PinnedBuildRequirement pin, String fileName) {}
 
@@ -34,7 +37,8 @@ public record RepairTools(
     return pin.hashes().stream()
         .flatMap(hash -> store.findBySha256(hash.hex()).stream())
         .map(digest ->
-            new BuildToolWheel(pin.name(), pin.version(), tool.fileName(), digest, BuildToolWheel.Origin.INDEX))
+            new BuildToolWheel(
+                pin.name(), pin.version(), tool.fileName(), digest, BuildToolWheel.Origin.INDEX))
         .limit(1);
   }
 
@@ -51,7 +55,9 @@ public record RepairTools(
             ? TOOLS.stream().flatMap(tool -> findCachedWheel(tool, store)).toList()
             : List.of();
     try {
-      return cachedWheels.size() == TOOLS.size() ? cachedWheels : wheelProvider.fetchAll(subject, PINS);
+      return cachedWheels.size() == TOOLS.size()
+          ? cachedWheels
+          : wheelProvider.fetchAll(subject, PINS);
     } catch (AsamanException e) {
       throw offlineSource.isPresent() && !(e.problem() instanceof Problem.HashMismatch)
           ? new AsamanException(

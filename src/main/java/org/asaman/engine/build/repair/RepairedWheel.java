@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.PrintableText;
@@ -27,13 +27,16 @@ public record RepairedWheel(
   /// @param hasLicenseText true if the package's license text was also copied into the wheel
   public record BundledPackage(BuildRecord.Owner owner, boolean hasLicenseText) {
     private static final Pattern INNERMOST_PARENTHESES = Pattern.compile("\\(([^()]*)\\)");
-    private static final Pattern GPL_PATTERN = Pattern.compile("(?i)\\bA?GPL|GNU (Affero )?General");
+    private static final Pattern GPL_PATTERN =
+        Pattern.compile("(?i)\\bA?GPL|GNU (Affero )?General");
 
     /// Returns true if every alternative in the package's SPDX license expression includes the GPL
     /// or AGPL. The LGPL and a GPL with an exception do not count.
     public boolean isGpl() {
       String expression = PrintableText.truncate(owner.license().orElse(""), 2000);
-      for (Matcher matcher = INNERMOST_PARENTHESES.matcher(expression); matcher.find(); matcher.reset(expression)) {
+      for (Matcher matcher = INNERMOST_PARENTHESES.matcher(expression);
+          matcher.find();
+          matcher.reset(expression)) {
         expression = matcher.replaceFirst(isGpl(matcher.group(1)) ? " GPL" : " other");
       }
       return isGpl(expression);
@@ -43,7 +46,9 @@ public record RepairedWheel(
       return Stream.of(flatExpression.split("(?i) or (?!later)"))
           .allMatch(alternative ->
               Stream.of(alternative.split("(?i) and "))
-                  .anyMatch(license -> GPL_PATTERN.matcher(license).find() && !license.matches("(?i).*\\bwith\\b.*")));
+                  .anyMatch(license ->
+                      GPL_PATTERN.matcher(license).find()
+                          && !license.matches("(?i).*\\bwith\\b.*")));
     }
 
     /// Returns true if the wheel needs this package's license text but lacks it. Public domain

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.sandbox.SystemLibraries;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BackendResponse;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.sandbox.SystemLibraries;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.toolchain.WheelRepairSettings;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -61,7 +61,8 @@ public record WheelRepairer(
   /// The result of inspecting a wheel for the system libraries that it needs.
   ///
   /// @param platformTag the tag to pass to auditwheel, or empty if there is nothing to repair
-  private record Inspection(Optional<String> platformTag, List<Library> libraries, boolean cached) {}
+  private record Inspection(
+      Optional<String> platformTag, List<Library> libraries, boolean cached) {}
 
   /// Repairs a platform wheel if the user or the target system requires it. From revision 2 of the
   /// build rules, a wheel tagged `any` is also repaired if it has compiled code or uses the
@@ -74,9 +75,11 @@ public record WheelRepairer(
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    WheelRepairSettings settings = target.bundlesLibraries() ? requestedSettings.withLibraryBundling() : requestedSettings;
+    WheelRepairSettings settings =
+        target.bundlesLibraries() ? requestedSettings.withLibraryBundling() : requestedSettings;
     boolean contentNeedsRepair =
-        target.rules().bundlesExtraFiles() && (hasCompiledCode || !source.config().includedPaths().isEmpty());
+        target.rules().bundlesExtraFiles()
+            && (hasCompiledCode || !source.config().includedPaths().isEmpty());
     return settings.isNone() || (wheel.isForAnyPlatform() && !contentNeedsRepair)
         ? Optional.empty()
         : Optional.of(repair(source, wheel, settings, variant, cachePolicy));
@@ -96,7 +99,8 @@ public record WheelRepairer(
     listener.onEvent(new ProgressEvent.Phase(source.subject(), "repair"));
     boolean bundlesLibraries = settings.platform().isPresent();
     BuildEnvironmentFactory.PreparedEnvironment environment =
-        environmentFactory.prepare(source.subject(), bundlesLibraries ? tools.fetchWheels() : List.of());
+        environmentFactory.prepare(
+            source.subject(), bundlesLibraries ? tools.fetchWheels() : List.of());
     Inspection inspection =
         bundlesLibraries
             ? inspect(source, wheel, settings, environment)
@@ -208,7 +212,9 @@ public record WheelRepairer(
     return BackendResponse.readJson(cachedResult, "found.json", runner.store())
         .filter(json -> !json.has("refused"))
         .filter(json ->
-            json.path("libraries").valueStream().allMatch(library -> isLibraryUnchanged(library, systemLibraries)))
+            json.path("libraries")
+                .valueStream()
+                .allMatch(library -> isLibraryUnchanged(library, systemLibraries)))
         .isPresent();
   }
 
@@ -229,7 +235,8 @@ public record WheelRepairer(
       List<Library> libraries,
       List<RepairedWheel.BundledPackage> bundledPackages) {
     Map<String, BuildRecord.Owner> ownersWithLicense = new HashMap<>();
-    bundledPackages.forEach(bundledPackage -> ownersWithLicense.put(bundledPackage.owner().name(), bundledPackage.owner()));
+    bundledPackages.forEach(bundledPackage ->
+        ownersWithLicense.put(bundledPackage.owner().name(), bundledPackage.owner()));
     Map<String, Library> librariesByPath = new HashMap<>();
     libraries.forEach(library -> librariesByPath.put(library.path(), library));
     List<BuildRecord.Graft> grafts = new ArrayList<>();
@@ -257,7 +264,8 @@ public record WheelRepairer(
                       List.of(),
                       path,
                       digest.hash(),
-                      Optional.ofNullable(ownersWithLicense.get(file.path("package").asString(""))))));
+                      Optional.ofNullable(
+                          ownersWithLicense.get(file.path("package").asString(""))))));
     }
     return List.copyOf(grafts);
   }

@@ -12,18 +12,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.SourceToolBuilder;
 import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
+import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.BuildLogs;
-import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 
 /// Builds the packages of one run concurrently, each after its build requirements. A failure stops
@@ -51,7 +51,10 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     this.builder = builder;
     this.handler = handler;
     this.listener = listener;
-    this.taskGraph = settings.buildsToolsFromSource() ? BuildTaskGraph.withBuildRequirements(packages) : BuildTaskGraph.independent(packages);
+    this.taskGraph =
+        settings.buildsToolsFromSource()
+            ? BuildTaskGraph.withBuildRequirements(packages)
+            : BuildTaskGraph.independent(packages);
   }
 
   /// The result of one task. A task that only provides a build tool has no outcome for the caller,
@@ -101,7 +104,9 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
   public boolean prepare(int task, SourcePackage source) {
     PackagePlan plan = taskGraph.plans().get(task);
     Optional<T> existingOutcome =
-        task < taskGraph.requestedCount() && !taskGraph.hasDependents(task) ? handler.findExisting(source) : Optional.empty();
+        task < taskGraph.requestedCount() && !taskGraph.hasDependents(task)
+            ? handler.findExisting(source)
+            : Optional.empty();
     if (existingOutcome.isPresent()) {
       resultsByTask.put(task, new TaskResult.Reused<>(existingOutcome.get()));
       return false;
@@ -129,7 +134,10 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     }
     listener.note(
         "build tools built from source: "
-            + results.stream().skip(taskGraph.requestedCount()).filter(TaskResult.Built.class::isInstance).count()
+            + results.stream()
+                .skip(taskGraph.requestedCount())
+                .filter(TaskResult.Built.class::isInstance)
+                .count()
             + "; taken as wheels: "
             + (binaryTools.isEmpty() ? "none" : String.join(", ", binaryTools)));
   }
@@ -144,15 +152,24 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     BuiltWheel wheel =
         builder.buildExclusively(
             source,
-            builder.toolSelector().select(plan, source, newestUploadTime, toolWheelProvider(plan, source), OnMissingWheel.BUILD),
+            builder
+                .toolSelector()
+                .select(
+                    plan,
+                    source,
+                    newestUploadTime,
+                    toolWheelProvider(plan, source),
+                    OnMissingWheel.BUILD),
             isBuildToolOnly ? WheelRepairSettings.NONE : settings.repair());
     if (isBuildToolOnly) {
-      ProgressEvent.Outcome outcome = wheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
+      ProgressEvent.Outcome outcome =
+          wheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
       listener.onEvent(new ProgressEvent.Finished(source.subject(), outcome, "for other builds"));
     }
     resultsByTask.put(
         task,
-        new TaskResult.Built<>(wheel, isBuildToolOnly ? Optional.empty() : Optional.of(handler.onBuilt(wheel))));
+        new TaskResult.Built<>(
+            wheel, isBuildToolOnly ? Optional.empty() : Optional.of(handler.onBuilt(wheel))));
   }
 
   @Override
@@ -174,7 +191,9 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     }
     if (!failedPackages.isEmpty()) {
       throw BuildLogs.errorWithoutLog(
-          source, "was not built, because it needs " + String.join(", ", failedPackages), "fix that first");
+          source,
+          "was not built, because it needs " + String.join(", ", failedPackages),
+          "fix that first");
     }
   }
 
@@ -189,7 +208,8 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
             (subject, pin) -> {
               BuildToolWheel.Origin origin = graph.origin(source.release(), pin.release());
               if (origin == BuildToolWheel.Origin.SOURCE
-                  && resultOf(taskGraph.findTask(plan, pin.release())) instanceof TaskResult.Built<T> built) {
+                  && resultOf(taskGraph.findTask(plan, pin.release()))
+                      instanceof TaskResult.Built<T> built) {
                 return SourceToolBuilder.toToolWheel(built.wheel());
               }
               return indexProvider.fetch(subject, pin).withOrigin(origin);

@@ -48,10 +48,12 @@ record BuildTaskGraph(
     }
     for (int task = 0; task < plans.size(); task++) { // The loop appends to `plans`.
       PinSource.Locked pins = plans.get(task).lockedPins().orElseThrow();
-      BuildDependencyGraph graph = graphsByLock.computeIfAbsent(pins.file(), _ -> new BuildDependencyGraph(pins.lock()));
+      BuildDependencyGraph graph =
+          graphsByLock.computeIfAbsent(pins.file(), _ -> new BuildDependencyGraph(pins.lock()));
       Set<Integer> taskPrerequisites = new TreeSet<>();
       for (Release release : graph.sourceDependencies(pins.entry().release())) {
-        Integer existingTask = taskIndexes.putIfAbsent(new TaskKey(pins.file(), release), plans.size());
+        Integer existingTask =
+            taskIndexes.putIfAbsent(new TaskKey(pins.file(), release), plans.size());
         taskPrerequisites.add(existingTask == null ? plans.size() : existingTask);
         if (existingTask == null) {
           plans.add(plans.get(task).planBuildTool(release));
@@ -59,7 +61,8 @@ record BuildTaskGraph(
       }
       prerequisites.add(taskPrerequisites);
     }
-    return new BuildTaskGraph(plans, requestedPlans.size(), prerequisites, taskIndexes, graphsByLock);
+    return new BuildTaskGraph(
+        plans, requestedPlans.size(), prerequisites, taskIndexes, graphsByLock);
   }
 
   /// Returns true if the task was not requested, and only provides a build tool for other tasks.
@@ -80,6 +83,9 @@ record BuildTaskGraph(
 
   /// Returns the task that builds `release` as a build requirement of `dependent`.
   int findTask(PackagePlan dependent, Release release) {
-    return dependent.lockedPins().map(pins -> taskIndexes.get(new TaskKey(pins.file(), release))).orElseThrow();
+    return dependent
+        .lockedPins()
+        .map(pins -> taskIndexes.get(new TaskKey(pins.file(), release)))
+        .orElseThrow();
   }
 }

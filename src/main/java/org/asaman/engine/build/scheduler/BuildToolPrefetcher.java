@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.source.fetch.SourcePackage;
 
 /// Downloads and extracts build tools while their package waits to be built. Errors are ignored,
 /// because the build repeats any missing step and reports the failure itself.
@@ -29,7 +29,8 @@ public final class BuildToolPrefetcher implements AutoCloseable {
   private final BuildFrontend frontend;
   private final boolean extractsEnvironments;
 
-  public BuildToolPrefetcher(BuildToolSelector toolSelector, BuildFrontend frontend, boolean extractsEnvironments) {
+  public BuildToolPrefetcher(
+      BuildToolSelector toolSelector, BuildFrontend frontend, boolean extractsEnvironments) {
     this.toolSelector = toolSelector;
     this.frontend = frontend;
     this.extractsEnvironments = extractsEnvironments;
@@ -41,11 +42,16 @@ public final class BuildToolPrefetcher implements AutoCloseable {
           List<BuildToolWheel> initialTools =
               frontend.fetchInitialTools(
                   source,
-                  toolSelector.select(plan, source, Optional::empty, toolSelector.wheelProviderFor(plan), OnMissingWheel.FAIL));
+                  toolSelector.select(
+                      plan,
+                      source,
+                      Optional::empty,
+                      toolSelector.wheelProviderFor(plan),
+                      OnMissingWheel.FAIL));
           if (extractsEnvironments) {
             Future<?> _ =
-                extractionExecutor.submit(
-                    () -> frontend.environmentFactory().materializeIfNew(source.subject(), initialTools));
+                extractionExecutor.submit(() ->
+                    frontend.environmentFactory().materializeIfNew(source.subject(), initialTools));
           }
         });
   }

@@ -60,7 +60,8 @@ public sealed interface PackageOutcome {
   }
 
   /// A published wheel that was downloaded to the output folder because of `only-binary`.
-  record Published(Release release, Path file, Digest digest, Duration time) implements PackageOutcome {
+  record Published(Release release, Path file, Digest digest, Duration time)
+      implements PackageOutcome {
     @Override
     public String subject() {
       return release.displayName();

@@ -18,12 +18,12 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.build.wheel.SourcePreparer;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -40,8 +40,10 @@ public final class PackagePipeline {
   private final Steps steps;
   private final ProgressListener listener;
   private final TaskScheduler scheduler;
-  private final Semaphore downloadPermits = new Semaphore(ParallelTasks.MAX_CONCURRENT_FETCHES, true);
-  private final Semaphore pinningPermits = new Semaphore(2 * ParallelTasks.MAX_CONCURRENT_FETCHES, true);
+  private final Semaphore downloadPermits =
+      new Semaphore(ParallelTasks.MAX_CONCURRENT_FETCHES, true);
+  private final Semaphore pinningPermits =
+      new Semaphore(2 * ParallelTasks.MAX_CONCURRENT_FETCHES, true);
   private final Map<Integer, SourcePackage> pinnedSources = new ConcurrentHashMap<>();
   private final Set<Instant> uploadTimes = ConcurrentHashMap.newKeySet();
   private final CountDownLatch pendingSources;
@@ -84,7 +86,8 @@ public final class PackagePipeline {
     this.plans = plans;
     this.steps = steps;
     this.listener = listener;
-    this.scheduler = new TaskScheduler(prerequisites, isRemote ? Integer.MAX_VALUE : maxMultiCoreBuilds());
+    this.scheduler =
+        new TaskScheduler(prerequisites, isRemote ? Integer.MAX_VALUE : maxMultiCoreBuilds());
     this.pendingSources = new CountDownLatch(plans.size());
   }
 
@@ -94,7 +97,10 @@ public final class PackagePipeline {
   private static int maxMultiCoreBuilds() {
     long totalMemoryBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    return totalMemoryBytes / Runtime.getRuntime().availableProcessors() >= 2 * COMPILER_MEMORY_BYTES ? 2 : 1;
+    return totalMemoryBytes / Runtime.getRuntime().availableProcessors()
+            >= 2 * COMPILER_MEMORY_BYTES
+        ? 2
+        : 1;
   }
 
   /// Processes at most `jobs` packages at a time, and blocks until all have finished or failed.
@@ -108,7 +114,8 @@ public final class PackagePipeline {
 
   /// Runs a step. If it throws an error that affects the whole run, such as a missing sandbox, no
   /// further task starts.
-  private boolean stopOnError(ParallelTasks.InterruptibleRunnable step) throws InterruptedException {
+  private boolean stopOnError(ParallelTasks.InterruptibleRunnable step)
+      throws InterruptedException {
     try {
       step.run();
       return true;
@@ -128,7 +135,9 @@ public final class PackagePipeline {
           Optional<SourcePackage> source = fetchSource(task);
           pinningPermits.acquire();
           try {
-            source.filter(_ -> !stopped).ifPresent(unpinnedSource -> pinAndSchedule(task, unpinnedSource));
+            source
+                .filter(_ -> !stopped)
+                .ifPresent(unpinnedSource -> pinAndSchedule(task, unpinnedSource));
           } finally {
             pinningPermits.release();
           }
@@ -173,14 +182,18 @@ public final class PackagePipeline {
   /// backend, cost more and so start first, which avoids idle cores at the end of the run.
   private static long estimateCost(SourcePackage source) {
     boolean isSlowBackend = source.buildSystem().backend().startsWith("setuptools.");
-    long baseCost = source.sdist().digest().size() / SDIST_BYTES_PER_COST_UNIT + (isSlowBackend ? 1 : 0);
+    long baseCost =
+        source.sdist().digest().size() / SDIST_BYTES_PER_COST_UNIT + (isSlowBackend ? 1 : 0);
     return source.pins().packages().isEmpty() ? baseCost : baseCost + Integer.MAX_VALUE;
   }
 
   private void execute(int task) throws InterruptedException {
     SourcePackage source = Objects.requireNonNull(pinnedSources.get(task));
     runRecordingFailure(
-        task, source.subject(), steps.needsErrorLocation(task), () -> steps.execute(task, source, this::awaitNewestUploadTime));
+        task,
+        source.subject(),
+        steps.needsErrorLocation(task),
+        () -> steps.execute(task, source, this::awaitNewestUploadTime));
   }
 
   private Optional<Instant> awaitNewestUploadTime() {
@@ -193,7 +206,8 @@ public final class PackagePipeline {
     return uploadTimes.stream().max(Comparator.naturalOrder());
   }
 
-  private void runRecordingFailure(int task, String subject, boolean addLocation, ParallelTasks.InterruptibleRunnable step)
+  private void runRecordingFailure(
+      int task, String subject, boolean addLocation, ParallelTasks.InterruptibleRunnable step)
       throws InterruptedException {
     long startNanos = System.nanoTime();
     try {
@@ -206,7 +220,9 @@ public final class PackagePipeline {
       listener.onEvent(new ProgressEvent.Finished(subject, ProgressEvent.Outcome.FAILED, ""));
       Problem reportedProblem = addLocation ? sdistRequest.addContext(problem) : problem;
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
-      steps.onFailure(task, new PackageOutcome.Failed(subject, sdistRequest.project(), reportedProblem, elapsed));
+      steps.onFailure(
+          task,
+          new PackageOutcome.Failed(subject, sdistRequest.project(), reportedProblem, elapsed));
     }
   }
 

@@ -80,7 +80,8 @@ final class TaskScheduler {
   /// Runs all tasks on at most `jobs` threads.
   void run(int jobs, TaskBody body) throws InterruptedException {
     int workers = Math.clamp(prerequisites.size(), 1, jobs);
-    List<Boolean> _ = ParallelTasks.map(workers, Collections.nCopies(workers, body), this::runWorker);
+    List<Boolean> _ =
+        ParallelTasks.map(workers, Collections.nCopies(workers, body), this::runWorker);
   }
 
   private boolean runWorker(TaskBody body) throws InterruptedException {
@@ -102,7 +103,8 @@ final class TaskScheduler {
       Optional<Integer> nextTask =
           readyTaskCosts.keySet().stream()
               .filter(task -> finishedTasks.containsAll(prerequisites.get(task)))
-              .filter(task -> !multiCoreTasks.contains(task) || runningMultiCoreCount < maxMultiCoreTasks)
+              .filter(task ->
+                  !multiCoreTasks.contains(task) || runningMultiCoreCount < maxMultiCoreTasks)
               .max(
                   Comparator.<Integer>comparingInt(task -> chainLengths[task])
                       .thenComparingLong(task -> readyTaskCosts.getOrDefault(task, 0L)));

@@ -7,16 +7,16 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.frontend.CrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -60,7 +60,9 @@ public record BuildRecordFactory(
             new BuildRecord.BuildSystem(
                 source.buildSystem().backend(),
                 source.buildSystem().backendPath(),
-                source.buildRequirements().stream().map(text -> Requirement.parse(text).toString()).toList(),
+                source.buildRequirements().stream()
+                    .map(text -> Requirement.parse(text).toString())
+                    .toList(),
                 wheel.attempt().dynamicRequirements(),
                 source.configSettings(),
                 source.config().lockLinesWith(source.installer())),
@@ -73,7 +75,9 @@ public record BuildRecordFactory(
             system
                 .toolchain()
                 .map(baseToolchain -> baseToolchain.with(source.pins()))
-                .map(toolchain -> new BuildRecord.Compilers(toolchain.spec().toString(), toolchain.packageLines())),
+                .map(toolchain ->
+                    new BuildRecord.Compilers(
+                        toolchain.spec().toString(), toolchain.packageLines())),
             source.config().allowsNetwork(),
             settings.epoch(),
             environment,

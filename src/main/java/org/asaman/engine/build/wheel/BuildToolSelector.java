@@ -6,32 +6,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
-import org.asaman.engine.buildenv.resolver.CutoffCandidates;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.build.frontend.BuildRequirementProvider;
+import org.asaman.engine.buildenv.resolver.CutoffCandidates;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.index.PinnedFileCheck;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.PinFile;
 
 /// Selects a package's build tools: the pinned versions if its plan has pins, and otherwise the
 /// newest versions as of a cutoff date.
 public final class BuildToolSelector {
-  private final OnceMap<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploadTimes = new OnceMap<>();
+  private final OnceMap<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploadTimes =
+      new OnceMap<>();
   private final OnceMap<Path, BuildToolDownloader> downloadersByLock = new OnceMap<>();
   private final TargetSystem system;
   private final BuildSettings settings;
@@ -96,17 +97,26 @@ public final class BuildToolSelector {
         PinFile pinFile = pins.plan().pinFile();
         yield new BuildRequirementProvider.Locked(
             sourceToolBuilder.buildLockedTools(
-                source, LockedBuildTools.forProject(source, lock, pinFile, system), pinFile, lock, installer),
+                source,
+                LockedBuildTools.forProject(source, lock, pinFile, system),
+                pinFile,
+                lock,
+                installer),
             lock.projectEntry().dynamicRequires(),
             LockedBuildTools.allowedProjectRequirements(source, installer),
             pinFile,
             Optional.empty(),
-            withExcludeNewerCheck(wheelProvider, source, new PinSource.Locked(pinFile, lock, lock.projectEntry()), installer));
+            withExcludeNewerCheck(
+                wheelProvider,
+                source,
+                new PinSource.Locked(pinFile, lock, lock.projectEntry()),
+                installer));
       }
       case PinSource.Project pins ->
           resolvingProvider(
               source,
-              new SourceToolBuilder.ResolveOptions(() -> List.of(pins.cutoff()), installer, onMissingWheel),
+              new SourceToolBuilder.ResolveOptions(
+                  () -> List.of(pins.cutoff()), installer, onMissingWheel),
               wheelProvider);
       case PinSource.Recorded pins when pins.tools().isPresent() ->
           new BuildRequirementProvider.Locked(
@@ -119,13 +129,17 @@ public final class BuildToolSelector {
       case PinSource.Recorded _, PinSource.None _ ->
           resolvingProvider(
               source,
-              new SourceToolBuilder.ResolveOptions(cutoffCandidates(source, newestUploadTime), installer, onMissingWheel),
+              new SourceToolBuilder.ResolveOptions(
+                  cutoffCandidates(source, newestUploadTime), installer, onMissingWheel),
               wheelProvider);
     };
   }
 
   private BuildToolWheelProvider withExcludeNewerCheck(
-      BuildToolWheelProvider wheelProvider, SourcePackage source, PinSource.Locked pins, InstallerConfig installer) {
+      BuildToolWheelProvider wheelProvider,
+      SourcePackage source,
+      PinSource.Locked pins,
+      InstallerConfig installer) {
     return (subject, pin) -> {
       BuildToolWheel tool = wheelProvider.fetch(subject, pin);
       excludeNewerCheck.checkTool(source, pin.release(), tool, pins, installer);
@@ -150,10 +164,14 @@ public final class BuildToolSelector {
   /// Returns a provider that uses only published wheels, as of the first cutoff in `dates` for
   /// which resolution succeeds.
   public BuildRequirementProvider selectAsOf(SourcePackage source, Instant... dates) {
-    List<ResolutionCutoff> cutoffs = Stream.of(dates).map(date -> new ResolutionCutoff(date, ResolutionCutoff.Reason.ASKED)).toList();
+    List<ResolutionCutoff> cutoffs =
+        Stream.of(dates)
+            .map(date -> new ResolutionCutoff(date, ResolutionCutoff.Reason.ASKED))
+            .toList();
     return resolvingProvider(
         source,
-        new SourceToolBuilder.ResolveOptions(() -> cutoffs, InstallerConfig.NONE, OnMissingWheel.FAIL),
+        new SourceToolBuilder.ResolveOptions(
+            () -> cutoffs, InstallerConfig.NONE, OnMissingWheel.FAIL),
         downloader);
   }
 
@@ -161,7 +179,8 @@ public final class BuildToolSelector {
   /// lists their files.
   public BuildRequirementProvider.Locked fromTrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
-    return fromRecipe(new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE), pins, allowedRequirements, downloader);
+    return fromRecipe(
+        new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE), pins, allowedRequirements, downloader);
   }
 
   /// Returns a provider for exactly the tools that a third party's recipe pins. The index must list
@@ -169,17 +188,28 @@ public final class BuildToolSelector {
   public BuildRequirementProvider.Locked fromUntrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     PinFile pinFile = new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE);
-    return fromRecipe(pinFile, pins, allowedRequirements, downloader.withIndexCheck(pinnedFileCheck, pinFile));
+    return fromRecipe(
+        pinFile, pins, allowedRequirements, downloader.withIndexCheck(pinnedFileCheck, pinFile));
   }
 
   private static BuildRequirementProvider.Locked fromRecipe(
-      PinFile pinFile, List<PinnedBuildRequirement> pins, List<String> allowedRequirements, BuildToolWheelProvider wheelProvider) {
+      PinFile pinFile,
+      List<PinnedBuildRequirement> pins,
+      List<String> allowedRequirements,
+      BuildToolWheelProvider wheelProvider) {
     return new BuildRequirementProvider.Locked(
-        ResolvedBuildRequirements.of(pins), List.of(), allowedRequirements, pinFile, Optional.empty(), wheelProvider);
+        ResolvedBuildRequirements.of(pins),
+        List.of(),
+        allowedRequirements,
+        pinFile,
+        Optional.empty(),
+        wheelProvider);
   }
 
   private BuildRequirementProvider resolvingProvider(
-      SourcePackage source, SourceToolBuilder.ResolveOptions options, BuildToolWheelProvider wheelProvider) {
+      SourcePackage source,
+      SourceToolBuilder.ResolveOptions options,
+      BuildToolWheelProvider wheelProvider) {
     return new BuildRequirementProvider.Resolved(
         requirements -> sourceToolBuilder.resolve(source, requirements, options), wheelProvider);
   }
@@ -190,17 +220,23 @@ public final class BuildToolSelector {
     return switch (plan.pins()) {
       case PinSource.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
       case PinSource.Project pins ->
-          pins.plan().lock().map(lock -> wheelProviderFor(pins.plan().pinFile(), lock)).orElse(downloader);
+          pins.plan()
+              .lock()
+              .map(lock -> wheelProviderFor(pins.plan().pinFile(), lock))
+              .orElse(downloader);
       case PinSource.Recorded pins -> downloader.withIndexCheck(pinnedFileCheck, pins.file());
       case PinSource.None _ -> downloader;
     };
   }
 
   private BuildToolWheelProvider wheelProviderFor(PinFile pinFile, BuildLock lock) {
-    return downloadersByLock.get(pinFile.path(), () -> downloader.withLockedFiles(lock::filesFor)).withIndexCheck(pinnedFileCheck, pinFile);
+    return downloadersByLock
+        .get(pinFile.path(), () -> downloader.withLockedFiles(lock::filesFor))
+        .withIndexCheck(pinnedFileCheck, pinFile);
   }
 
-  private CutoffCandidates cutoffCandidates(SourcePackage source, Supplier<Optional<Instant>> newestUploadTime) {
+  private CutoffCandidates cutoffCandidates(
+      SourcePackage source, Supplier<Optional<Instant>> newestUploadTime) {
     return new CutoffCandidates() {
       @Override
       public ResolutionCutoff first() {
@@ -209,7 +245,10 @@ public final class BuildToolSelector {
 
       @Override
       public List<ResolutionCutoff> all() {
-        return settings.asOf().map(List::of).orElseGet(() -> defaultCutoffs(source, newestUploadTime.get()));
+        return settings
+            .asOf()
+            .map(List::of)
+            .orElseGet(() -> defaultCutoffs(source, newestUploadTime.get()));
       }
     };
   }
@@ -217,12 +256,17 @@ public final class BuildToolSelector {
   /// Returns the cutoff dates to try, in order, based on the sdist's upload time. If the index
   /// reports no upload time, the lock's is used. Today then remains the last fallback, because a
   /// mirror may lack the tools from that date.
-  private List<ResolutionCutoff> defaultCutoffs(SourcePackage source, Optional<Instant> newestUploadTime) {
+  private List<ResolutionCutoff> defaultCutoffs(
+      SourcePackage source, Optional<Instant> newestUploadTime) {
     Optional<Instant> uploadTime =
-        uploadTimes.get(source.sdist(), () -> new Lazy<>(() -> sourceFetcher.findUploadTime(source))).get();
+        uploadTimes
+            .get(source.sdist(), () -> new Lazy<>(() -> sourceFetcher.findUploadTime(source)))
+            .get();
     return Stream.of(uploadTime.or(source::lockedUploadTime), uploadTime)
         .distinct()
-        .flatMap(time -> ResolutionCutoff.candidates(time, newestUploadTime, system.python(), Instant.now()).stream())
+        .flatMap(time ->
+            ResolutionCutoff.candidates(time, newestUploadTime, system.python(), Instant.now())
+                .stream())
         .toList();
   }
 }

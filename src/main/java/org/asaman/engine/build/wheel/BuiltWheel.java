@@ -2,12 +2,12 @@ package org.asaman.engine.build.wheel;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.CrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.CanonicalizationChange;

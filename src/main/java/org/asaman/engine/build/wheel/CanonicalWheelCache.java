@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.source.sdist.SdistListing;
-import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.JsonCache;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
@@ -61,7 +61,10 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
     BuildTag tag = BuildTag.automatic(name, untaggedWheel.digest());
     Digest key =
         Digest.ofLines(
-            "tagged wheel 1", untaggedWheel.digest().toString(), untaggedWheel.fileName(), Long.toString(epoch));
+            "tagged wheel 1",
+            untaggedWheel.digest().toString(),
+            untaggedWheel.fileName(),
+            Long.toString(epoch));
     Digest taggedDigest = store.findDigest(key).filter(store::has).orElse(null);
     if (taggedDigest == null) {
       taggedDigest = writeWithTag(untaggedWheel, tag);
@@ -73,7 +76,9 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
   private Digest writeWithTag(BackendResponse.Built untaggedWheel, BuildTag tag) {
     Path folder = store.createTempFolder("wheel");
     try (ValidatedWheel wheel =
-        ValidatedWheel.open(store.materializeTempFile(untaggedWheel.digest(), untaggedWheel.fileName()), ArchiveLimits.DEFAULT)) {
+        ValidatedWheel.open(
+            store.materializeTempFile(untaggedWheel.digest(), untaggedWheel.fileName()),
+            ArchiveLimits.DEFAULT)) {
       return store.putFile(CanonicalWheel.write(wheel, folder, epoch, Optional.of(tag)).file());
     } finally {
       store.discard(folder);
@@ -140,7 +145,8 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
 
   /// Rewrites a validation error to show the package's name instead of the temporary folder, which
   /// means nothing to the user.
-  private static AsamanException withPackageName(AsamanException e, Path folder, SourcePackage source) {
+  private static AsamanException withPackageName(
+      AsamanException e, Path folder, SourcePackage source) {
     return new AsamanException(withPackageName(e.problem(), folder + "/", source.subject()), e);
   }
 
@@ -149,7 +155,10 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
       case Problem.BadWheel(String wheel, String member, String message) ->
           new Problem.BadWheel(subject + ": " + wheel.replace(folder, ""), member, message);
       case Problem.Multiple(List<Problem> problems) ->
-          new Problem.Multiple(problems.stream().map(nestedProblem -> withPackageName(nestedProblem, folder, subject)).toList());
+          new Problem.Multiple(
+              problems.stream()
+                  .map(nestedProblem -> withPackageName(nestedProblem, folder, subject))
+                  .toList());
       default -> problem;
     };
   }

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PinnedFileCheck;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
 import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.formats.config.Config;
@@ -36,7 +36,10 @@ import org.asaman.formats.requirements.Release;
 /// fixed date in the project's files. A relative limit such as `7 days`, or one from this machine's
 /// pip or uv configuration, causes only a warning, so that every machine reaches the same verdict.
 public record ExcludeNewerCheck(
-    BuildRequest request, TargetSystem system, PinnedFileCheck pinnedFileCheck, ProgressListener listener) {
+    BuildRequest request,
+    TargetSystem system,
+    PinnedFileCheck pinnedFileCheck,
+    ProgressListener listener) {
   private static final String LATER_DATE_HINT =
       "to allow it, set a later exclude-newer in your settings for asaman";
 
@@ -52,7 +55,8 @@ public record ExcludeNewerCheck(
     }
     Instant now = Instant.now();
     InstallerSettings settings = installer.forPackage(source.name());
-    Cooldown currentLimit = configuredLimit(pins, installer.config(), settings.cooldown(tool.name()));
+    Cooldown currentLimit =
+        configuredLimit(pins, installer.config(), settings.cooldown(tool.name()));
     Instant projectCutoff =
         configuredLimit(
                 pins,
@@ -67,7 +71,8 @@ public record ExcludeNewerCheck(
     }
     Instant uploadTime =
         pinnedFileCheck
-            .findUploadTime(pins.pinFile(), release, fileForUploadTime(release, tool, pins, settings))
+            .findUploadTime(
+                pins.pinFile(), release, fileForUploadTime(release, tool, pins, settings))
             .orElse(Instant.MIN);
     String message =
         "%s: its build tool %s was uploaded on %s, which exclude-newer rules out"
@@ -115,7 +120,9 @@ public record ExcludeNewerCheck(
     if (!ownPackages.isEmpty()) {
       throw pins.pinFile()
           .invalidPin(
-              source.subject() + ": exclude-newer rules out conda-forge's " + ProblemFormatter.abbreviateList(ownPackages, 10),
+              source.subject()
+                  + ": exclude-newer rules out conda-forge's "
+                  + ProblemFormatter.abbreviateList(ownPackages, 10),
               LATER_DATE_HINT);
     }
     if (!sharedPackages.isEmpty()) {
@@ -145,7 +152,8 @@ public record ExcludeNewerCheck(
           .findFirst()
           .filter(_ -> !pins.lock().fromSource());
     }
-    return Optional.of(tool.fileName()).filter(_ -> !settings.cooldownsByTool().containsKey(tool.name()));
+    return Optional.of(tool.fileName())
+        .filter(_ -> !settings.cooldownsByTool().containsKey(tool.name()));
   }
 
   private Instant lockedCutoff(LockedPackage entry, ProjectName tool, Instant now) {
@@ -170,7 +178,11 @@ public record ExcludeNewerCheck(
       return Cooldown.NONE;
     }
     return ExceptionTranslator.parse(
-        () -> config.option("--exclude-newer").map(ExcludeNewerCheck::parseExcludeNewer).orElse(installerLimit),
+        () ->
+            config
+                .option("--exclude-newer")
+                .map(ExcludeNewerCheck::parseExcludeNewer)
+                .orElse(installerLimit),
         reason -> AsamanException.badFile(config.file(), reason, "correct exclude-newer"));
   }
 
@@ -178,6 +190,7 @@ public record ExcludeNewerCheck(
   /// the whole day.
   private static Cooldown parseExcludeNewer(String text) {
     Optional<Duration> minAge = Cooldown.parseDuration(text);
-    return new Cooldown(minAge.isPresent() ? Instant.MAX : ResolutionCutoff.parse(text).instant(), minAge);
+    return new Cooldown(
+        minAge.isPresent() ? Instant.MAX : ResolutionCutoff.parse(text).instant(), minAge);
   }
 }

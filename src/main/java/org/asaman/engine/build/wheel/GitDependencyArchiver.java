@@ -4,31 +4,31 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourcePackage.Kind;
-import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.GitHostAllowlist;
-import org.asaman.engine.source.git.CommitCheckout;
-import org.asaman.engine.source.git.GitCache;
-import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.JsonCache;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.fetch.SourcePackage.Kind;
+import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
+import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.CommitCheckout;
+import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.CommitArchive;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.JsonCache;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -61,7 +61,10 @@ public record GitDependencyArchiver(
   /// @param cachePolicy controls whether a cached version number is reused, since a new tag may
   ///   have changed it
   SourcePackage fetch(
-      SdistRequest.FromRequirement request, RequirementTarget.Git target, PackagePlan plan, CachePolicy cachePolicy)
+      SdistRequest.FromRequirement request,
+      RequirementTarget.Git target,
+      PackagePlan plan,
+      CachePolicy cachePolicy)
       throws InterruptedException {
     Optional<Version> version =
         target
@@ -75,7 +78,11 @@ public record GitDependencyArchiver(
                                 .replace(target.source().archiveSuffix(), "")
                                 .replaceFirst(".*-", ""))));
     if (offlineSource.isPresent()) {
-      return readArchive(request, target, Kind.COMMIT, readFromBundle(request, target, version, offlineSource.get()));
+      return readArchive(
+          request,
+          target,
+          Kind.COMMIT,
+          readFromBundle(request, target, version, offlineSource.get()));
     }
     if (target.version().isEmpty()
         && version.isPresent()
@@ -90,13 +97,16 @@ public record GitDependencyArchiver(
                     && (version.isPresent() || cachePolicy == CachePolicy.USE))
             .orElse(null);
     if (archivedCommit == null) {
-      Version resolvedVersion = version.isPresent() ? version.get() : determineVersion(request, target, plan, 0);
-      archivedCommit = JsonCache.put(store, key, archiveCommit(target, Optional.of(resolvedVersion), 0));
+      Version resolvedVersion =
+          version.isPresent() ? version.get() : determineVersion(request, target, plan, 0);
+      archivedCommit =
+          JsonCache.put(store, key, archiveCommit(target, Optional.of(resolvedVersion), 0));
     }
     Digest archive = archivedCommit.archive();
     request
         .lockedSdist()
-        .ifPresent(file -> FileHasher.verify(file.filename(), store.verifiedPath(archive), file.hashes()));
+        .ifPresent(
+            file -> FileHasher.verify(file.filename(), store.verifiedPath(archive), file.hashes()));
     return readArchive(request, target, Kind.COMMIT, archivedCommit);
   }
 
@@ -111,7 +121,10 @@ public record GitDependencyArchiver(
   /// The version that the commit had before the newest tags were added is also accepted, provided
   /// that it selects the same settings.
   private void requireLockedVersion(
-      Version lockedVersion, SdistRequest.FromRequirement request, RequirementTarget.Git target, PackagePlan plan)
+      Version lockedVersion,
+      SdistRequest.FromRequirement request,
+      RequirementTarget.Git target,
+      PackagePlan plan)
       throws InterruptedException {
     // Compare strings: 1.0 and 1.0.0 are equal versions, but produce different wheels.
     String expectedVersion = lockedVersion.toString();
@@ -134,7 +147,9 @@ public record GitDependencyArchiver(
         // The backend may fail once tags are hidden. Treat that as a version mismatch, not as an
         // error.
         if (ValueOrProblem.capture(
-                request.subject(), _ -> {}, () -> determineVersion(request, target, plan, count).toString())
+                request.subject(),
+                _ -> {},
+                () -> determineVersion(request, target, plan, count).toString())
             .value()
             .equals(Optional.of(expectedVersion))) {
           return;
@@ -144,14 +159,18 @@ public record GitDependencyArchiver(
     throw new AsamanException(
         new Problem.StaleLock(
             plan.lockedPins().orElseThrow().pinFile(),
-            "the commit of %s has version %s, not %s".formatted(target.project(), actualVersion, lockedVersion),
+            "the commit of %s has version %s, not %s"
+                .formatted(target.project(), actualVersion, lockedVersion),
             target.project().value()));
   }
 
   /// Returns the commit's archive from an offline bundle. Only a bundle is trusted to identify the
   /// archive by hash, because a lock alone could point to any file in the cache.
   private ArchivedCommit readFromBundle(
-      SdistRequest.FromRequirement request, RequirementTarget.Git target, Optional<Version> version, String location) {
+      SdistRequest.FromRequirement request,
+      RequirementTarget.Git target,
+      Optional<Version> version,
+      String location) {
     DistributionFile file = request.lockedSdist().orElseThrow();
     Optional<Digest> archive = file.digest().filter(store::has);
     if (archive.isEmpty() || version.isEmpty()) {
@@ -166,10 +185,17 @@ public record GitDependencyArchiver(
   ///
   /// @param hiddenTags the number of newest tags to omit from the checkout
   private Version determineVersion(
-      SdistRequest.FromRequirement request, RequirementTarget.Git target, PackagePlan plan, int hiddenTags)
+      SdistRequest.FromRequirement request,
+      RequirementTarget.Git target,
+      PackagePlan plan,
+      int hiddenTags)
       throws InterruptedException {
     SourcePackage unversionedSource =
-        readArchive(request, target, Kind.UNVERSIONED_COMMIT, archiveCommit(target, Optional.empty(), hiddenTags));
+        readArchive(
+            request,
+            target,
+            Kind.UNVERSIONED_COMMIT,
+            archiveCommit(target, Optional.empty(), hiddenTags));
     Optional<Version> staticVersion =
         new NativeDependencyScanner(unversionedSource, store)
             .readPyproject()
@@ -190,12 +216,15 @@ public record GitDependencyArchiver(
     // thread that started it exits.
     BuildFrontend.Attempt attempt =
         ParallelTasks.map(
-                1, List.of(source), sourcePackage -> frontend.build(sourcePackage, provider, BuildVariant.NONE))
+                1,
+                List.of(source),
+                sourcePackage -> frontend.build(sourcePackage, provider, BuildVariant.NONE))
             .getFirst();
     return frontend.logs().requireWheel(source, attempt.result()).release().version();
   }
 
-  private ArchivedCommit archiveCommit(RequirementTarget.Git target, Optional<Version> version, int hiddenTags) {
+  private ArchivedCommit archiveCommit(
+      RequirementTarget.Git target, Optional<Version> version, int hiddenTags) {
     try (CachedClone repository =
         new GitCache(store, environment, GitHostAllowlist.includingParentServer())
             .open(GitRemote.fromUser(target.source().repositoryUrl()))) {
@@ -222,12 +251,19 @@ public record GitDependencyArchiver(
   }
 
   private SourcePackage readArchive(
-      SdistRequest.FromRequirement request, RequirementTarget.Git target, Kind kind, ArchivedCommit archivedCommit) {
+      SdistRequest.FromRequirement request,
+      RequirementTarget.Git target,
+      Kind kind,
+      ArchivedCommit archivedCommit) {
     Release release = new Release(target.project(), Version.parse(archivedCommit.version()));
     String fileName = release.name() + "-" + release.version() + target.source().archiveSuffix();
     return sourceFetcher.readArchive(
         kind,
-        new SdistFile(fileName, archivedCommit.archive(), Optional.empty(), Optional.of(archivedCommit.time())),
+        new SdistFile(
+            fileName,
+            archivedCommit.archive(),
+            Optional.empty(),
+            Optional.of(archivedCommit.time())),
         release,
         request.config().forDependency(release, Optional.of(request.line())));
   }

@@ -5,17 +5,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -27,7 +27,8 @@ import org.asaman.formats.requirements.Requirement;
 public final class LockedBuildTools {
   private LockedBuildTools() {}
 
-  static ResolvedBuildRequirements forPackage(SourcePackage source, PinSource.Locked pins, Interpreter interpreter) {
+  static ResolvedBuildRequirements forPackage(
+      SourcePackage source, PinSource.Locked pins, Interpreter interpreter) {
     LockedPackage entry = pins.entry();
     BuildSystemTable buildSystem = source.buildSystem();
     if (!source.release().equals(entry.release())) {
@@ -41,7 +42,9 @@ public final class LockedBuildTools {
       throw staleLockError(
           pins,
           "its sdist requires "
-              + (source.buildRequirements().isEmpty() ? "nothing" : BackendResponse.abbreviate(source.buildRequirements())));
+              + (source.buildRequirements().isEmpty()
+                  ? "nothing"
+                  : BackendResponse.abbreviate(source.buildRequirements())));
     }
     List<Requirement> directRequirements;
     try {
@@ -54,11 +57,14 @@ public final class LockedBuildTools {
       throw staleLockError(pins, BackendResponse.abbreviate(String.valueOf(e.getMessage())));
     }
     ResolvedBuildRequirements requirements =
-        new ResolvedBuildRequirements(directRequirements, pins.lock().toolPins(entry), entry.cutoff(), entry.undatedTools());
+        new ResolvedBuildRequirements(
+            directRequirements, pins.lock().toolPins(entry), entry.cutoff(), entry.undatedTools());
     for (Requirement requirement : directRequirements) {
       if (!requirements.satisfiesAll(List.of(requirement), interpreter.markers())) {
         throw staleLockError(
-            pins, "no locked build requirement meets " + BackendResponse.abbreviate(requirement.toString()));
+            pins,
+            "no locked build requirement meets "
+                + BackendResponse.abbreviate(requirement.toString()));
       }
     }
     return requirements;
@@ -90,12 +96,14 @@ public final class LockedBuildTools {
         && !source.config().libraryLockLines().equals(entry.settings())) {
       throw AsamanException.staleLock(pinFile, "the project has other libraries in its settings");
     }
-    return new ResolvedBuildRequirements(List.of(), lock.toolPins(entry), entry.cutoff(), new TreeSet<>());
+    return new ResolvedBuildRequirements(
+        List.of(), lock.toolPins(entry), entry.cutoff(), new TreeSet<>());
   }
 
   /// Returns the union of the build requirements for a project's sdist and for its wheel.
   public static List<String> sdistAndWheelRequirements(SourcePackage sdist) {
-    return Stream.concat(sdist.buildSystem().requires().stream(), sdist.buildRequirements().stream())
+    return Stream.concat(
+            sdist.buildSystem().requires().stream(), sdist.buildRequirements().stream())
         .distinct()
         .toList();
   }

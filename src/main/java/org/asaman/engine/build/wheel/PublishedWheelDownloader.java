@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.PinnedFileCheck;
 import org.asaman.engine.plan.PublishedWheelPlan;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -22,19 +22,23 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
 /// Downloads the published wheels of `only-binary` packages, and checks them against the hashes in
 /// their requirements.
 public record PublishedWheelDownloader(
-    SourceFetcher sourceFetcher, PinnedFileCheck pinnedFileCheck, Interpreter interpreter, ProgressListener listener) {
+    SourceFetcher sourceFetcher,
+    PinnedFileCheck pinnedFileCheck,
+    Interpreter interpreter,
+    ProgressListener listener) {
 
   /// Downloads wheels into the cache and returns their entries for the build lock. Throws if any
   /// download fails.
-  public List<DistributionFile> fetchAll(List<PublishedWheelPlan> plans) throws InterruptedException {
+  public List<DistributionFile> fetchAll(List<PublishedWheelPlan> plans)
+      throws InterruptedException {
     List<ValueOrProblem<DistributionFile>> results = fetchEach(plans);
     ValueOrProblem.throwIfAnyFailed(results.stream());
     return results.stream().flatMap(result -> result.value().stream()).toList();
@@ -52,7 +56,8 @@ public record PublishedWheelDownloader(
     ProjectName name = line.project().orElseThrow();
     try {
       DistributionFile file =
-          selectWheel(line, plan.lockedWheel().map(List::of).orElseGet(() -> listAvailableFiles(line)));
+          selectWheel(
+              line, plan.lockedWheel().map(List::of).orElseGet(() -> listAvailableFiles(line)));
       Digest digest =
           file.digest()
               .filter(sourceFetcher.store()::has)
@@ -61,13 +66,21 @@ public record PublishedWheelDownloader(
                       .index()
                       .downloadPinned(
                           name,
-                          line.target() instanceof RequirementTarget.Url url ? file.withUrl(url.uri()) : file,
+                          line.target() instanceof RequirementTarget.Url url
+                              ? file.withUrl(url.uri())
+                              : file,
                           sourceFetcher.store()));
-      FileHasher.verify(file.filename(), sourceFetcher.store().verifiedPath(digest), line.hashesOf(file.filename()));
+      FileHasher.verify(
+          file.filename(),
+          sourceFetcher.store().verifiedPath(digest),
+          line.hashesOf(file.filename()));
       if (line.hashes().isEmpty()
           && line.target() instanceof RequirementTarget.ArchivePath localArchive
           && Files.exists(localArchive.path())) {
-        FileHasher.verify(localArchive.path().toString(), localArchive.path(), List.of(Hash.sha256(digest.hash())));
+        FileHasher.verify(
+            localArchive.path().toString(),
+            localArchive.path(),
+            List.of(Hash.sha256(digest.hash())));
       }
       if (plan.lockedWheel().isPresent()
           && line.hashes().isEmpty()
@@ -112,7 +125,10 @@ public record PublishedWheelDownloader(
     ProjectName name = line.project().orElseThrow();
     BestWheelSelector selector = new BestWheelSelector(interpreter::tags);
     List<DistributionFile> candidates =
-        files.stream().filter(selector::isCompatible).filter(file -> file.isPermittedBy(line)).toList();
+        files.stream()
+            .filter(selector::isCompatible)
+            .filter(file -> file.isPermittedBy(line))
+            .toList();
     List<Version> versions =
         candidates.stream()
             .flatMap(file -> file.version(name).stream())

@@ -2,11 +2,7 @@ package org.asaman.engine.build.wheel;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
+import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.PinnedFileCheck;
 import org.asaman.engine.index.SdistFinder;
@@ -15,9 +11,13 @@ import org.asaman.engine.lock.file.LockedSettingsCheck;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.ProjectPlan;
-import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
+import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.LockOrderSorter;
 import org.asaman.formats.problem.AsamanException;
@@ -80,7 +80,8 @@ public record SourcePreparer(
   /// to sdists as well as wheels.
   private void checkBuildConstraints(SourcePackage tool, InstallerSettings settings) {
     Path sdist = sourceFetcher.store().verifiedPath(tool.sdist().digest());
-    for (InstallerSettings.Constraint constraint : settings.constraints(system.toolPython().markers())) {
+    for (InstallerSettings.Constraint constraint :
+        settings.constraints(system.toolPython().markers())) {
       if (!constraint.hashes().isEmpty()
           && !constraint.allows(tool.release(), hashes -> FileHasher.matchesAny(sdist, hashes))) {
         throw new AsamanException(
@@ -95,9 +96,13 @@ public record SourcePreparer(
   public SourcePackage withPins(PackagePlan plan, SourcePackage source) {
     return switch (plan.pins()) {
       case PinSource.None _ -> withNewPins(source);
-      case PinSource.Project project -> applyPins(project.plan().pinFile(), source, project.packagePins());
+      case PinSource.Project project ->
+          applyPins(project.plan().pinFile(), source, project.packagePins());
       case PinSource.Recorded record ->
-          applyAndCheckPins(record.file(), requireListedOnIndex(record.file(), plan.sdistRequest(), source), record.packagePins());
+          applyAndCheckPins(
+              record.file(),
+              requireListedOnIndex(record.file(), plan.sdistRequest(), source),
+              record.packagePins());
       case PinSource.Locked pins -> {
         PinFile pinFile = pins.pinFile();
         pins.requireLockedPython(system.python());
@@ -116,12 +121,17 @@ public record SourcePreparer(
   public SourcePackage withPins(ProjectPlan plan, SourcePackage folder) {
     SourcePackage source = folder.with(plan.installerSettings());
     return plan.lock()
-        .map(lock -> applyLockEntry(plan.pinFile(), lock.projectEntry(), plan.currentInstallerSettings(), source))
+        .map(lock ->
+            applyLockEntry(
+                plan.pinFile(), lock.projectEntry(), plan.currentInstallerSettings(), source))
         .orElseGet(() -> withNewPins(source));
   }
 
   private SourcePackage applyLockEntry(
-      PinFile pinFile, LockedPackage entry, InstallerSettings currentSettings, SourcePackage source) {
+      PinFile pinFile,
+      LockedPackage entry,
+      InstallerSettings currentSettings,
+      SourcePackage source) {
     new LockedSettingsCheck(sourceFetcher.store(), pinFile).requireTrusted(entry, currentSettings);
     SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
     return pinnedSource.with(new LockOrderSorter(entry.settings()).applyTo(pinnedSource.config()));
@@ -136,27 +146,33 @@ public record SourcePreparer(
   private SourcePackage applyPins(PinFile pinFile, SourcePackage source, PackagePins pins) {
     SourcePackage pinnedSource =
         system.withPins(source, Optional.of(pins), sourceFetcher.index(), cachePolicy, listener);
-    return new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY).fetchPinned(pinFile, pins.wraps());
+    return new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
+        .fetchPinned(pinFile, pins.wraps());
   }
 
   private SourcePackage withNewPins(SourcePackage source) {
     SourcePackage pinnedSource =
         system.withPins(source, Optional.empty(), sourceFetcher.index(), cachePolicy, listener);
     return system.rules().pinsMesonWraps()
-        ? new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY).fetchAndPin(listener)
+        ? new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
+            .fetchAndPin(listener)
         : pinnedSource;
   }
 
   /// Throws if the index does not list a pinned sdist. Skips the check if the user's own
   /// requirement already pins that file.
-  private SourcePackage requireListedOnIndex(PinFile pinFile, SdistRequest request, SourcePackage source) {
+  private SourcePackage requireListedOnIndex(
+      PinFile pinFile, SdistRequest request, SourcePackage source) {
     switch (request) {
       case SdistRequest.FromRequirement lineRequest ->
-          lineRequest.lockedSdist()
+          lineRequest
+              .lockedSdist()
               .filter(_ -> !lineRequest.line().pinsSdist())
               .ifPresent(file -> sdistIndexCheck.requireListed(source.toPin(pinFile, file)));
       case SdistRequest.BuildTool toolRequest ->
-          toolRequest.lockedSdist().ifPresent(file -> toolIndexCheck.requireListed(source.toPin(pinFile, file)));
+          toolRequest
+              .lockedSdist()
+              .ifPresent(file -> toolIndexCheck.requireListed(source.toPin(pinFile, file)));
       case SdistRequest.LocalFile _ -> {}
     }
     return source;
@@ -172,7 +188,12 @@ public record SourcePreparer(
           throw system
               .python()
               .unsuitableError(
-                  "is Python " + pythonVersion + ", but " + source.subject() + " requires " + specifier,
+                  "is Python "
+                      + pythonVersion
+                      + ", but "
+                      + source.subject()
+                      + " requires "
+                      + specifier,
                   "pass another one with --python");
         });
     return source;

@@ -13,33 +13,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
-import org.asaman.engine.buildenv.resolver.CutoffCandidates;
 import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolConstraints;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
+import org.asaman.engine.buildenv.resolver.CutoffCandidates;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.UvError;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.PinnedFileCheck;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.PublishedWheelPlan;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.concurrent.ValueOrProblem;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.Cooldown;
@@ -52,8 +52,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
@@ -122,7 +122,8 @@ public final class SourceToolBuilder {
   /// Options for resolving build requirements.
   ///
   /// @param cutoffs the cutoff dates to try, in order, until resolution succeeds
-  public record ResolveOptions(CutoffCandidates cutoffs, InstallerConfig installer, OnMissingWheel onMissingWheel) {
+  public record ResolveOptions(
+      CutoffCandidates cutoffs, InstallerConfig installer, OnMissingWheel onMissingWheel) {
     boolean buildsTools() {
       return onMissingWheel == OnMissingWheel.BUILD;
     }
@@ -136,7 +137,8 @@ public final class SourceToolBuilder {
   /// Returns a provider that prefers the wheels built by this class, and uses `fallback` for all
   /// others.
   BuildToolWheelProvider withFallback(BuildToolWheelProvider fallback) {
-    return (subject, pin) -> find(pin).map(LocalTool::wheel).orElseGet(() -> fallback.fetch(subject, pin));
+    return (subject, pin) ->
+        find(pin).map(LocalTool::wheel).orElseGet(() -> fallback.fetch(subject, pin));
   }
 
   public Optional<LocalTool> find(PinnedBuildRequirement pin) {
@@ -146,7 +148,8 @@ public final class SourceToolBuilder {
   /// Resolves the build requirements of `requester`, building tools from source where necessary.
   /// Resolution restarts after each such build, because a tool's dependencies are known only from
   /// its wheel.
-  public ResolvedBuildRequirements resolve(SourcePackage requester, List<Requirement> requirements, ResolveOptions options) {
+  public ResolvedBuildRequirements resolve(
+      SourcePackage requester, List<Requirement> requirements, ResolveOptions options) {
     InstallerConfig installer = withDependencySources(requester, options.installer());
     Map<String, String> markers = interpreter.markers();
     SortedMap<ProjectName, BuildToolWheel> builtTools = new TreeMap<>();
@@ -156,10 +159,15 @@ public final class SourceToolBuilder {
         release ->
             needsCustomSource.test(release.name())
                 || (!builtTools.containsKey(release.name())
-                    && installer.needsSourceBuild(release, requester.installer(), buildAllFromSource));
+                    && installer.needsSourceBuild(
+                        release, requester.installer(), buildAllFromSource));
     for (Requirement requirement : requirements) {
-      if (options.buildsTools() && needsCustomSource.test(requirement.name()) && requirement.appliesTo(markers, Set.of())) {
-        builtTools.put(requirement.name(), buildFromCustomSource(requester, requirement.name(), installer, Optional.empty()));
+      if (options.buildsTools()
+          && needsCustomSource.test(requirement.name())
+          && requirement.appliesTo(markers, Set.of())) {
+        builtTools.put(
+            requirement.name(),
+            buildFromCustomSource(requester, requirement.name(), installer, Optional.empty()));
       }
     }
     while (true) {
@@ -174,7 +182,10 @@ public final class SourceToolBuilder {
         ResolvedBuildRequirements resolution =
             resolver.resolve(requester.subject(), requirements, options.cutoffs(), constraints);
         Optional<Release> toolToBuild =
-            resolution.pins().stream().map(PinnedBuildRequirement::release).filter(cannotUseIndexWheel).findFirst();
+            resolution.pins().stream()
+                .map(PinnedBuildRequirement::release)
+                .filter(cannotUseIndexWheel)
+                .findFirst();
         if (toolToBuild.isEmpty()) {
           return resolution;
         }
@@ -186,7 +197,9 @@ public final class SourceToolBuilder {
                     toolToBuild.get().displayName() + " has no sdist",
                     "take it out of no-binary, and remove any patch for it"));
       } catch (AsamanException e) {
-        missingTool = new MissingTool(findMissingTool(e.problem(), installer, needsCustomSource).orElseThrow(() -> e), e);
+        missingTool =
+            new MissingTool(
+                findMissingTool(e.problem(), installer, needsCustomSource).orElseThrow(() -> e), e);
       }
       ProjectName name = missingTool.requirement().name();
       if (!options.buildsTools() || builtTools.containsKey(name)) {
@@ -200,7 +213,8 @@ public final class SourceToolBuilder {
                   requester,
                   name,
                   new PackagePlan(
-                      findSdist(missingTool.requirement(), options, constraints).orElseThrow(missingTool::failure),
+                      findSdist(missingTool.requirement(), options, constraints)
+                          .orElseThrow(missingTool::failure),
                       Optional.empty(),
                       installer)));
     }
@@ -213,7 +227,8 @@ public final class SourceToolBuilder {
   /// no wheel.
   private static Optional<Requirement> findMissingTool(
       Problem problem, InstallerConfig installer, Predicate<ProjectName> needsCustomSource) {
-    if (!(problem instanceof Problem.UnresolvedBuildRequirements resolutionError) || resolutionError.indexUnreachable()) {
+    if (!(problem instanceof Problem.UnresolvedBuildRequirements resolutionError)
+        || resolutionError.indexUnreachable()) {
       return Optional.empty();
     }
     return installer.nonIndexSources().keySet().stream()
@@ -234,32 +249,41 @@ public final class SourceToolBuilder {
       InstallerConfig installer) {
     List<PinnedBuildRequirement> pins =
         tools.pins().stream()
-            .map(pin -> buildLockedTool(requester, pin, new LockedTool(pinFile, lock, pin.release()), installer))
+            .map(pin ->
+                buildLockedTool(
+                    requester, pin, new LockedTool(pinFile, lock, pin.release()), installer))
             .toList();
-    return new ResolvedBuildRequirements(tools.requirements(), pins, tools.cutoff(), tools.undatedProjects());
+    return new ResolvedBuildRequirements(
+        tools.requirements(), pins, tools.cutoff(), tools.undatedProjects());
   }
 
   private PinnedBuildRequirement buildLockedTool(
-      SourcePackage requester, PinnedBuildRequirement pin, LockedTool lockedTool, InstallerConfig installer) {
+      SourcePackage requester,
+      PinnedBuildRequirement pin,
+      LockedTool lockedTool,
+      InstallerConfig installer) {
     ProjectName name = pin.name();
     LockedRequirement lockedRequirement = lockedTool.lock().requirement(pin.release());
     if (installer.nonIndexSources().containsKey(name)
         && !isCopyOfIndexSdist(name, installer, line -> isConfirmedByIndex(line, lockedTool))) {
-      PinnedBuildRequirement actualPin = buildFromCustomSource(requester, name, installer, Optional.of(lockedTool)).toPin();
+      PinnedBuildRequirement actualPin =
+          buildFromCustomSource(requester, name, installer, Optional.of(lockedTool)).toPin();
       if (!actualPin.version().equals(pin.version())) {
         throw lockedTool.staleLockError();
       }
       return actualPin;
     }
     if (!lockedRequirement.isSourceOnly()
-        && installer.needsSourceBuild(pin.release(), requester.installer(), lockedTool.lock().fromSource())) {
+        && installer.needsSourceBuild(
+            pin.release(), requester.installer(), lockedTool.lock().fromSource())) {
       throw lockedTool.staleLockError();
     }
     // With --build-deps=source, a separate step builds all tools in dependency order.
     if (!lockedRequirement.isSourceOnly() || buildAllFromSource) {
       return pin;
     }
-    DistributionFile sdist = lockedRequirement.files().stream().findFirst().orElseThrow(lockedTool::staleLockError);
+    DistributionFile sdist =
+        lockedRequirement.files().stream().findFirst().orElseThrow(lockedTool::staleLockError);
     SdistRequest request =
         new SdistRequest.BuildTool(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
@@ -270,7 +294,8 @@ public final class SourceToolBuilder {
         && lockedTool.pinFile().strict()
         && lockedTool.pinFile().kind() == PinFile.Kind.REQUIREMENTS_LOCK) {
       throw AsamanException.staleLock(
-          lockedTool.pinFile(), "it does not pin the build of the tool " + pin.release().displayName());
+          lockedTool.pinFile(),
+          "it does not pin the build of the tool " + pin.release().displayName());
     }
     return build(requester, name, new PackagePlan(request, lockedTool.entry(), installer)).toPin();
   }
@@ -286,7 +311,8 @@ public final class SourceToolBuilder {
             .filter(file -> file.uploadTime().isPresent())
             .findFirst();
     datedSdist.ifPresent(file -> {
-      SourcePackage source = sourceFetcher.fetch(new SdistRequest.FromRequirement(line, Config.NONE, datedSdist));
+      SourcePackage source =
+          sourceFetcher.fetch(new SdistRequest.FromRequirement(line, Config.NONE, datedSdist));
       sdistIndexCheck.requireListed(source.toPin(lockedTool.pinFile(), file));
     });
     return datedSdist.isPresent();
@@ -301,15 +327,18 @@ public final class SourceToolBuilder {
 
     AsamanException staleLockError() {
       return AsamanException.staleLock(
-          pinFile, "its build tool " + release.displayName() + " is not the one that your project names");
+          pinFile,
+          "its build tool " + release.displayName() + " is not the one that your project names");
     }
   }
 
   /// Adds the `[tool.uv.sources]` of a git dependency, which may declare custom sources for its own
   /// build tools.
-  private InstallerConfig withDependencySources(SourcePackage requester, InstallerConfig installer) {
+  private InstallerConfig withDependencySources(
+      SourcePackage requester, InstallerConfig installer) {
     return requester.isCommit()
-        ? installer.withSourcesOf(new NativeDependencyScanner(requester, sourceFetcher.store()).readPyproject())
+        ? installer.withSourcesOf(
+            new NativeDependencyScanner(requester, sourceFetcher.store()).readPyproject())
         : installer;
   }
 
@@ -322,7 +351,8 @@ public final class SourceToolBuilder {
                 sourceFetcher
                     .findUploadTime(
                         sourceFetcher.fetch(
-                            new SdistRequest.FromRequirement(line, installer.config(), Optional.empty())))
+                            new SdistRequest.FromRequirement(
+                                line, installer.config(), Optional.empty())))
                     .isPresent());
   }
 
@@ -338,7 +368,10 @@ public final class SourceToolBuilder {
   }
 
   private BuildToolWheel buildFromCustomSource(
-      SourcePackage requester, ProjectName name, InstallerConfig installer, Optional<LockedTool> lockedTool) {
+      SourcePackage requester,
+      ProjectName name,
+      InstallerConfig installer,
+      Optional<LockedTool> lockedTool) {
     InstallerConfig.Place location = Objects.requireNonNull(installer.nonIndexSources().get(name));
     if (location.folder().isPresent()) {
       Path folder = location.folder().get();
@@ -369,14 +402,16 @@ public final class SourceToolBuilder {
         requester,
         name,
         new PackagePlan(
-            new SdistRequest.FromRequirement(line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
+            new SdistRequest.FromRequirement(
+                line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
             entry,
             installer));
   }
 
   private BuildToolWheel downloadWheel(PublishedWheelPlan plan) {
     DistributionFile file =
-        new PublishedWheelDownloader(sourceFetcher, sdistIndexCheck, interpreter, listener).fetch(plan);
+        new PublishedWheelDownloader(sourceFetcher, sdistIndexCheck, interpreter, listener)
+            .fetch(plan);
     WheelName name = WheelName.parse(file.filename());
     BuildToolWheel tool =
         new BuildToolWheel(
@@ -391,21 +426,32 @@ public final class SourceToolBuilder {
 
   /// Returns the sdist to build a tool from: the version that the application pins if it satisfies
   /// the constraints, and otherwise the newest version before the cutoff date.
-  private Optional<SdistRequest> findSdist(Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
+  private Optional<SdistRequest> findSdist(
+      Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
     Config config = options.installer().config();
     SpecifierSet allowedVersions =
         constraints
             .constraintsFor(requirement.name())
             .map(constraint -> constraint.requirement().specifier())
             .reduce(requirement.specifier(), SpecifierSet::and);
-    List<Hash> hashes = constraints.constraintsFor(requirement.name()).flatMap(constraint -> constraint.hashes().stream()).toList();
+    List<Hash> hashes =
+        constraints
+            .constraintsFor(requirement.name())
+            .flatMap(constraint -> constraint.hashes().stream())
+            .toList();
     Optional<SdistRequest> pinnedSdist =
-        options.installer()
+        options
+            .installer()
             .findRequirement(requirement.name())
             .filter(line ->
                 hashes.isEmpty()
-                    && line.target() instanceof RequirementTarget.Named(Requirement applicationRequirement)
-                    && applicationRequirement.specifier().pinnedVersion().filter(allowedVersions::contains).isPresent())
+                    && line.target()
+                        instanceof RequirementTarget.Named(Requirement applicationRequirement)
+                    && applicationRequirement
+                        .specifier()
+                        .pinnedVersion()
+                        .filter(allowedVersions::contains)
+                        .isPresent())
             .map(line -> new SdistRequest.FromRequirement(line, config, Optional.empty()));
     Cooldown cooldown = constraints.settings().cooldown(requirement.name());
     return pinnedSdist.or(() ->
@@ -429,13 +475,19 @@ public final class SourceToolBuilder {
 
   private BuildToolWheel build(SourcePackage requester, ProjectName name, PackagePlan plan) {
     return buildOnce(
-        requester, name, List.of(plan.sdistRequest(), plan.installerSettings(name)), () -> buildCallback.build(plan));
+        requester,
+        name,
+        List.of(plan.sdistRequest(), plan.installerSettings(name)),
+        () -> buildCallback.build(plan));
   }
 
   /// Builds a tool, or reuses this run's earlier result. Only one thread builds tools at a time, so
   /// that two tools cannot deadlock waiting for each other.
   private synchronized BuildToolWheel buildOnce(
-      SourcePackage requester, ProjectName name, Object sourceKey, ValueOrProblem.Step<BuiltWheel> buildStep) {
+      SourcePackage requester,
+      ProjectName name,
+      Object sourceKey,
+      ValueOrProblem.Step<BuiltWheel> buildStep) {
     if (buildStack.contains(name.value()) || buildStack.size() == MAX_BUILD_DEPTH) {
       throw BuildRequirementResolver.resolutionError(
           requester.subject(),
@@ -446,7 +498,8 @@ public final class SourceToolBuilder {
     if (result == null) {
       buildStack.addLast(name.value());
       try {
-        result = ValueOrProblem.capture(name.value(), _ -> {}, () -> register(buildStep.run(), name));
+        result =
+            ValueOrProblem.capture(name.value(), _ -> {}, () -> register(buildStep.run(), name));
         resultsBySource.put(sourceKey, result);
       } catch (InterruptedException _) {
         throw ParallelTasks.cancelled("interrupted while building " + name);
@@ -469,7 +522,8 @@ public final class SourceToolBuilder {
     }
     listener.onEvent(new ProgressEvent.Waiting(wheel.subject()));
     listener.onEvent(
-        new ProgressEvent.VerboseMessage("the build tool " + wheel.release().displayName() + " is built from source"));
+        new ProgressEvent.VerboseMessage(
+            "the build tool " + wheel.release().displayName() + " is built from source"));
     BuildToolWheel tool = toToolWheel(wheel);
     toolsByPin.put(
         tool.toPin(),

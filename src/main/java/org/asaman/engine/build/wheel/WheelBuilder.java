@@ -5,24 +5,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.build.frontend.BuildLogs;
-import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.MarchNativeDetector;
+import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.build.frontend.MarchNativeDetector;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.repair.WheelRepairer;
+import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.BuildContext;
-import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.wheel.WheelName;
 
@@ -53,7 +53,8 @@ public record WheelBuilder(
   /// Returns `wheel`, or throws if its platform prevents other builds from using it as a build
   /// tool.
   public BuiltWheel requireUsableAsTool(BuiltWheel wheel) {
-    Optional<String> error = system.buildStrategy().findBuildToolProblem(WheelName.parse(wheel.fileName()));
+    Optional<String> error =
+        system.buildStrategy().findBuildToolProblem(WheelName.parse(wheel.fileName()));
     if (error.isPresent()) {
       throw logs.wrongPlatformError(wheel.source(), error.get());
     }
@@ -62,12 +63,16 @@ public record WheelBuilder(
 
   /// Builds a wheel while holding a lock on its source, so that concurrent runs do not build it at
   /// the same time.
-  public BuiltWheel buildExclusively(SourcePackage source, BuildRequirementProvider provider, WheelRepairSettings repairSettings)
+  public BuiltWheel buildExclusively(
+      SourcePackage source, BuildRequirementProvider provider, WheelRepairSettings repairSettings)
       throws InterruptedException {
     return context.withSourceLock(source.tree(), () -> build(source, provider, repairSettings));
   }
 
-  public BuiltWheel build(SourcePackage fetchedSource, BuildRequirementProvider provider, WheelRepairSettings repairSettings)
+  public BuiltWheel build(
+      SourcePackage fetchedSource,
+      BuildRequirementProvider provider,
+      WheelRepairSettings repairSettings)
       throws InterruptedException {
     long startNanos = System.nanoTime();
 
@@ -75,19 +80,23 @@ public record WheelBuilder(
     BuildFrontend.Attempt attempt = frontend.build(fetchedSource, provider, BuildVariant.NONE);
 
     BackendResponse.Built rawWheel = logs.requireWheel(fetchedSource, attempt.result());
-    SourcePackage source = fetchedSource.isFolder() ? fetchedSource.with(rawWheel.release()) : fetchedSource;
+    SourcePackage source =
+        fetchedSource.isFolder() ? fetchedSource.with(rawWheel.release()) : fetchedSource;
     Path _ = logs.save(source, attempt.result());
 
     // 4. Validate and canonicalize the wheel. The build result is cached only if the wheel is
     // valid.
     listener.onEvent(new ProgressEvent.Phase(source.subject(), "check"));
-    CanonicalWheelCache.CanonicalForm canonicalForm = canonicalWheels.canonicalize(source, rawWheel);
+    CanonicalWheelCache.CanonicalForm canonicalForm =
+        canonicalWheels.canonicalize(source, rawWheel);
     if (OperatingSystem.isWindows() && !canonicalForm.pure()) {
       throw BuildLogs.nativeCodeError(source);
     }
     requireTargetPlatform(source, canonicalForm.wheel(), canonicalForm);
     Action action = frontend.cacheResult(attempt, canonicalForm.pure());
-    ProcessedWheel processedWheel = postProcess(source, rawWheel, canonicalForm, repairSettings, BuildVariant.NONE, CachePolicy.USE);
+    ProcessedWheel processedWheel =
+        postProcess(
+            source, rawWheel, canonicalForm, repairSettings, BuildVariant.NONE, CachePolicy.USE);
 
     return new BuiltWheel(
         source,
@@ -136,19 +145,30 @@ public record WheelBuilder(
             : !system.rules().normalizesWheelNames()
                 ? canonicalForm.wheel()
                 : new BackendResponse.Built(
-                    WheelName.parse(canonicalForm.fileName()).normalized().fileName(), canonicalForm.digest());
+                    WheelName.parse(canonicalForm.fileName()).normalized().fileName(),
+                    canonicalForm.digest());
 
     // 5. Repair the wheel: bundle the shared libraries that it needs, and set its platform tag.
     Optional<RepairedWheel> repaired =
-        repairer.repairIfNeeded(source, unrepairedWheel, !canonicalForm.compiled().isEmpty(), repairSettings, variant, cachePolicy);
-    Optional<CanonicalWheelCache.CanonicalForm> repairedForm = repaired.map(repairedWheel -> canonicalWheels.canonicalize(source, repairedWheel.wheel()));
-    BackendResponse.Built wheel = repairedForm.map(CanonicalWheelCache.CanonicalForm::wheel).orElse(unrepairedWheel);
+        repairer.repairIfNeeded(
+            source,
+            unrepairedWheel,
+            !canonicalForm.compiled().isEmpty(),
+            repairSettings,
+            variant,
+            cachePolicy);
+    Optional<CanonicalWheelCache.CanonicalForm> repairedForm =
+        repaired.map(repairedWheel -> canonicalWheels.canonicalize(source, repairedWheel.wheel()));
+    BackendResponse.Built wheel =
+        repairedForm.map(CanonicalWheelCache.CanonicalForm::wheel).orElse(unrepairedWheel);
     repairedForm.ifPresent(form -> requireTargetPlatform(source, form.wheel(), canonicalForm));
 
     // Add the automatic build tag last, so that enabling it does not invalidate cached builds or
     // repairs.
     return new ProcessedWheel(
-        source.config().autoBuildTag() && !keepRawWheels ? canonicalWheels.withAutoBuildTag(wheel) : wheel,
+        source.config().autoBuildTag() && !keepRawWheels
+            ? canonicalWheels.withAutoBuildTag(wheel)
+            : wheel,
         system.bundlesLibraries() ? wheel : unrepairedWheel,
         repaired,
         repairedForm.filter(_ -> system.rules().bundlesExtraFiles()).orElse(canonicalForm));
@@ -157,7 +177,10 @@ public record WheelBuilder(
   /// Throws if a wheel does not match the target platform.
   ///
   /// @param canonicalForm identifies the native files that were copied from the sdist
-  private void requireTargetPlatform(SourcePackage source, BackendResponse.Built wheel, CanonicalWheelCache.CanonicalForm canonicalForm) {
+  private void requireTargetPlatform(
+      SourcePackage source,
+      BackendResponse.Built wheel,
+      CanonicalWheelCache.CanonicalForm canonicalForm) {
     Optional<String> error =
         system
             .buildStrategy()
@@ -178,12 +201,15 @@ public record WheelBuilder(
   /// Returns the warnings about a wheel and its build. Pure wheels do not depend on the CPU, so
   /// they skip the check for `-march=native`.
   private List<String> collectWarnings(
-      SourcePackage source, BuildFrontend.Attempt attempt, CanonicalWheelCache.CanonicalForm canonicalForm) {
+      SourcePackage source,
+      BuildFrontend.Attempt attempt,
+      CanonicalWheelCache.CanonicalForm canonicalForm) {
     // The pinned GCC and Rust map -march=native and its equivalents to a fixed CPU, but Clang does
     // not.
     boolean hasFixedTargetCpu =
         system.rules().configuresCompilers()
-            && source.pins().packages().stream().noneMatch(condaPackage -> condaPackage.name().startsWith("clang"));
+            && source.pins().packages().stream()
+                .noneMatch(condaPackage -> condaPackage.name().startsWith("clang"));
     if (canonicalForm.pure() || hasFixedTargetCpu) {
       return canonicalForm.remarks();
     }

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.BuildTag;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 
 /// Selects among the wheels of one release as pip does: first by the interpreter's tag preference,
 /// then by the highest build tag.
@@ -45,7 +45,8 @@ public final class BestWheelSelector {
   public Optional<DistributionFile> select(Release release, List<DistributionFile> files) {
     return files.stream()
         .flatMap(this::toCandidate)
-        .filter(candidate -> release.equals(new Release(candidate.name().name(), candidate.name().version())))
+        .filter(candidate ->
+            release.equals(new Release(candidate.name().name(), candidate.name().version())))
         .min(BEST_FIRST)
         .map(Candidate::file);
   }

@@ -21,14 +21,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -52,9 +52,11 @@ public final class BuildRequirementResolver {
     /// @param fatal true if another cutoff date cannot help, as when the index is unreachable
     record Failed(UvError error, boolean fatal) implements Resolution {}
 
-    record Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undatedProjects) implements Resolution {
+    record Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undatedProjects)
+        implements Resolution {
       String serialize() {
-        String names = undatedProjects.stream().map(ProjectName::value).collect(Collectors.joining(" "));
+        String names =
+            undatedProjects.stream().map(ProjectName::value).collect(Collectors.joining(" "));
         return Stream.concat(Stream.of(names), pins.stream().map(PinnedBuildRequirement::toString))
             .collect(Collectors.joining("\n"));
       }
@@ -69,7 +71,9 @@ public final class BuildRequirementResolver {
               .filter(name -> !name.isEmpty())
               .forEach(name -> undatedProjects.add(ProjectName.of(name)));
           return Optional.of(
-              new Resolved(Stream.of(lines).skip(1).map(PinnedBuildRequirement::parse).toList(), undatedProjects));
+              new Resolved(
+                  Stream.of(lines).skip(1).map(PinnedBuildRequirement::parse).toList(),
+                  undatedProjects));
         } catch (IllegalArgumentException _) {
           return Optional.empty();
         }
@@ -118,7 +122,10 @@ public final class BuildRequirementResolver {
   /// @param subject the package being built, for error messages
   /// @param candidates the cutoff dates to try; evaluated only if there is something to resolve
   public ResolvedBuildRequirements resolve(
-      String subject, List<Requirement> requirements, CutoffCandidates candidates, BuildToolConstraints constraints) {
+      String subject,
+      List<Requirement> requirements,
+      CutoffCandidates candidates,
+      BuildToolConstraints constraints) {
     List<Requirement> applicable =
         requirements.stream()
             .filter(requirement -> appliesToInterpreter(subject, requirement))
@@ -130,7 +137,8 @@ public final class BuildRequirementResolver {
     rejectUrlRequirements(subject, applicable);
     List<ResolutionCutoff> cutoffs = new ArrayList<>(List.of(candidates.first()));
     for (int i = 0; i < cutoffs.size(); i++) {
-      ResolutionCutoff cutoff = cutoffs.get(i).applyCooldown(constraints.settings().cooldown(), clock.instant());
+      ResolutionCutoff cutoff =
+          cutoffs.get(i).applyCooldown(constraints.settings().cooldown(), clock.instant());
       switch (resolveCached(
           applicable,
           new Query(
@@ -138,7 +146,9 @@ public final class BuildRequirementResolver {
               cutoff.instant(),
               constraints.packageCutoffs(cutoffs.get(i), clock.instant()),
               constraints))) {
-        case Resolution.Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undatedProjects) -> {
+        case Resolution.Resolved(
+                List<PinnedBuildRequirement> pins,
+                SortedSet<ProjectName> undatedProjects) -> {
           return new ResolvedBuildRequirements(
               applicable,
               pins.stream().map(pin -> constraints.restrictHashes(subject, pin)).toList(),
@@ -149,8 +159,11 @@ public final class BuildRequirementResolver {
           if (i == 0 && !fatal) {
             candidates.all().stream().skip(1).forEach(cutoffs::add);
             cutoffs.addAll(constraints.fallbackCutoffs(cutoffs.getFirst(), index, clock.instant()));
-            cutoffs.subList(1, cutoffs.size()).sort(Comparator.comparing(ResolutionCutoff::instant));
-            cutoffs.addAll(constraints.lastResortCutoffs(cutoffs.getFirst(), index, clock.instant()));
+            cutoffs
+                .subList(1, cutoffs.size())
+                .sort(Comparator.comparing(ResolutionCutoff::instant));
+            cutoffs.addAll(
+                constraints.lastResortCutoffs(cutoffs.getFirst(), index, clock.instant()));
           }
           if (fatal || i == cutoffs.size() - 1) {
             throw error.toException(subject);
@@ -176,7 +189,10 @@ public final class BuildRequirementResolver {
 
   private static void rejectUrlRequirements(String subject, List<Requirement> requirements) {
     List<String> urlRequirements =
-        requirements.stream().filter(requirement -> requirement.url().isPresent()).map(requirement -> requirement.name().value()).toList();
+        requirements.stream()
+            .filter(requirement -> requirement.url().isPresent())
+            .map(requirement -> requirement.name().value())
+            .toList();
     if (!urlRequirements.isEmpty()) {
       throw resolutionError(
           subject,
@@ -187,7 +203,13 @@ public final class BuildRequirementResolver {
 
   private static List<String> formatWithoutMarkers(List<Requirement> requirements) {
     return requirements.stream()
-        .map(requirement -> new Requirement(requirement.name(), requirement.extras(), requirement.specifier(), Optional.empty(), requirement.url()))
+        .map(requirement ->
+            new Requirement(
+                requirement.name(),
+                requirement.extras(),
+                requirement.specifier(),
+                Optional.empty(),
+                requirement.url()))
         .map(Requirement::toString)
         .distinct()
         .sorted()
@@ -201,7 +223,9 @@ public final class BuildRequirementResolver {
         () -> {
           Optional<Resolution> cached =
               cachePolicy == CachePolicy.REFRESH ? Optional.empty() : readCache(fingerprint);
-          return cached.isPresent() ? cached.get() : resolveAndCache(requirements, query, fingerprint);
+          return cached.isPresent()
+              ? cached.get()
+              : resolveAndCache(requirements, query, fingerprint);
         });
   }
 
@@ -210,7 +234,10 @@ public final class BuildRequirementResolver {
     IndexConfiguration configuration = uv.indexes().get();
     List<String> lines = new ArrayList<>(List.of("resolution 2", "uv " + uv.version()));
     query.requirements().forEach(requirement -> lines.add("requirement " + requirement));
-    query.constraints().constraintLines().forEach(constraint -> lines.add("constraint " + constraint));
+    query
+        .constraints()
+        .constraintLines()
+        .forEach(constraint -> lines.add("constraint " + constraint));
     query.constraints().builtWheels().forEach(wheel -> lines.add("built " + wheel.toPin()));
     query.packageCutoffs().forEach((name, time) -> lines.add("cutoff " + name + " " + time));
     lines.add("as-of " + query.cutoff());
@@ -257,7 +284,8 @@ public final class BuildRequirementResolver {
         .flatMap(Resolution.Resolved::parse);
   }
 
-  private Resolution resolveAndCache(List<Requirement> requirements, Query query, String fingerprint) {
+  private Resolution resolveAndCache(
+      List<Requirement> requirements, Query query, String fingerprint) {
     Instant cutoff = query.cutoff();
     Resolution resolution =
         Optional.of(fastPath)
@@ -266,7 +294,8 @@ public final class BuildRequirementResolver {
             .filter(pins ->
                 pins.stream()
                     .allMatch(pin ->
-                        query.constraints().allows(pin) && !query.packageCutoffs().containsKey(pin.name())))
+                        query.constraints().allows(pin)
+                            && !query.packageCutoffs().containsKey(pin.name())))
             .<Resolution>map(pins -> new Resolution.Resolved(pins, new TreeSet<>()))
             .orElseGet(() -> resolveWithUv(query, Set.of(), List.of()));
     if (!(resolution instanceof Resolution.Resolved newest)) {
@@ -276,7 +305,8 @@ public final class BuildRequirementResolver {
         cutoff.isBefore(clock.instant().truncatedTo(ChronoUnit.DAYS))
             ? applyEstimatedDates(newest, query)
             : newest;
-    store.putValue(cacheKey(fingerprint, resolved.undatedProjects().isEmpty()), resolved.serialize());
+    store.putValue(
+        cacheKey(fingerprint, resolved.undatedProjects().isEmpty()), resolved.serialize());
     return resolved;
   }
 
@@ -301,7 +331,8 @@ public final class BuildRequirementResolver {
       if (version.isEmpty()) {
         continue;
       }
-      upperBounds.add(pin.name().value() + "<=" + version.get().toString().replaceFirst("\\+.*", ""));
+      upperBounds.add(
+          pin.name().value() + "<=" + version.get().toString().replaceFirst("\\+.*", ""));
       switch (resolveWithUv(query, best.undatedProjects(), upperBounds)) {
         case Resolution.Resolved older -> {
           best = older;
@@ -318,27 +349,32 @@ public final class BuildRequirementResolver {
     return best;
   }
 
-  private Resolution resolveWithUv(Query query, Set<ProjectName> knownUndated, List<String> upperBounds) {
+  private Resolution resolveWithUv(
+      Query query, Set<ProjectName> knownUndated, List<String> upperBounds) {
     List<BuildToolWheel> builtWheels = query.constraints().builtWheels();
     List<String> constraintLines = new ArrayList<>(upperBounds);
     constraintLines.addAll(query.constraints().constraintLines());
     builtWheels.forEach(wheel ->
         constraintLines.add(
-            wheel.name() + " @ " + store.materializeTempFile(wheel.digest(), wheel.fileName()).toUri()));
+            wheel.name()
+                + " @ "
+                + store.materializeTempFile(wheel.digest(), wheel.fileName()).toUri()));
     SortedSet<ProjectName> undatedProjects = new TreeSet<>(knownUndated);
     while (true) {
       List<String> options = uvOptions(query, undatedProjects);
       if (!constraintLines.isEmpty()) {
         Digest constraintsFile = store.putText(String.join("\n", constraintLines));
         // Pass a URI instead of a path, because uv splits this argument at spaces.
-        options.addAll(List.of("--constraints", store.verifiedPath(constraintsFile).toUri().toString()));
+        options.addAll(
+            List.of("--constraints", store.verifiedPath(constraintsFile).toUri().toString()));
       }
       ChildProcess.ProcessResult result =
           uv.compile(index, interpreter.hostLibraryPath(), options, query.requirements());
       if (result.exitCode() == 0) {
         Stream<String> pinLines =
             result.stdout().replace("\\\n", " ").lines().filter(line -> !line.matches("\\s*|#.*"));
-        return new Resolution.Resolved(pinLines.map(line -> parsePin(line, builtWheels)).toList(), undatedProjects);
+        return new Resolution.Resolved(
+            pinLines.map(line -> parsePin(line, builtWheels)).toList(), undatedProjects);
       }
       UvError error = UvError.of(result);
       if (error.isFatal() || !undatedProjects.addAll(error.findUndatedProjects(index))) {
@@ -370,6 +406,7 @@ public final class BuildRequirementResolver {
 
   /// Returns the error for unsatisfiable build requirements of the package named by `subject`.
   public static AsamanException resolutionError(String subject, String message, String hint) {
-    return new AsamanException(new Problem.UnresolvedBuildRequirements(subject, List.of(message), hint));
+    return new AsamanException(
+        new Problem.UnresolvedBuildRequirements(subject, List.of(message), hint));
   }
 }

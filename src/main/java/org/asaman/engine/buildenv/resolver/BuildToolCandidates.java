@@ -34,7 +34,8 @@ final class BuildToolCandidates {
       new TreeMap<>(Comparator.reverseOrder());
   private final List<String> unparsedFileNames = new ArrayList<>();
 
-  BuildToolCandidates(IndexProjectListing project, Version pythonVersion, BestWheelSelector wheelSelector) {
+  BuildToolCandidates(
+      IndexProjectListing project, Version pythonVersion, BestWheelSelector wheelSelector) {
     this.name = project.name();
     this.pythonVersion = pythonVersion;
     this.wheelSelector = wheelSelector;
@@ -66,7 +67,8 @@ final class BuildToolCandidates {
       String versionText = version.toString();
       UvFallbackException.throwUnless(
           version.local().isEmpty()
-              && release.getValue().stream().allMatch(file -> isSupportedByFastPath(file, versionText))
+              && release.getValue().stream()
+                  .allMatch(file -> isSupportedByFastPath(file, versionText))
               && unparsedFileNames.stream().noneMatch(file -> file.contains(versionText)));
       List<Hash> hashes = files.stream().map(file -> file.hashes().getFirst()).distinct().toList();
       PinnedBuildRequirement pin = new PinnedBuildRequirement(name, version, hashes);

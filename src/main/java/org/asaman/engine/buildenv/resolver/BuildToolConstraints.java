@@ -35,7 +35,8 @@ public record BuildToolConstraints(
   }
 
   boolean allows(PinnedBuildRequirement pin) {
-    return constraintsFor(pin.name()).allMatch(constraint -> constraint.requirement().specifier().contains(pin.version()));
+    return constraintsFor(pin.name())
+        .allMatch(constraint -> constraint.requirement().specifier().contains(pin.version()));
   }
 
   public Stream<Constraint> constraintsFor(ProjectName name) {
@@ -52,7 +53,8 @@ public record BuildToolConstraints(
         pin.hashes().stream()
             .filter(hash ->
                 constraintsFor(pin.name())
-                    .allMatch(constraint -> constraint.hashes().isEmpty() || constraint.hashes().contains(hash)))
+                    .allMatch(constraint ->
+                        constraint.hashes().isEmpty() || constraint.hashes().contains(hash)))
             .toList();
     if (allowedHashes.isEmpty()) {
       throw BuildRequirementResolver.resolutionError(
@@ -69,7 +71,8 @@ public record BuildToolConstraints(
     SortedMap<ProjectName, Instant> cutoffs = new TreeMap<>();
     settings
         .cooldownsByTool()
-        .forEach((name, cooldown) -> cutoffs.put(name, cutoff.applyCooldown(cooldown, now).instant()));
+        .forEach(
+            (name, cooldown) -> cutoffs.put(name, cutoff.applyCooldown(cooldown, now).instant()));
     cutoffs.values().removeIf(cutoff.applyCooldown(settings.cooldown(), now).instant()::equals);
     return cutoffs;
   }
@@ -77,25 +80,33 @@ public record BuildToolConstraints(
   /// Returns later cutoff dates to try if resolution fails, since uv or pip settings may require a
   /// tool that is newer than the sdist. Each date is one to two days after such a tool's first
   /// upload, so that all its files are available. The last date is today.
-  List<ResolutionCutoff> fallbackCutoffs(ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
+  List<ResolutionCutoff> fallbackCutoffs(
+      ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
     List<Requirement> requirements =
         Stream.concat(
                 constraints.stream().map(Constraint::requirement),
                 settings.extraRequires().stream().map(Requirement::parse))
             .toList();
-    return requirements.isEmpty() && builtWheels.isEmpty() ? List.of() : laterCutoffsFor(requirements, firstCutoff, index, now);
+    return requirements.isEmpty() && builtWheels.isEmpty()
+        ? List.of()
+        : laterCutoffsFor(requirements, firstCutoff, index, now);
   }
 
   /// Like [#fallbackCutoffs], but for the tools listed in asaman's own settings. These dates are
   /// tried last, so they cannot change a build that resolves without them.
-  List<ResolutionCutoff> lastResortCutoffs(ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
+  List<ResolutionCutoff> lastResortCutoffs(
+      ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
     return configuredTools.isEmpty()
         ? List.of()
-        : laterCutoffsFor(configuredTools.stream().map(Requirement::parse).toList(), firstCutoff, index, now);
+        : laterCutoffsFor(
+            configuredTools.stream().map(Requirement::parse).toList(), firstCutoff, index, now);
   }
 
   private static List<ResolutionCutoff> laterCutoffsFor(
-      List<Requirement> requirements, ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
+      List<Requirement> requirements,
+      ResolutionCutoff firstCutoff,
+      IndexClient index,
+      Instant now) {
     if (firstCutoff.reason() == ResolutionCutoff.Reason.ASKED) {
       return List.of();
     }
@@ -114,8 +125,8 @@ public record BuildToolConstraints(
 
   private static Optional<Instant> findFirstUploadTime(Requirement requirement, IndexClient index) {
     return index.listFiles(requirement.name()).stream()
-        .filter(
-            file -> file.version(requirement.name()).filter(requirement.specifier()::contains).isPresent())
+        .filter(file ->
+            file.version(requirement.name()).filter(requirement.specifier()::contains).isPresent())
         .flatMap(file -> file.uploadTime().stream())
         .min(Comparator.naturalOrder());
   }

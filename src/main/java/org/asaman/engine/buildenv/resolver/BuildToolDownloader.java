@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.PinnedFileCheck;
-import org.asaman.engine.index.IndexProjectListing;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -28,7 +28,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   private final OnceMap<PinnedBuildRequirement, BuildToolWheel> wheels = new OnceMap<>();
 
   public BuildToolDownloader(CacheStore store, IndexClient index, Interpreter interpreter) {
-    this(store, index, interpreter, new BestWheelSelector(interpreter::tags), _ -> Optional.empty());
+    this(
+        store, index, interpreter, new BestWheelSelector(interpreter::tags), _ -> Optional.empty());
   }
 
   private BuildToolDownloader(
@@ -46,7 +47,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
 
   /// Returns a downloader that first looks up a pin's files in `lookup`, such as a build lock, and
   /// queries the index only if that returns empty.
-  public BuildToolDownloader withLockedFiles(Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lookup) {
+  public BuildToolDownloader withLockedFiles(
+      Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lookup) {
     return new BuildToolDownloader(store, index, interpreter, wheelSelector, lookup);
   }
 
@@ -84,7 +86,8 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     return readCache(pin, key)
         .orElseGet(() -> {
           DistributionFile file =
-              selectWheel(subject, pin, lockedFiles.orElseGet(() -> listMatchingFiles(subject, pin)));
+              selectWheel(
+                  subject, pin, lockedFiles.orElseGet(() -> listMatchingFiles(subject, pin)));
           Digest digest =
               file.digest()
                   .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
@@ -95,11 +98,14 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
         });
   }
 
-  private static BuildToolWheel indexWheel(PinnedBuildRequirement pin, String fileName, Digest digest) {
-    return new BuildToolWheel(pin.name(), pin.version(), fileName, digest, BuildToolWheel.Origin.INDEX);
+  private static BuildToolWheel indexWheel(
+      PinnedBuildRequirement pin, String fileName, Digest digest) {
+    return new BuildToolWheel(
+        pin.name(), pin.version(), fileName, digest, BuildToolWheel.Origin.INDEX);
   }
 
-  private DistributionFile selectWheel(String subject, PinnedBuildRequirement pin, List<DistributionFile> files) {
+  private DistributionFile selectWheel(
+      String subject, PinnedBuildRequirement pin, List<DistributionFile> files) {
     return wheelSelector
         .select(pin.release(), files)
         .orElseThrow(() ->

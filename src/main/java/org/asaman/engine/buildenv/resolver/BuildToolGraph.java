@@ -35,7 +35,8 @@ public final class BuildToolGraph {
     /// Returns true if the requirement's marker matches. A marker with an invalid comparison counts
     /// as false.
     boolean appliesTo(Map<String, String> markers) {
-      return ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras)).orElse(false);
+      return ExceptionTranslator.tryParse(() -> requirement.appliesTo(markers, extras))
+          .orElse(false);
     }
   }
 
@@ -52,8 +53,10 @@ public final class BuildToolGraph {
   /// accepts, are treated as allowing any version.
   public static List<Requirement> readDependencies(Path wheel) {
     return WheelMetadataReader.readHeaders(wheel).values("Requires-Dist").stream()
-        .flatMap(
-            text -> tryParse(text).or(() -> tryParse(NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2"))).stream())
+        .flatMap(text ->
+            tryParse(text)
+                .or(() -> tryParse(NAME_AND_MARKER_PATTERN.matcher(text).replaceFirst("$1$2")))
+                .stream())
         .toList();
   }
 
@@ -83,7 +86,10 @@ public final class BuildToolGraph {
   /// true if more tools became reachable.
   public boolean addOptional(List<Requirement> requirements) {
     int previousSize = reachable.size();
-    addRequired(requirements.stream().filter(requirement -> findMatchingTool(requirement).isPresent()).toList());
+    addRequired(
+        requirements.stream()
+            .filter(requirement -> findMatchingTool(requirement).isPresent())
+            .toList());
     return reachable.size() > previousSize;
   }
 
@@ -97,7 +103,9 @@ public final class BuildToolGraph {
 
   private List<Requirement> filterByMarkers(List<Requirement> requirements, Set<String> extras) {
     List<MarkerEvaluation> newEvaluations =
-        requirements.stream().map(requirement -> new MarkerEvaluation(requirement, extras)).toList();
+        requirements.stream()
+            .map(requirement -> new MarkerEvaluation(requirement, extras))
+            .toList();
     evaluations.addAll(newEvaluations);
     return newEvaluations.stream()
         .filter(evaluation -> evaluation.appliesTo(markers))

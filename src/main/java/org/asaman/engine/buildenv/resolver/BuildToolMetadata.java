@@ -38,14 +38,19 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
   /// @throws UvFallbackException if the metadata contradicts the index entry or excludes this
   ///   Python version
   static BuildToolMetadata read(Path wheel, DistributionFile indexEntry, Version pythonVersion) {
-    byte[] content = WheelMetadataReader.readMetadata(wheel, MAX_METADATA_BYTES).orElseThrow(UvFallbackException::new);
+    byte[] content =
+        WheelMetadataReader.readMetadata(wheel, MAX_METADATA_BYTES)
+            .orElseThrow(UvFallbackException::new);
     MetadataHeaders headers = MetadataHeaders.parse(content);
     WheelName name = WheelName.parse(indexEntry.filename());
     List<String> requirements = headers.values("Requires-Dist");
     // Unlike our parser, uv continues after a malformed line, so check that no `Requires-Dist`
     // header was missed.
     long requiresDistCount =
-        REQUIRES_DIST_PATTERN.matcher(new String(content, StandardCharsets.ISO_8859_1)).results().count();
+        REQUIRES_DIST_PATTERN
+            .matcher(new String(content, StandardCharsets.ISO_8859_1))
+            .results()
+            .count();
     UvFallbackException.throwUnless(
         content.length < MAX_METADATA_BYTES
             && requiresDistCount == requirements.size()
@@ -65,10 +70,12 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
 
   /// Returns the requirements that apply under the given marker values and extras.
   List<Requirement> dependencies(Map<String, String> markers, Set<String> requestedExtras) {
-    UvFallbackException.throwUnless(requestedExtras.stream().map(ProjectName::normalize).allMatch(extras::contains));
+    UvFallbackException.throwUnless(
+        requestedExtras.stream().map(ProjectName::normalize).allMatch(extras::contains));
     List<Requirement> dependencies = new ArrayList<>();
     for (Requirement requirement : requirements) {
-      UvFallbackException.throwUnless(requirement.marker().map(BuildToolMetadata::isSupportedMarker).orElse(true));
+      UvFallbackException.throwUnless(
+          requirement.marker().map(BuildToolMetadata::isSupportedMarker).orElse(true));
       if (requirement.appliesTo(markers, requestedExtras)) {
         UvFallbackException.throwUnless(!requirement.name().equals(name));
         dependencies.add(requirement);
@@ -81,7 +88,8 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
   /// evaluate rarer ones differently.
   private static boolean isSupportedMarker(Marker marker) {
     return switch (marker) {
-      case Marker.Compound sequence -> sequence.operands().stream().allMatch(BuildToolMetadata::isSupportedMarker);
+      case Marker.Compound sequence ->
+          sequence.operands().stream().allMatch(BuildToolMetadata::isSupportedMarker);
       case Marker.Comparison comparison ->
           SUPPORTED_COMPARISON_PATTERN.matcher(comparison.toString()).matches();
     };

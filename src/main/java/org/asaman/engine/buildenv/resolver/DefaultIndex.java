@@ -10,9 +10,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -25,7 +25,8 @@ public record DefaultIndex(Path uv, HostFileCache hostFileCache) implements Supp
   public IndexUrl get() {
     return IndexUrl.of(
         hostFileCache.getOrRun(
-            "default index of " + uv, () -> new HostFileCache.ProgramOutput(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
+            "default index of " + uv,
+            () -> new HostFileCache.ProgramOutput(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
   }
 
   /// Extracts the URL from uv's `--help` output, which needs no interpreter, cache or network.

@@ -16,11 +16,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.ProjectName;
@@ -67,12 +67,17 @@ final class FastPathResolver {
     }
   }
 
-  private List<PinnedBuildRequirement> resolveGreedily(List<Requirement> requirements, Instant cutoff) {
+  private List<PinnedBuildRequirement> resolveGreedily(
+      List<Requirement> requirements, Instant cutoff) {
     Map<ProjectName, SpecifierSet> directSpecifiers = new HashMap<>();
-    requirements.forEach(requirement -> directSpecifiers.merge(requirement.name(), requirement.specifier(), SpecifierSet::and));
+    requirements.forEach(requirement ->
+        directSpecifiers.merge(requirement.name(), requirement.specifier(), SpecifierSet::and));
     Function<Requirement, BuildToolCandidates.Candidate> selectNewest =
         requirement ->
-            fetchCandidates(requirement.name()).selectNewest(directSpecifiers.getOrDefault(requirement.name(), requirement.specifier()), cutoff);
+            fetchCandidates(requirement.name())
+                .selectNewest(
+                    directSpecifiers.getOrDefault(requirement.name(), requirement.specifier()),
+                    cutoff);
     SortedMap<ProjectName, PinnedBuildRequirement> pins = new TreeMap<>();
     Set<ProjectName> prefetchedProjects = new HashSet<>();
     Set<Requirement> seen = new HashSet<>();
@@ -80,14 +85,16 @@ final class FastPathResolver {
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       Consumer<Requirement> enqueue =
           requirement -> {
-            UvFallbackException.throwUnless(isSupported(requirement) && prefetchedProjects.size() < MAX_TOOLS);
+            UvFallbackException.throwUnless(
+                isSupported(requirement) && prefetchedProjects.size() < MAX_TOOLS);
             if (seen.add(requirement)) {
               queue.add(requirement);
             }
             if (prefetchedProjects.add(requirement.name())) {
               // Prefetch the metadata. The future can be ignored, since the loop below gets the
               // same result or exception.
-              Future<?> _ = executor.submit(() -> fetchMetadata(selectNewest.apply(requirement).wheel()));
+              Future<?> _ =
+                  executor.submit(() -> fetchMetadata(selectNewest.apply(requirement).wheel()));
             }
           };
       requirements.forEach(enqueue);
@@ -97,7 +104,9 @@ final class FastPathResolver {
         PinnedBuildRequirement pin = pins.computeIfAbsent(requirement.name(), _ -> candidate.pin());
         UvFallbackException.throwUnless(
             pin.equals(candidate.pin()) && requirement.specifier().contains(pin.version()));
-        fetchMetadata(candidate.wheel()).dependencies(interpreter.markers(), requirement.extras()).forEach(enqueue);
+        fetchMetadata(candidate.wheel())
+            .dependencies(interpreter.markers(), requirement.extras())
+            .forEach(enqueue);
       }
     }
     return List.copyOf(pins.values());
@@ -118,7 +127,9 @@ final class FastPathResolver {
         name,
         () ->
             new BuildToolCandidates(
-                index.findProjectOnSoleIndex(name).orElseThrow(UvFallbackException::new), pythonVersion(), wheelSelector));
+                index.findProjectOnSoleIndex(name).orElseThrow(UvFallbackException::new),
+                pythonVersion(),
+                wheelSelector));
   }
 
   private BuildToolMetadata fetchMetadata(DistributionFile wheel) {
@@ -126,7 +137,9 @@ final class FastPathResolver {
         wheel,
         () ->
             BuildToolMetadata.read(
-                store.verifiedPath(index.download(wheel, List.of(), store)), wheel, pythonVersion()));
+                store.verifiedPath(index.download(wheel, List.of(), store)),
+                wheel,
+                pythonVersion()));
   }
 
   private Version pythonVersion() {

@@ -22,7 +22,10 @@ public record PinnedBuildRequirement(ProjectName name, Version version, List<Has
     List<String> tokens = List.of(line.strip().split("\\s+", -1));
     Release release = Release.parse(tokens.getFirst());
     List<Hash> hashes =
-        tokens.stream().skip(1).map(token -> Hash.parse(token.substring("--hash=".length()))).toList();
+        tokens.stream()
+            .skip(1)
+            .map(token -> Hash.parse(token.substring("--hash=".length())))
+            .toList();
     return new PinnedBuildRequirement(release.name(), release.version(), hashes);
   }
 

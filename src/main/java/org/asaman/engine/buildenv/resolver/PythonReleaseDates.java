@@ -21,7 +21,8 @@ public final class PythonReleaseDates {
     for (String line : Resource.lines("engine/environment/python-releases.txt").toList()) {
       String[] fields = line.split(" ");
       dates.put(
-          fields[0], LocalDate.parse(fields[1]).plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));
+          fields[0],
+          LocalDate.parse(fields[1]).plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));
     }
     return dates;
   }

@@ -13,10 +13,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.source.sdist.SdistListing;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
@@ -35,7 +35,8 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
 
   /// The constant archive timestamps written by asaman (2011), Flit and Poetry (2016), and
   /// Hatchling (2020-02-02).
-  private static final Set<Long> PLACEHOLDER_TIMESTAMPS = Set.of(1309379016L, 1309379017L, 1451606400L, 1580601600L);
+  private static final Set<Long> PLACEHOLDER_TIMESTAMPS =
+      Set.of(1309379016L, 1309379017L, 1451606400L, 1580601600L);
 
   /// The maximum number of releases that one binary search downloads.
   private static final int MAX_PROBES = 16;
@@ -45,7 +46,10 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
   public static Optional<Instant> newestPlausibleTime(Stream<Long> epochSeconds) {
     long tomorrow = Instant.now().plus(Duration.ofDays(1)).getEpochSecond();
     return epochSeconds
-        .filter(time -> time > MIN_PLAUSIBLE_TIMESTAMP && time < tomorrow && !PLACEHOLDER_TIMESTAMPS.contains(time))
+        .filter(time ->
+            time > MIN_PLAUSIBLE_TIMESTAMP
+                && time < tomorrow
+                && !PLACEHOLDER_TIMESTAMPS.contains(time))
         .max(Comparator.naturalOrder())
         .map(Instant::ofEpochSecond);
   }
@@ -95,8 +99,13 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
     return files.stream()
         .flatMap(file -> file.uploadTime().stream())
         .min(Comparator.naturalOrder())
-        .or(() -> files.stream().filter(DistributionFile::isWheel).findFirst().flatMap(this::estimateDate))
-        .or(() -> files.stream().filter(file -> !file.isWheel()).findFirst().flatMap(this::estimateDate));
+        .or(() ->
+            files.stream()
+                .filter(DistributionFile::isWheel)
+                .findFirst()
+                .flatMap(this::estimateDate))
+        .or(() ->
+            files.stream().filter(file -> !file.isWheel()).findFirst().flatMap(this::estimateDate));
   }
 
   private Optional<Instant> estimateDate(DistributionFile file) {
@@ -120,11 +129,13 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
 
   private Optional<Instant> readNewestTimestamp(DistributionFile file, Digest content) {
     if (!file.isWheel()) {
-      return newestPlausibleTime(SdistListing.read(file.filename(), content, store).modificationTimes());
+      return newestPlausibleTime(
+          SdistListing.read(file.filename(), content, store).modificationTimes());
     }
     try (ZipArchive wheel = ZipArchive.open(store.verifiedPath(content), ArchiveLimits.DEFAULT)) {
       return newestPlausibleTime(
-          wheel.members().stream().map(member -> member.modifiedTime().toEpochSecond(ZoneOffset.UTC)));
+          wheel.members().stream()
+              .map(member -> member.modifiedTime().toEpochSecond(ZoneOffset.UTC)));
     }
   }
 }

@@ -103,8 +103,11 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
   /// Returns the cutoff for building a commit: the commit time, but no earlier than the Python
   /// version's release, since older tools may not run on it.
   public static ResolutionCutoff ofCommit(Instant commitTime, Interpreter interpreter) {
-    ResolutionCutoff first = candidates(Optional.of(commitTime), Optional.empty(), interpreter, commitTime).getFirst();
-    return first.reason == Reason.UPLOAD_TIME ? new ResolutionCutoff(commitTime, Reason.COMMIT) : first;
+    ResolutionCutoff first =
+        candidates(Optional.of(commitTime), Optional.empty(), interpreter, commitTime).getFirst();
+    return first.reason == Reason.UPLOAD_TIME
+        ? new ResolutionCutoff(commitTime, Reason.COMMIT)
+        : first;
   }
 
   public static ResolutionCutoff today(Instant now) {

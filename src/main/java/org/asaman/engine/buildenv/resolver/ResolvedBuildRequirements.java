@@ -42,7 +42,8 @@ public record ResolvedBuildRequirements(
   ///
   /// An extra counts as satisfied only if the original requirements requested it too, because its
   /// dependencies are not known here.
-  public boolean satisfiesAll(List<Requirement> additionalRequirements, Map<String, String> markers) {
+  public boolean satisfiesAll(
+      List<Requirement> additionalRequirements, Map<String, String> markers) {
     return additionalRequirements.stream()
         .filter(requirement -> requirement.appliesTo(markers, Set.of()))
         .allMatch(this::satisfies);
@@ -64,7 +65,8 @@ public record ResolvedBuildRequirements(
 
   /// Returns warnings about build tools that may be newer than the cutoff date.
   public List<String> cutoffWarnings(IndexClient index) {
-    return Stream.concat(missingUploadTimeWarning().stream(), findLinksWarning(index).stream()).toList();
+    return Stream.concat(missingUploadTimeWarning().stream(), findLinksWarning(index).stream())
+        .toList();
   }
 
   /// Returns a warning if some tools lack upload times, and so may be newer than the cutoff date.
@@ -74,7 +76,9 @@ public record ResolvedBuildRequirements(
             .filter(pin -> undatedProjects.contains(pin.name()))
             .map(pin -> pin.release().displayName())
             .toList();
-    return cutoff.filter(date -> date.reason() != ResolutionCutoff.Reason.TODAY && !undatedReleases.isEmpty())
+    return cutoff
+        .filter(
+            date -> date.reason() != ResolutionCutoff.Reason.TODAY && !undatedReleases.isEmpty())
         .map(date ->
             "the index has no upload time for "
                 + String.join(", ", undatedReleases)
@@ -86,7 +90,8 @@ public record ResolvedBuildRequirements(
   /// Returns a warning if the user set a cutoff date and some tools come from `--find-links`, where
   /// uv does not apply it.
   public Optional<String> findLinksWarning(IndexClient index) {
-    return cutoff.filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED)
+    return cutoff
+        .filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED)
         .map(_ ->
             pins.stream()
                 .map(PinnedBuildRequirement::release)

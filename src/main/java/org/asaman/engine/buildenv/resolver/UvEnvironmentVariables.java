@@ -9,13 +9,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.settings.IndexUrl;
 
 /// Builds the complete environment of a uv process, including indexes, proxies and certificates.
 /// The netrc file is withheld, because uv would send its credentials to any host that an index page
 /// links to.
-record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, String> userEnvironment) {
+record UvEnvironmentVariables(
+    IndexConfiguration configuration, Map<String, String> userEnvironment) {
 
   /// uv backs off for longer than pip, so three retries take as long as pip's default of five.
   private static final int MAX_RETRIES = 3;
@@ -45,7 +46,8 @@ record UvEnvironmentVariables(IndexConfiguration configuration, Map<String, Stri
     variables.put(
         "UV_HTTP_RETRIES", Integer.toString(Math.min(MAX_RETRIES, configuration.retries())));
     addIndexes(variables);
-    addCertificates(variables, configuration.caCertificates().findOrExportBundle(userEnvironment, home));
+    addCertificates(
+        variables, configuration.caCertificates().findOrExportBundle(userEnvironment, home));
     addProxies(variables);
     return variables;
   }

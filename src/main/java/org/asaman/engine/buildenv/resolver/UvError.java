@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -23,7 +23,8 @@ public record UvError(String stderr, int exitCode) {
   /// finish.
   private static final int NO_SOLUTION_EXIT_CODE = 1;
 
-  private static final Pattern WHEEL_NAME_PATTERN = Pattern.compile("\\b[A-Za-z0-9][\\w.!+-]{0,250}\\.whl\\b");
+  private static final Pattern WHEEL_NAME_PATTERN =
+      Pattern.compile("\\b[A-Za-z0-9][\\w.!+-]{0,250}\\.whl\\b");
 
   private static final Pattern ANSI_ESCAPE_PATTERN = Pattern.compile("\u001b\\[[0-9;]*[A-Za-z]");
   private static final Pattern CREDENTIALS_PATTERN = Pattern.compile("://[^/@\\s]*@");
@@ -66,7 +67,8 @@ public record UvError(String stderr, int exitCode) {
               "name the index that has it with --with-index URL, or a folder with --find-links DIR"));
 
   /// Returns the requirement for which uv reported that no usable wheel exists, if any.
-  public static Optional<Requirement> findRequirementWithoutWheel(Problem.UnresolvedBuildRequirements problem) {
+  public static Optional<Requirement> findRequirementWithoutWheel(
+      Problem.UnresolvedBuildRequirements problem) {
     return NO_WHEEL_PATTERN
         .matcher(joinDetails(problem))
         .results()
@@ -74,7 +76,8 @@ public record UvError(String stderr, int exitCode) {
         .map(match -> Requirement.parse(match.group(1) + match.group(2)));
   }
 
-  public static boolean mentionsProject(Problem.UnresolvedBuildRequirements problem, ProjectName project) {
+  public static boolean mentionsProject(
+      Problem.UnresolvedBuildRequirements problem, ProjectName project) {
     return List.of(joinDetails(problem).split("[^\\w-]+")).contains(project.value());
   }
 
@@ -104,7 +107,11 @@ public record UvError(String stderr, int exitCode) {
   /// index.
   Set<ProjectName> findUndatedProjects(IndexClient index) {
     Set<String> wheelNames =
-        WHEEL_NAME_PATTERN.matcher(stderr).results().map(match -> match.group()).collect(Collectors.toSet());
+        WHEEL_NAME_PATTERN
+            .matcher(stderr)
+            .results()
+            .map(match -> match.group())
+            .collect(Collectors.toSet());
     return wheelNames.stream()
         .map(file -> file.split("-")[0])
         .filter(name -> name.matches("[\\w.]*[A-Za-z0-9]"))
@@ -112,7 +119,8 @@ public record UvError(String stderr, int exitCode) {
         .distinct()
         .filter(name ->
             index.listFiles(name).stream()
-                .anyMatch(file -> wheelNames.contains(file.filename()) && file.uploadTime().isEmpty()))
+                .anyMatch(
+                    file -> wheelNames.contains(file.filename()) && file.uploadTime().isEmpty()))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -138,6 +146,11 @@ public record UvError(String stderr, int exitCode) {
 
   private List<String> sanitizedLines() {
     String plain = ANSI_ESCAPE_PATTERN.matcher(stderr).replaceAll("");
-    return CREDENTIALS_PATTERN.matcher(plain).replaceAll("://").lines().map(String::stripTrailing).toList();
+    return CREDENTIALS_PATTERN
+        .matcher(plain)
+        .replaceAll("://")
+        .lines()
+        .map(String::stripTrailing)
+        .toList();
   }
 }

@@ -13,18 +13,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ExecutionContext.Mount;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexProxyServer;
 import org.asaman.engine.index.LoopbackServer;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.host.process.ExecutionContext.Mount;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.PythonLibraryPath;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -87,7 +87,8 @@ public record UvRunner(
       List<String> options,
       List<String> requirements) {
     if (!indexes.get().needsRouting() && !indexes.get().hasUvCredentials(environment)) {
-      ChildProcess.ProcessResult result = runPipCompile(Optional.empty(), libraryPath, options, requirements);
+      ChildProcess.ProcessResult result =
+          runPipCompile(Optional.empty(), libraryPath, options, requirements);
       if (result.exitCode() == 0
           || hasNoIndex(indexes.get())
           || !AUTH_ERROR_PATTERN.matcher(result.stderr().replaceAll("\\s+", " ")).find()) {
@@ -164,15 +165,23 @@ public record UvRunner(
   /// @param context the host or rootfs of the interpreter; uv must run there too, because it starts
   ///   the interpreter
   public ChildProcess.ProcessResult install(
-      ExecutionContext context, PythonLibraryPath libraryPath, Path venv, Path wheelFolder, List<String> wheelNames) {
+      ExecutionContext context,
+      PythonLibraryPath libraryPath,
+      Path venv,
+      Path wheelFolder,
+      List<String> wheelNames) {
     Path home = store.createTempFolder("uv");
     List<String> arguments =
         new ArrayList<>(List.of(context.toGuestPath(binary).toString(), "pip", "install"));
     String python =
-        context.toGuestPath(venv).resolve(OperatingSystem.current().scriptPath("python")).toString();
+        context
+            .toGuestPath(venv)
+            .resolve(OperatingSystem.current().scriptPath("python"))
+            .toString();
     arguments.addAll(List.of("--python", python, "--no-deps", "--no-cache"));
     arguments.addAll(List.of("--no-index", "--offline", "--no-progress", "--color", "never"));
-    wheelNames.forEach(name -> arguments.add(context.toGuestPath(wheelFolder).resolve(name).toString()));
+    wheelNames.forEach(
+        name -> arguments.add(context.toGuestPath(wheelFolder).resolve(name).toString()));
     ChildProcess process =
         new ChildProcess(
             arguments,
@@ -193,7 +202,8 @@ public record UvRunner(
     }
   }
 
-  private ChildProcess.ProcessResult run(ChildProcess process, ExecutionContext context, List<Mount> mounts) {
+  private ChildProcess.ProcessResult run(
+      ChildProcess process, ExecutionContext context, List<Mount> mounts) {
     try {
       return context.run(process.withResourceLimits(), mounts);
     } catch (IOException e) {
@@ -219,13 +229,17 @@ public record UvRunner(
     return configuration.noIndex() || configuration.indexes().isEmpty();
   }
 
-  private static String formatRequirementsFile(IndexConfiguration configuration, List<String> requirements) {
+  private static String formatRequirementsFile(
+      IndexConfiguration configuration, List<String> requirements) {
     String findLinks =
         configuration.findLinksForUv().stream()
             .map(URI::toString)
             .map(link -> "--find-links " + link + "\n")
             .collect(Collectors.joining());
-    return findLinks + requirements.stream().map(requirement -> requirement + "\n").collect(Collectors.joining());
+    return findLinks
+        + requirements.stream()
+            .map(requirement -> requirement + "\n")
+            .collect(Collectors.joining());
   }
 
   /// Returns the environment variables for the user's proxies and certificates. Other HTTP clients
@@ -237,7 +251,8 @@ public record UvRunner(
   /// Returns [#networkVariables] plus the user's indexes and find-links, for running uv in a
   /// project that is configured for another installer.
   public SortedMap<String, String> indexVariables() {
-    UvEnvironmentVariables uvVariables = new UvEnvironmentVariables(indexes.get().withCredentialsInUrls(environment), environment);
+    UvEnvironmentVariables uvVariables =
+        new UvEnvironmentVariables(indexes.get().withCredentialsInUrls(environment), environment);
     SortedMap<String, String> variables = uvVariables.networkVariables();
     uvVariables.addIndexes(variables);
     indexes

@@ -30,7 +30,10 @@ final class UvTargetOptions {
       throw unsupportedError(interpreter, "is not CPython, and --root supports nothing else");
     }
     return List.of(
-        "--python-version", interpreter.version(), "--python-platform", pythonPlatform(interpreter));
+        "--python-version",
+        interpreter.version(),
+        "--python-platform",
+        pythonPlatform(interpreter));
   }
 
   /// Returns true if these options give uv exactly the interpreter's wheel tags and its values for

@@ -1,15 +1,15 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.UvRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -89,7 +89,8 @@ public final class BuildEnvironmentFactory {
     };
   }
 
-  LazyInputDirectory.OnDisk materialize(String subject, BuildEnvironment environment, List<BuildToolWheel> wheels) {
+  LazyInputDirectory.OnDisk materialize(
+      String subject, BuildEnvironment environment, List<BuildToolWheel> wheels) {
     try (EnvironmentFileReader reader = openReader(subject, wheels)) {
       return materializer.materialize(environment, reader);
     }
@@ -97,7 +98,10 @@ public final class BuildEnvironmentFactory {
 
   private EnvironmentFileReader openReader(String subject, List<BuildToolWheel> wheels) {
     return new EnvironmentFileReader(
-        store, interpreter.sitePackages(), wheels, () -> installer.restoreGeneratedFiles(subject, wheels));
+        store,
+        interpreter.sitePackages(),
+        wheels,
+        () -> installer.restoreGeneratedFiles(subject, wheels));
   }
 
   BuildEnvironment create(String subject, List<BuildToolWheel> wheels) {

@@ -1,8 +1,5 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.UvError;
-import org.asaman.engine.buildenv.resolver.UvRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,15 +11,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.UvError;
+import org.asaman.engine.buildenv.resolver.UvRunner;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
@@ -37,7 +37,8 @@ final class BuildToolInstaller {
   private final UvRunner uv;
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final OnceMap<List<BuildToolWheel>, List<BuildEnvironment.Entry>> entriesCache = new OnceMap<>();
+  private final OnceMap<List<BuildToolWheel>, List<BuildEnvironment.Entry>> entriesCache =
+      new OnceMap<>();
 
   BuildToolInstaller(UvRunner uv, Interpreter interpreter) {
     this.uv = uv;
@@ -47,7 +48,8 @@ final class BuildToolInstaller {
 
   BuildEnvironment computeEnvironment(String subject, List<BuildToolWheel> wheels) {
     List<BuildEnvironment.Entry> entries =
-        new ArrayList<>(entriesCache.get(List.of(), () -> installWithUv(subject, List.of()).entries()));
+        new ArrayList<>(
+            entriesCache.get(List.of(), () -> installWithUv(subject, List.of()).entries()));
     for (BuildToolWheel wheel : wheels.stream().sorted(BuildToolWheel.BY_NAME).toList()) {
       entries.addAll(
           entriesCache.get(
@@ -57,7 +59,9 @@ final class BuildToolInstaller {
                       .listEntries(wheel)
                       .orElseGet(() -> installWithUv(subject, List.of(wheel)).entries())));
     }
-    return hasPathConflict(entries) ? installWithUv(subject, wheels) : BuildEnvironment.of(entries, store);
+    return hasPathConflict(entries)
+        ? installWithUv(subject, wheels)
+        : BuildEnvironment.of(entries, store);
   }
 
   /// Returns true if a file or symlink has the same path as a folder, or if two paths differ only
@@ -82,7 +86,8 @@ final class BuildToolInstaller {
   /// Regenerates files such as scripts and `RECORD` in the cache. Runs both [WheelInstallListing]
   /// and uv, since either may have produced the missing file.
   void restoreGeneratedFiles(String subject, List<BuildToolWheel> wheels) {
-    BuildEnvironment _ = new BuildToolInstaller(uv, interpreter).computeEnvironment(subject, wheels);
+    BuildEnvironment _ =
+        new BuildToolInstaller(uv, interpreter).computeEnvironment(subject, wheels);
     BuildEnvironment _ = installWithUv(subject, wheels);
   }
 
@@ -114,7 +119,8 @@ final class BuildToolInstaller {
   private void createEmptyVenv(ConfinedDirectory venv) throws IOException {
     venv.createFolders(interpreter.sitePackages());
     if (OperatingSystem.isWindows()) {
-      Files.copy(findWindowsLauncher(), venv.prepareFile(OperatingSystem.WINDOWS.scriptPath("python")));
+      Files.copy(
+          findWindowsLauncher(), venv.prepareFile(OperatingSystem.WINDOWS.scriptPath("python")));
     } else {
       createSymlinks(venv);
     }
@@ -130,7 +136,8 @@ final class BuildToolInstaller {
                 interpreter.binary().getParent(),
                 interpreter.markers().get("platform_python_implementation"),
                 interpreter.version());
-    FilePermissions.makeWorldReadable(Files.writeString(venv.prepareFile("pyvenv.cfg"), configuration));
+    FilePermissions.makeWorldReadable(
+        Files.writeString(venv.prepareFile("pyvenv.cfg"), configuration));
   }
 
   private void createSymlinks(ConfinedDirectory venv) throws IOException {
@@ -170,7 +177,9 @@ final class BuildToolInstaller {
       ChildProcess.ProcessResult result =
           uv.install(context, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
       if (result.exitCode() != 0) {
-        throw UvError.of(result).withoutText(context.toGuestPath(wheelFolder.path()) + "/").toException(subject);
+        throw UvError.of(result)
+            .withoutText(context.toGuestPath(wheelFolder.path()) + "/")
+            .toException(subject);
       }
     }
   }

@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.files.FileTimeNormalizer;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.FileTimeNormalizer;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 
 /// Precompiles the modules of build environments, purely for speed. Identical modules are compiled
@@ -67,7 +67,8 @@ final class BytecodeCache {
     }
     modulesToCompile(environment)
         .forEach(module ->
-            pycBySourceDigest.computeIfAbsent(module.content(), _ -> folder.resolve(pycPath(module))));
+            pycBySourceDigest.computeIfAbsent(
+                module.content(), _ -> folder.resolve(pycPath(module))));
   }
 
   private List<BuildEnvironment.Entry.File> modulesToCompile(BuildEnvironment environment) {
@@ -109,7 +110,8 @@ final class BytecodeCache {
         if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
           FilePermissions.makeWorldReadable(file);
           FileTimeNormalizer.setFixedMtime(file);
-          Files.move(file, folder.prepareFile(pycPath(modules.get(i))), StandardCopyOption.ATOMIC_MOVE);
+          Files.move(
+              file, folder.prepareFile(pycPath(modules.get(i))), StandardCopyOption.ATOMIC_MOVE);
         }
       }
     }

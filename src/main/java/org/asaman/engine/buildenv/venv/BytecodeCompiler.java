@@ -36,13 +36,22 @@ final class BytecodeCompiler {
   boolean compile(Path folder, List<String> modules, Path outputFolder) throws IOException {
     ExecutionContext context = interpreter.context();
     String batch =
-        context.toGuestPath(folder) + "\0" + context.toGuestPath(outputFolder) + "\0" + String.join("\0", modules) + "\0\0";
+        context.toGuestPath(folder)
+            + "\0"
+            + context.toGuestPath(outputFolder)
+            + "\0"
+            + String.join("\0", modules)
+            + "\0\0";
     if (context.isHost()) {
       return workers.get().run(batch);
     }
     try {
-      return context.run(
-                  compilerProcess(batch), List.of(ExecutionContext.Mount.readOnly(folder), ExecutionContext.Mount.writable(outputFolder)))
+      return context
+              .run(
+                  compilerProcess(batch),
+                  List.of(
+                      ExecutionContext.Mount.readOnly(folder),
+                      ExecutionContext.Mount.writable(outputFolder)))
               .exitCode()
           == 0;
     } catch (TimeoutException _) {

@@ -1,6 +1,5 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.commons.io.function.IOPredicate;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
@@ -32,7 +32,11 @@ final class EnvironmentFileReader implements AutoCloseable {
   private final Map<String, OpenWheel> openWheels = new HashMap<>();
 
   /// @param restoreGeneratedFiles regenerates files that have been evicted from the cache
-  EnvironmentFileReader(CacheStore store, String sitePackages, List<BuildToolWheel> wheels, Runnable restoreGeneratedFiles) {
+  EnvironmentFileReader(
+      CacheStore store,
+      String sitePackages,
+      List<BuildToolWheel> wheels,
+      Runnable restoreGeneratedFiles) {
     this.store = store;
     this.sitePackages = sitePackages;
     this.wheels = wheels;
@@ -46,7 +50,8 @@ final class EnvironmentFileReader implements AutoCloseable {
     }
   }
 
-  private static boolean copyIfDigestMatches(InputStream in, Digest expectedDigest, Path target) throws IOException {
+  private static boolean copyIfDigestMatches(InputStream in, Digest expectedDigest, Path target)
+      throws IOException {
     try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
       if (Digest.copyAndHash(in, out).equals(expectedDigest)) {
         return true;
@@ -79,8 +84,8 @@ final class EnvironmentFileReader implements AutoCloseable {
 
   /// Passes each wheel's copy of the file to `consumer` until it accepts one, and returns true if
   /// it did. Wheels are opened lazily, starting with those most likely to contain the file.
-  private boolean readFromWheels(BuildEnvironment.Entry.File file, IOPredicate<InputStream> consumer)
-      throws IOException {
+  private boolean readFromWheels(
+      BuildEnvironment.Entry.File file, IOPredicate<InputStream> consumer) throws IOException {
     boolean isGenerated =
         !file.path().startsWith(sitePackages + "/")
             || (file.path().endsWith(".dist-info/RECORD") && store.has(file.content()));
@@ -108,7 +113,8 @@ final class EnvironmentFileReader implements AutoCloseable {
   }
 
   private OpenWheel openWheel(BuildToolWheel tool) {
-    ZipArchive archive = ZipArchive.open(store.verifiedPath(tool.digest()), BuildToolInstaller.WHEEL_LIMITS);
+    ZipArchive archive =
+        ZipArchive.open(store.verifiedPath(tool.digest()), BuildToolInstaller.WHEEL_LIMITS);
     return new OpenWheel(
         archive,
         archive.members().stream()

@@ -11,14 +11,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.action.VerifiedDirectoryCache;
 import org.asaman.engine.execution.action.LazyInputDirectory;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.FileDigestCache;
-import org.asaman.engine.host.files.FileTimeNormalizer;
-import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.execution.action.VerifiedDirectoryCache;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.FileDigestCache;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.FileTimeNormalizer;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 
 /// Writes build environments to the cache's `trees/` folder. Each large package is extracted and
@@ -48,23 +48,33 @@ final class EnvironmentMaterializer {
     this.bytecodeCache = new BytecodeCache(store, interpreter);
   }
 
-  LazyInputDirectory.OnDisk materialize(BuildEnvironment environment, EnvironmentFileReader reader) {
+  LazyInputDirectory.OnDisk materialize(
+      BuildEnvironment environment, EnvironmentFileReader reader) {
     return environments.get(environment.digest(), () -> splitIntoMounts(environment, reader));
   }
 
-  private LazyInputDirectory.OnDisk splitIntoMounts(BuildEnvironment environment, EnvironmentFileReader reader) {
+  private LazyInputDirectory.OnDisk splitIntoMounts(
+      BuildEnvironment environment, EnvironmentFileReader reader) {
     SortedMap<String, Path> mounts = new TreeMap<>();
     List<BuildEnvironment.Entry> unmountedEntries = new ArrayList<>();
     environment.entries().stream()
-        .collect(Collectors.groupingBy(this::topLevelPackagePath, TreeMap::new, Collectors.toList()))
+        .collect(
+            Collectors.groupingBy(this::topLevelPackagePath, TreeMap::new, Collectors.toList()))
         .forEach((path, entries) -> {
-          if (path.isEmpty() || entries.size() < MIN_FILES_PER_MOUNT || mounts.size() == MAX_MOUNTS) {
+          if (path.isEmpty()
+              || entries.size() < MIN_FILES_PER_MOUNT
+              || mounts.size() == MAX_MOUNTS) {
             unmountedEntries.addAll(entries);
           } else {
-            mounts.put(path, findOrWriteFolder(BuildEnvironment.ofSubset(entries), Set.of(), reader).resolve(path));
+            mounts.put(
+                path,
+                findOrWriteFolder(BuildEnvironment.ofSubset(entries), Set.of(), reader)
+                    .resolve(path));
           }
         });
-    return new LazyInputDirectory.OnDisk(findOrWriteFolder(BuildEnvironment.ofSubset(unmountedEntries), mounts.keySet(), reader), mounts);
+    return new LazyInputDirectory.OnDisk(
+        findOrWriteFolder(BuildEnvironment.ofSubset(unmountedEntries), mounts.keySet(), reader),
+        mounts);
   }
 
   /// Returns the top-level folder in site-packages that contains the entry, or an empty string if
@@ -78,7 +88,8 @@ final class EnvironmentMaterializer {
 
   /// Returns the cached folder for `subset`, or writes it. The key includes the rootfs, because
   /// bytecode compiled inside a rootfs must be used only by builds in that rootfs.
-  private Path findOrWriteFolder(BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
+  private Path findOrWriteFolder(
+      BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
     // The key's prefix avoids folders written by older asaman versions, which have no digest to
     // verify against.
     String key =
@@ -93,7 +104,10 @@ final class EnvironmentMaterializer {
             .hash();
     return folders.get(
         key,
-        () -> directoryCache(key).find(key).orElseGet(() -> writeFolder(key, subset, mountPoints, reader)));
+        () ->
+            directoryCache(key)
+                .find(key)
+                .orElseGet(() -> writeFolder(key, subset, mountPoints, reader)));
   }
 
   private VerifiedDirectoryCache directoryCache(String key) {
@@ -101,7 +115,8 @@ final class EnvironmentMaterializer {
   }
 
   /// Writes the entries to a temporary folder, and then atomically moves it into the cache.
-  private Path writeFolder(String key, BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
+  private Path writeFolder(
+      String key, BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
     AppendOnlyDirectory staging = new AppendOnlyDirectory(store.createTempFolder("tree"));
     try {
       for (BuildEnvironment.Entry entry : subset.entries()) {
@@ -115,7 +130,8 @@ final class EnvironmentMaterializer {
       for (Path subfolder : staging.folders()) {
         FileTimeNormalizer.setFixedMtime(subfolder);
       }
-      Path folder = directoryCache(key).put(staging.path(), key, subset.fileDigests(staging.path()));
+      Path folder =
+          directoryCache(key).put(staging.path(), key, subset.fileDigests(staging.path()));
       bytecodeCache.registerForReuse(subset, folder);
       subset.entries().forEach(entry -> folderByEntry.putIfAbsent(entry, folder));
       return folder;
@@ -126,14 +142,16 @@ final class EnvironmentMaterializer {
     }
   }
 
-  private void writeEntry(BuildEnvironment.Entry entry, AppendOnlyDirectory folder, EnvironmentFileReader reader)
+  private void writeEntry(
+      BuildEnvironment.Entry entry, AppendOnlyDirectory folder, EnvironmentFileReader reader)
       throws IOException {
     switch (entry) {
       case BuildEnvironment.Entry.Symlink(String path, String target) ->
           Files.createSymbolicLink(folder.prepareFile(path), Path.of(target));
       case BuildEnvironment.Entry.File file -> {
         Path existingFolder = folderByEntry.get(file);
-        if (existingFolder == null || !folder.tryHardLink(file.path(), existingFolder.resolve(file.path()))) {
+        if (existingFolder == null
+            || !folder.tryHardLink(file.path(), existingFolder.resolve(file.path()))) {
           Path path = folder.prepareFile(file.path());
           reader.copyTo(file, path);
           FilePermissions.set(path, file.executable() ? "rwxr-xr-x" : "rw-r--r--");

@@ -1,6 +1,5 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.file.Path;
@@ -13,10 +12,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -58,7 +58,9 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
   /// must be passed to uv.
   Optional<List<BuildEnvironment.Entry>> listEntries(BuildToolWheel tool) {
     Path file = store.verifiedPath(tool.digest());
-    try (ValidatedWheel wheel = ValidatedWheel.open(file, WheelName.parse(tool.fileName()), BuildToolInstaller.WHEEL_LIMITS)) {
+    try (ValidatedWheel wheel =
+        ValidatedWheel.open(
+            file, WheelName.parse(tool.fileName()), BuildToolInstaller.WHEEL_LIMITS)) {
       return isSupported(wheel)
           ? generateScripts(wheel).map(scripts -> listEntries(wheel, scripts))
           : Optional.empty();
@@ -74,7 +76,9 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
                 member.isSymlink()
                     || member.name().contains(".data/")
                     || member.name().contains("/RECORD."))
-        && MetadataHeaders.parse(wheel.readDistInfoFile("METADATA")).values("Requires-Python").stream()
+        && MetadataHeaders.parse(wheel.readDistInfoFile("METADATA"))
+            .values("Requires-Python")
+            .stream()
             .allMatch(range -> SdistFinder.allowsPython(range, pythonVersion));
   }
 
@@ -82,7 +86,10 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
     Map<String, Digest> scripts = new TreeMap<>();
     boolean inScriptsSection = false;
     for (String line :
-        new String(wheel.readDistInfoFile("entry_points.txt"), UTF_8).lines().map(String::strip).toList()) {
+        new String(wheel.readDistInfoFile("entry_points.txt"), UTF_8)
+            .lines()
+            .map(String::strip)
+            .toList()) {
       if (line.startsWith("[")) {
         inScriptsSection = line.matches("\\[\\s*(console|gui)_scripts\\s*].*");
       } else if (inScriptsSection && !line.isEmpty()) {
@@ -99,7 +106,8 @@ record WheelInstallListing(CacheStore store, Interpreter interpreter) {
     return Optional.of(scripts);
   }
 
-  private List<BuildEnvironment.Entry> listEntries(ValidatedWheel wheel, Map<String, Digest> scripts) {
+  private List<BuildEnvironment.Entry> listEntries(
+      ValidatedWheel wheel, Map<String, Digest> scripts) {
     String sitePackages = interpreter.sitePackages();
     List<BuildEnvironment.Entry> entries = new ArrayList<>();
     Map<String, Digest> extraRecordEntries = new HashMap<>();

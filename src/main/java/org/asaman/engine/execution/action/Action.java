@@ -14,9 +14,17 @@ import org.asaman.formats.digest.Digest;
 /// @param timeouts excluded from the digest, because a timeout can prevent a result but never
 ///   change it
 public record Action(
-    Digest command, Digest inputRoot, String salt, ExecutionProperties executionProperties, ActionTimeout timeouts) {
+    Digest command,
+    Digest inputRoot,
+    String salt,
+    ExecutionProperties executionProperties,
+    ActionTimeout timeouts) {
   public Action(
-      Digest command, Digest inputRoot, String salt, ExecutionProperties executionProperties, Duration timeout) {
+      Digest command,
+      Digest inputRoot,
+      String salt,
+      ExecutionProperties executionProperties,
+      Duration timeout) {
     this(command, inputRoot, salt, executionProperties, ActionTimeout.of(timeout));
   }
 

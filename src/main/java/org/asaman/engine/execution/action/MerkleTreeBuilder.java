@@ -59,14 +59,16 @@ public final class MerkleTreeBuilder {
   }
 
   private Digest serializeTree(Function<byte[], Digest> toDigest) {
-    subdirectories.forEach((name, tree) -> nodes.put(name, new Node.Folder(tree.serializeTree(toDigest))));
+    subdirectories.forEach(
+        (name, tree) -> nodes.put(name, new Node.Folder(tree.serializeTree(toDigest))));
     return toDigest.apply(new MerkleDirectory(nodes).toBytes());
   }
 
   /// Returns true if the cache contains a directory and all files and subdirectories below it.
   public static boolean isFullyCached(Digest folder, CacheStore store) {
     return store.has(folder)
-        && new MerkleTreeStore(store).readEntries(folder).values().stream().allMatch(node -> isFullyCached(node, store));
+        && new MerkleTreeStore(store)
+            .readEntries(folder).values().stream().allMatch(node -> isFullyCached(node, store));
   }
 
   private static boolean isFullyCached(Node node, CacheStore store) {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
-import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
 
 /// Reads, edits and materializes the Merkle trees in the cache. Paths are relative and
@@ -58,19 +58,23 @@ public record MerkleTreeStore(CacheStore store) {
   /// Returns the digest of a copy of `folder` with `transform` applied to the path and content of
   /// each regular file. A file is dropped if `transform` returns empty. All files lose their
   /// executable bit.
-  public Digest transformFiles(Digest folder, BiFunction<String, Digest, Optional<Digest>> transform) {
+  public Digest transformFiles(
+      Digest folder, BiFunction<String, Digest, Optional<Digest>> transform) {
     SortedMap<String, Node> nodes = new TreeMap<>();
     readEntries(folder)
         .forEach((name, node) -> {
           switch (node) {
             case Node.File(Digest content, boolean _) ->
-                transform.apply(name, content).ifPresent(newContent -> nodes.put(name, new Node.File(newContent)));
+                transform
+                    .apply(name, content)
+                    .ifPresent(newContent -> nodes.put(name, new Node.File(newContent)));
             case Node.Folder(Digest subdirectory) ->
                 nodes.put(
                     name,
                     new Node.Folder(
                         transformFiles(
-                            subdirectory, (path, content) -> transform.apply(name + "/" + path, content))));
+                            subdirectory,
+                            (path, content) -> transform.apply(name + "/" + path, content))));
             case Node.Link link -> nodes.put(name, link);
           }
         });
@@ -130,7 +134,8 @@ public record MerkleTreeStore(CacheStore store) {
   }
 
   /// Writes a tree into the new directory `target`, using `materializer` to create each file.
-  public void materialize(Digest folder, Path target, FileMaterializer materializer) throws IOException {
+  public void materialize(Digest folder, Path target, FileMaterializer materializer)
+      throws IOException {
     FilePermissions.createPublicFolder(target);
     for (var node : readEntries(folder).entrySet()) {
       Path path = target.resolve(node.getKey());
@@ -148,7 +153,9 @@ public record MerkleTreeStore(CacheStore store) {
   public boolean hasAllDirectories(Digest folder) {
     return store.has(folder)
         && readEntries(folder).values().stream()
-            .allMatch(node -> !(node instanceof Node.Folder(Digest subdirectory)) || hasAllDirectories(subdirectory));
+            .allMatch(node ->
+                !(node instanceof Node.Folder(Digest subdirectory))
+                    || hasAllDirectories(subdirectory));
   }
 
   public SortedMap<String, Node> readEntries(Digest folder) {

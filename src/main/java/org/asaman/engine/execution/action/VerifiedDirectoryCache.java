@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.files.FileStatus;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
@@ -25,14 +25,17 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// directory is removed, and the caller extracts it again.
 ///
 /// @param section the subdirectory of the cache, such as `roots`
-public record VerifiedDirectoryCache(CacheStore store, String section, FileDigestCache digestCache) {
+public record VerifiedDirectoryCache(
+    CacheStore store, String section, FileDigestCache digestCache) {
   /// Returns a cached directory if it is unchanged since [#put], or if its tree hash equals `name`.
   public Optional<Path> find(String name) {
     Optional<Path> folder =
         find(
             name,
             /* includeDirectories= */ true,
-            treeDigest -> treeDigest.hash().equals(name) || store.findValue(integrityKey(name, treeDigest)).isPresent());
+            treeDigest ->
+                treeDigest.hash().equals(name)
+                    || store.findValue(integrityKey(name, treeDigest)).isPresent());
     digestCache.save();
     return folder;
   }
@@ -44,13 +47,15 @@ public record VerifiedDirectoryCache(CacheStore store, String section, FileDiges
     return find(name, /* includeDirectories= */ false, treeDigest::equals);
   }
 
-  private Optional<Path> find(String name, boolean includeDirectories, Predicate<Digest> isExpected) {
+  private Optional<Path> find(
+      String name, boolean includeDirectories, Predicate<Digest> isExpected) {
     return store
         .findFolder(section, name)
         .filter(folder -> {
           Optional<Long> inode = inode(folder);
           try {
-            if (isExpected.test(new TreeHasher(digestCache, Map.of(), includeDirectories).digest(folder))) {
+            if (isExpected.test(
+                new TreeHasher(digestCache, Map.of(), includeDirectories).digest(folder))) {
               return true;
             }
           } catch (NoSuchFileException | NotDirectoryException | AccessDeniedException _) {
@@ -73,9 +78,15 @@ public record VerifiedDirectoryCache(CacheStore store, String section, FileDiges
   /// @param knownDigests the digests of files that need not be hashed again
   public Path put(Path folder, String name, Map<Path, Digest> knownDigests) throws IOException {
     store.putValue(
-        integrityKey(name, new TreeHasher(digestCache, knownDigests, /* includeDirectories= */ true).digest(folder)), "");
+        integrityKey(
+            name,
+            new TreeHasher(digestCache, knownDigests, /* includeDirectories= */ true)
+                .digest(folder)),
+        "");
     Optional<Path> cachedFolder = find(name);
-    return cachedFolder.isPresent() ? cachedFolder.get() : store.commitFolder(folder, section, name);
+    return cachedFolder.isPresent()
+        ? cachedFolder.get()
+        : store.commitFolder(folder, section, name);
   }
 
   /// Returns the cache key that marks `treeDigest` as valid content for `name`. A name can have
@@ -89,7 +100,8 @@ public record VerifiedDirectoryCache(CacheStore store, String section, FileDiges
   }
 
   /// Computes the digest of a folder on disk, as [MerkleTreeBuilder] would.
-  private record TreeHasher(FileDigestCache digestCache, Map<Path, Digest> knownDigests, boolean includeDirectories) {
+  private record TreeHasher(
+      FileDigestCache digestCache, Map<Path, Digest> knownDigests, boolean includeDirectories) {
     Digest digest(Path folder) throws IOException {
       return digest(scanEntries(folder, FileStatus.of(folder)));
     }
@@ -98,8 +110,8 @@ public record VerifiedDirectoryCache(CacheStore store, String section, FileDiges
       return Digest.of(new MerkleDirectory(nodes).toBytes());
     }
 
-    private SortedMap<String, MerkleDirectory.Node> scanEntries(Path folder, FileStatus folderStatus)
-        throws IOException {
+    private SortedMap<String, MerkleDirectory.Node> scanEntries(
+        Path folder, FileStatus folderStatus) throws IOException {
       SortedMap<String, MerkleDirectory.Node> nodes = new TreeMap<>();
       if (includeDirectories && !folderStatus.hasStandardMode()) {
         addModeMarker(nodes, "", folderStatus);
@@ -109,7 +121,8 @@ public record VerifiedDirectoryCache(CacheStore store, String section, FileDiges
           String name = String.valueOf(entry.getFileName());
           FileStatus status = FileStatus.of(entry);
           if (status.isSymlink()) {
-            nodes.put(name, new MerkleDirectory.Node.Link(Files.readSymbolicLink(entry).toString()));
+            nodes.put(
+                name, new MerkleDirectory.Node.Link(Files.readSymbolicLink(entry).toString()));
           } else if (status.isDirectory()) {
             SortedMap<String, MerkleDirectory.Node> children = scanEntries(entry, status);
             if (includeDirectories || !children.isEmpty()) {
@@ -118,7 +131,8 @@ public record VerifiedDirectoryCache(CacheStore store, String section, FileDiges
           } else {
             if (status.isRegularFile()) {
               nodes.put(
-                  name, new MerkleDirectory.Node.File(digestFile(entry, status), status.isExecutable()));
+                  name,
+                  new MerkleDirectory.Node.File(digestFile(entry, status), status.isExecutable()));
             }
             if (!status.isRegularFile() || !status.hasStandardMode()) {
               addModeMarker(nodes, name, status);
@@ -131,8 +145,10 @@ public record VerifiedDirectoryCache(CacheStore store, String section, FileDiges
 
     /// Records an unusual file mode, which a [MerkleDirectory] cannot express, as an extra entry
     /// whose name no real file can have.
-    private static void addModeMarker(Map<String, MerkleDirectory.Node> nodes, String name, FileStatus status) {
-      nodes.put(name + "/mode", new MerkleDirectory.Node.Link(Integer.toOctalString(status.mode())));
+    private static void addModeMarker(
+        Map<String, MerkleDirectory.Node> nodes, String name, FileStatus status) {
+      nodes.put(
+          name + "/mode", new MerkleDirectory.Node.Link(Integer.toOctalString(status.mode())));
     }
 
     private Digest digestFile(Path file, FileStatus status) throws IOException {

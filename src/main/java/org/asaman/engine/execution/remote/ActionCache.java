@@ -26,7 +26,8 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) 
     // Every action of asaman has outputs, so a result without any is invalid.
     Optional<ActionResult> remoteResult =
         remote.get().get(action).filter(result -> !result.outputs().isEmpty());
-    remoteResult.ifPresent(result -> store.putValue(remoteResultKey(action), result.toProto().toByteArray()));
+    remoteResult.ifPresent(
+        result -> store.putValue(remoteResultKey(action), result.toProto().toByteArray()));
     return remoteResult;
   }
 
@@ -40,7 +41,8 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) 
   }
 
   private Digest remoteResultKey(Action action) {
-    return Digest.ofUtf8("result of " + remote.orElseThrow().serverIdentity() + "\n" + action.digest());
+    return Digest.ofUtf8(
+        "result of " + remote.orElseThrow().serverIdentity() + "\n" + action.digest());
   }
 
   private Optional<ActionResult> readCached(Digest key) {

@@ -40,8 +40,14 @@ record ActionResultDownloader(CacheStore store, CasClient cas, GrpcRetrier retri
         addOutput(outputs, path, parseDigest(file.getDigest()), file.getIsExecutable());
       }
     }
-    ByteString stdout = remoteResult.hasStdoutDigest() ? downloadLog(remoteResult.getStdoutDigest()) : remoteResult.getStdoutRaw();
-    ByteString stderr = remoteResult.hasStderrDigest() ? downloadLog(remoteResult.getStderrDigest()) : remoteResult.getStderrRaw();
+    ByteString stdout =
+        remoteResult.hasStdoutDigest()
+            ? downloadLog(remoteResult.getStdoutDigest())
+            : remoteResult.getStdoutRaw();
+    ByteString stderr =
+        remoteResult.hasStderrDigest()
+            ? downloadLog(remoteResult.getStderrDigest())
+            : remoteResult.getStderrRaw();
     cas.download(outputs.values().stream().map(OutputFile::digest).toList());
     return new ActionResult(
         List.copyOf(outputs.values()),
@@ -54,18 +60,24 @@ record ActionResultDownloader(CacheStore store, CasClient cas, GrpcRetrier retri
   private void addOutput(
       Map<String, OutputFile> outputs, String path, Digest digest, boolean executable) {
     for (String segment : path.split("/", -1)) {
-      if (segment.isEmpty() || segment.equals(".") || segment.equals("..") || segment.indexOf('\0') >= 0) {
+      if (segment.isEmpty()
+          || segment.equals(".")
+          || segment.equals("..")
+          || segment.indexOf('\0') >= 0) {
         throw invalidResponse("an output file that lies nowhere: " + path);
       }
     }
     outputs.put(path, new OutputFile(path, digest, executable));
     long totalBytes = outputs.values().stream().mapToLong(file -> file.digest().size()).sum();
-    if (outputs.size() > MAX_OUTPUT_FILES || digest.size() > MAX_OUTPUT_BYTES || totalBytes > MAX_OUTPUT_BYTES) {
+    if (outputs.size() > MAX_OUTPUT_FILES
+        || digest.size() > MAX_OUTPUT_BYTES
+        || totalBytes > MAX_OUTPUT_BYTES) {
       throw invalidResponse("more output than a build may write");
     }
   }
 
-  private Reapi.Directory downloadDirectoryListing(Reapi.OutputDirectory folder) throws InterruptedException {
+  private Reapi.Directory downloadDirectoryListing(Reapi.OutputDirectory folder)
+      throws InterruptedException {
     Digest treeDigest = parseDigest(folder.getTreeDigest());
     if (treeDigest.size() > MAX_TREE_BYTES) {
       throw invalidResponse("more output than a build may write");

@@ -58,19 +58,25 @@ final class BlobUploader {
   ///
   /// @param actionBlob the action as serialized for this server
   /// @param rootfs empty if no rootfs is uploaded with the action
-  void uploadAction(Action action, UploadBlob actionBlob, Optional<RootfsManifest> rootfs) throws InterruptedException {
-    List<UploadBlob> blobs = new ArrayList<>(List.of(actionBlob, UploadBlob.of(action.command(), store)));
+  void uploadAction(Action action, UploadBlob actionBlob, Optional<RootfsManifest> rootfs)
+      throws InterruptedException {
+    List<UploadBlob> blobs =
+        new ArrayList<>(List.of(actionBlob, UploadBlob.of(action.command(), store)));
     Set<Digest> visitedFolders = new HashSet<>();
     collectBlobs(action.inputRoot(), Map.of(), blobs, visitedFolders);
     if (rootfs.isPresent()) {
-      collectBlobs(rootfs.get().rootfs().digest(), rootfs.get().pathsByDigest(), blobs, visitedFolders);
+      collectBlobs(
+          rootfs.get().rootfs().digest(), rootfs.get().pathsByDigest(), blobs, visitedFolders);
     }
     uploadMissing(blobs);
     treesOnServer.addAll(visitedFolders);
   }
 
   private void collectBlobs(
-      Digest folder, Map<Digest, Path> pathsByDigest, List<UploadBlob> blobs, Set<Digest> visitedFolders) {
+      Digest folder,
+      Map<Digest, Path> pathsByDigest,
+      List<UploadBlob> blobs,
+      Set<Digest> visitedFolders) {
     if (treesOnServer.contains(folder) || !visitedFolders.add(folder)) {
       return;
     }
@@ -81,7 +87,8 @@ final class BlobUploader {
           Path path = pathsByDigest.get(content);
           blobs.add(path == null ? UploadBlob.of(content, store) : UploadBlob.of(content, path));
         }
-        case Node.Folder(Digest subfolder) -> collectBlobs(subfolder, pathsByDigest, blobs, visitedFolders);
+        case Node.Folder(Digest subfolder) ->
+            collectBlobs(subfolder, pathsByDigest, blobs, visitedFolders);
         case Node.Link _ -> {}
       }
     }

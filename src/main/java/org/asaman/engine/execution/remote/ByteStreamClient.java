@@ -22,13 +22,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.archive.BulkInputStream;
 import org.asaman.formats.digest.Digest;
 
 /// Transfers large blobs through the gRPC ByteStream API, and resumes interrupted downloads.
-record ByteStreamClient(GrpcConnection connection, RemoteCapabilities capabilities, CacheStore store) {
+record ByteStreamClient(
+    GrpcConnection connection, RemoteCapabilities capabilities, CacheStore store) {
   /// A download call that times out counts as a failure only if it delivered fewer bytes than this.
   private static final long MIN_BYTES_PER_CALL = 1_000_000;
 
@@ -57,7 +58,8 @@ record ByteStreamClient(GrpcConnection connection, RemoteCapabilities capabiliti
 
   private void uploadOnce(UploadBlob blob, boolean compressed) throws IOException {
     String pathSegment = compressed ? "/compressed-blobs/zstd/" : "/blobs/";
-    String resourceName = resourcePrefix() + "uploads/" + UUID.randomUUID() + pathSegment + blob.digest();
+    String resourceName =
+        resourcePrefix() + "uploads/" + UUID.randomUUID() + pathSegment + blob.digest();
     WriteCall call = new WriteCall(connection, resourceName);
     try (InputStream in = blob.content().get()) {
       OutputStream out = compressed ? new ZstdOutputStream(call) : call;
@@ -101,7 +103,8 @@ record ByteStreamClient(GrpcConnection connection, RemoteCapabilities capabiliti
             throw new MissingBlobException(digest.toString());
           }
           compressed = false;
-          if (code != Status.Code.DEADLINE_EXCEEDED || Files.size(file) - offset < MIN_BYTES_PER_CALL) {
+          if (code != Status.Code.DEADLINE_EXCEEDED
+              || Files.size(file) - offset < MIN_BYTES_PER_CALL) {
             connection.retrier.backOffOrThrow("content", e, ++failures);
           }
         }
@@ -115,7 +118,8 @@ record ByteStreamClient(GrpcConnection connection, RemoteCapabilities capabiliti
   /// an oversized response fails the digest check.
   private void resumeDownload(Digest digest, boolean compressed, long offset, Path file)
       throws IOException {
-    String resourceName = resourcePrefix() + (compressed ? "compressed-blobs/zstd/" : "blobs/") + digest;
+    String resourceName =
+        resourcePrefix() + (compressed ? "compressed-blobs/zstd/" : "blobs/") + digest;
     byte[] buffer = new byte[64 << 10];
     try (OutputStream out =
             Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -150,7 +154,8 @@ record ByteStreamClient(GrpcConnection connection, RemoteCapabilities capabiliti
     return connection.retrier.execute(
         "a log",
         () -> {
-          try (ReadCall call = new ReadCall(connection, resourcePrefix() + "blobs/" + digest, offset, maxBytes)) {
+          try (ReadCall call =
+              new ReadCall(connection, resourcePrefix() + "blobs/" + digest, offset, maxBytes)) {
             return call.readNBytes(maxBytes);
           } catch (IOException e) {
             throw new IllegalStateException(e);

@@ -55,7 +55,8 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
   /// Returns the blobs that the server does not have.
   List<UploadBlob> findMissing(Collection<UploadBlob> blobs) throws InterruptedException {
     Set<Reapi.Digest> missingDigests = new HashSet<>();
-    for (List<UploadBlob> batch : blobs.stream().gather(Gatherers.windowFixed(MAX_DIGESTS_PER_REQUEST)).toList()) {
+    for (List<UploadBlob> batch :
+        blobs.stream().gather(Gatherers.windowFixed(MAX_DIGESTS_PER_REQUEST)).toList()) {
       List<Reapi.Digest> digests =
           batch.stream().map(blob -> DigestProtos.toProto(blob.digest())).toList();
       Reapi.FindMissingBlobsRequest request =
@@ -108,7 +109,8 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
   }
 
   private Reapi.BatchUpdateBlobsRequest.Request toBatchEntry(UploadBlob blob) {
-    boolean compressed = capabilities.supportsZstdBatchUploads() && blob.digest().size() >= MIN_BYTES_TO_COMPRESS;
+    boolean compressed =
+        capabilities.supportsZstdBatchUploads() && blob.digest().size() >= MIN_BYTES_TO_COMPRESS;
     ByteString.Output data = ByteString.newOutput();
     try (InputStream in = blob.content().get();
         OutputStream out = compressed ? new ZstdOutputStream(data) : data) {
@@ -125,7 +127,8 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
 
   private static void requireOk(com.google.rpc.Status status) {
     if (status.getCode() != 0) {
-      throw GrpcRetrier.statusException(Status.fromCodeValue(status.getCode()), status.getMessage());
+      throw GrpcRetrier.statusException(
+          Status.fromCodeValue(status.getCode()), status.getMessage());
     }
   }
 
@@ -134,8 +137,10 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
   /// @throws MissingBlobException if the server lacks one of the blobs
   void download(Collection<Digest> digests) throws InterruptedException {
     Digest _ = store.put(new byte[0]); // Servers need not store the empty blob.
-    List<Digest> uncachedDigests = digests.stream().distinct().filter(digest -> !store.has(digest)).toList();
-    transferAll(uncachedDigests, digest -> digest, byteStreamClient()::download, this::downloadBatch);
+    List<Digest> uncachedDigests =
+        digests.stream().distinct().filter(digest -> !store.has(digest)).toList();
+    transferAll(
+        uncachedDigests, digest -> digest, byteStreamClient()::download, this::downloadBatch);
   }
 
   private void downloadBatch(List<Digest> digests) throws InterruptedException {
@@ -166,7 +171,8 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
 
   /// Caches one blob of a batch response and removes it from `pendingDigests`. A digest mismatch is
   /// retried like any other failed call.
-  private void verifyAndStore(Reapi.BatchReadBlobsResponse.Response entry, Map<Reapi.Digest, Digest> pendingDigests) {
+  private void verifyAndStore(
+      Reapi.BatchReadBlobsResponse.Response entry, Map<Reapi.Digest, Digest> pendingDigests) {
     Digest digest = pendingDigests.get(entry.getDigest());
     if (digest == null) {
       return;
@@ -192,7 +198,8 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
 
   /// Returns a retryable error for a download that does not match its digest.
   static StatusRuntimeException digestMismatch(Digest digest) {
-    return GrpcRetrier.statusException(Status.DATA_LOSS, "it sends other bytes than those of " + digest.hash());
+    return GrpcRetrier.statusException(
+        Status.DATA_LOSS, "it sends other bytes than those of " + digest.hash());
   }
 
   private interface Transfer<T> {
@@ -202,7 +209,10 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
   /// Groups small blobs into batches, streams each large one, and runs these calls concurrently.
   /// The first failure cancels the remaining calls.
   private <T> void transferAll(
-      Collection<T> blobs, Function<T, Digest> digestOf, Transfer<T> streamTransfer, Transfer<List<T>> batchTransfer)
+      Collection<T> blobs,
+      Function<T, Digest> digestOf,
+      Transfer<T> streamTransfer,
+      Transfer<List<T>> batchTransfer)
       throws InterruptedException {
     List<Callable<Boolean>> calls = new ArrayList<>();
     List<T> currentBatch = new ArrayList<>();

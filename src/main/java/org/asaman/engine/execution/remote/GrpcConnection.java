@@ -49,7 +49,10 @@ final class GrpcConnection implements AutoCloseable {
     this.channel = openChannel(options);
     this.retrier =
         new GrpcRetrier(
-            options.toString(), retryPolicy, options.headers().values(), channel::resetConnectBackoff);
+            options.toString(),
+            retryPolicy,
+            options.headers().values(),
+            channel::resetConnectBackoff);
     this.channelWithHeaders =
         ClientInterceptors.intercept(
             channel, MetadataUtils.newAttachHeadersInterceptor(buildHeaders(options, program)));
@@ -65,7 +68,10 @@ final class GrpcConnection implements AutoCloseable {
     } catch (IOException
         | IllegalArgumentException
         | ManagedChannelRegistry.ProviderNotFoundException e) {
-      String reason = e instanceof IOException io ? ProblemFormatter.describe(io) : String.valueOf(e.getMessage());
+      String reason =
+          e instanceof IOException io
+              ? ProblemFormatter.describe(io)
+              : String.valueOf(e.getMessage());
       throw new AsamanException(
           new Problem.RemoteFailed(
               options.toString(),
@@ -75,7 +81,8 @@ final class GrpcConnection implements AutoCloseable {
     }
   }
 
-  private static ChannelCredentials loadCredentials(RemoteConnectionOptions options) throws IOException {
+  private static ChannelCredentials loadCredentials(RemoteConnectionOptions options)
+      throws IOException {
     if (!options.address().tls()) {
       return InsecureChannelCredentials.create();
     }
@@ -124,7 +131,9 @@ final class GrpcConnection implements AutoCloseable {
   /// `expectedBytes`.
   <S extends AbstractStub<S>> S stub(Function<Channel, S> stubFactory, long expectedBytes) {
     Duration timeout = retryPolicy.callTimeout().plusSeconds(expectedBytes / MIN_BYTES_PER_SECOND);
-    return stubFactory.apply(channelWithHeaders).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return stubFactory
+        .apply(channelWithHeaders)
+        .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

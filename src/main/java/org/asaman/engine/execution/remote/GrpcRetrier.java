@@ -35,7 +35,8 @@ final class GrpcRetrier {
 
   /// @param secrets values to redact from error messages, in case the server echoes them
   /// @param reconnect resets the channel's backoff, so that the next call connects immediately
-  GrpcRetrier(String serverName, RetryPolicy policy, Collection<String> secrets, Runnable reconnect) {
+  GrpcRetrier(
+      String serverName, RetryPolicy policy, Collection<String> secrets, Runnable reconnect) {
     this.serverName = serverName;
     this.secrets =
         secrets.stream()
@@ -74,7 +75,8 @@ final class GrpcRetrier {
   ///
   /// @param failures the number of failed attempts, including this one
   /// @throws AsamanException if the error is permanent or no attempts remain
-  void backOffOrThrow(String callDescription, StatusRuntimeException e, int failures) throws InterruptedException {
+  void backOffOrThrow(String callDescription, StatusRuntimeException e, int failures)
+      throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -138,7 +140,10 @@ final class GrpcRetrier {
               : serverError(
                   "does not answer" + reason, "is it running, and is grpc or grpcs right?", e);
       case DEADLINE_EXCEEDED ->
-          serverError("gave no answer in time when asked for " + callDescription, "run the command again", e);
+          serverError(
+              "gave no answer in time when asked for " + callDescription,
+              "run the command again",
+              e);
       case UNAUTHENTICATED ->
           serverError(
               "does not accept the credentials" + reason,
@@ -147,8 +152,12 @@ final class GrpcRetrier {
       case PERMISSION_DENIED ->
           serverError("does not allow this: " + callDescription + reason, "ask who runs it", e);
       case RESOURCE_EXHAUSTED ->
-          serverError("has no room for more: " + callDescription + reason, "try later, or ask who runs it", e);
-      case UNIMPLEMENTED -> serverError("does not offer " + callDescription + reason, "name another server", e);
+          serverError(
+              "has no room for more: " + callDescription + reason,
+              "try later, or ask who runs it",
+              e);
+      case UNIMPLEMENTED ->
+          serverError("does not offer " + callDescription + reason, "name another server", e);
       case INTERNAL, UNKNOWN, DATA_LOSS, CANCELLED ->
           serverError("failed when asked for " + callDescription + reason, "ask who runs it", e);
       default -> serverError("refuses " + callDescription + reason, "", e);
@@ -172,7 +181,8 @@ final class GrpcRetrier {
       cause = cause.getCause();
     }
     boolean isGeneric = description.isEmpty() || description.equals("io exception");
-    String serverMessage = isGeneric && cause != null && cause.getMessage() != null ? cause.getMessage() : description;
+    String serverMessage =
+        isGeneric && cause != null && cause.getMessage() != null ? cause.getMessage() : description;
     return sanitize(serverMessage);
   }
 

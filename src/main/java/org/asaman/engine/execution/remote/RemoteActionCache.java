@@ -69,13 +69,15 @@ public final class RemoteActionCache {
         throw e;
       }
       if (disabled.compareAndSet(false, true)) {
-        warnings.accept("building without shared results: " + ProblemFormatter.oneLine(e.problem()));
+        warnings.accept(
+            "building without shared results: " + ProblemFormatter.oneLine(e.problem()));
       }
       return Optional.empty();
     }
   }
 
-  private Optional<Reapi.ActionResult> getActionResult(Digest actionDigest) throws InterruptedException {
+  private Optional<Reapi.ActionResult> getActionResult(Digest actionDigest)
+      throws InterruptedException {
     Reapi.GetActionResultRequest request =
         Reapi.GetActionResultRequest.newBuilder()
             .setInstanceName(server.connection.instance())
@@ -100,11 +102,15 @@ public final class RemoteActionCache {
   /// causes one warning and disables further uploads.
   void put(Action action, ActionResult result) throws InterruptedException {
     UploadBlob actionBlob = server.serializeAction(action);
-    if (readOnly.get() || disabled.get() || result.exitCode() != 0 || !actionsCachedOnServer.add(actionBlob.digest())) {
+    if (readOnly.get()
+        || disabled.get()
+        || result.exitCode() != 0
+        || !actionsCachedOnServer.add(actionBlob.digest())) {
       return;
     }
     CacheStore store = server.store;
-    List<UploadBlob> blobs = new ArrayList<>(List.of(actionBlob, UploadBlob.of(action.command(), store)));
+    List<UploadBlob> blobs =
+        new ArrayList<>(List.of(actionBlob, UploadBlob.of(action.command(), store)));
     blobs.add(UploadBlob.of(result.log(), store));
     result.outputs().forEach(file -> blobs.add(UploadBlob.of(file.digest(), store)));
     Reapi.UpdateActionResultRequest request =

@@ -7,7 +7,8 @@ import java.net.URISyntaxException;
 ///
 /// @param tls true for `grpcs`, which encrypts the connection and verifies the server's certificate
 public record RemoteAddress(boolean tls, String host, int port, String instance) {
-  private static final String FORMAT_HINT = "write grpc://HOST:PORT or grpcs://HOST:PORT[/INSTANCE]";
+  private static final String FORMAT_HINT =
+      "write grpc://HOST:PORT or grpcs://HOST:PORT[/INSTANCE]";
 
   /// Parses a server URL.
   ///

@@ -24,7 +24,8 @@ record RemoteCapabilities(
   /// Queries a server's capabilities, and throws unless it supports REAPI v2 and SHA-256.
   ///
   /// @param requireExecution true to also reject a server that is only a cache
-  static RemoteCapabilities query(GrpcConnection connection, boolean requireExecution) throws InterruptedException {
+  static RemoteCapabilities query(GrpcConnection connection, boolean requireExecution)
+      throws InterruptedException {
     GrpcRetrier retrier = connection.retrier.withPolicy(connection.retryPolicy.failFast());
     Reapi.GetCapabilitiesRequest request =
         Reapi.GetCapabilitiesRequest.newBuilder().setInstanceName(connection.instance()).build();

@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.PythonLibraryPath;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
 
 /// A Remote Execution API server, used either to run actions on its workers or only as a cache.
 public final class RemoteCluster implements AutoCloseable {
@@ -31,7 +31,10 @@ public final class RemoteCluster implements AutoCloseable {
   ///
   /// @param files local files that must be identical on the workers if actions have no rootfs
   public record WorkerRequirements(
-      String interpreter, PythonLibraryPath libraryPath, List<Path> files, Optional<RootfsDirectory> rootfs) {}
+      String interpreter,
+      PythonLibraryPath libraryPath,
+      List<Path> files,
+      Optional<RootfsDirectory> rootfs) {}
 
   /// The executor and system toolchain of workers that passed the [RemoteWorkerProbe].
   private record ProbedWorkers(ActionExecutor executor, SystemToolchain toolchain) {}
@@ -47,11 +50,16 @@ public final class RemoteCluster implements AutoCloseable {
   ///
   /// @param program asaman's name and version, sent as request metadata
   public static RemoteCluster connect(
-      RemoteConnectionOptions options, Usage usage, String program, CacheStore store, Consumer<String> warnings)
+      RemoteConnectionOptions options,
+      Usage usage,
+      String program,
+      CacheStore store,
+      Consumer<String> warnings)
       throws InterruptedException {
     GrpcConnection connection = new GrpcConnection(options, program, RetryPolicy.DEFAULT);
     try {
-      RemoteCapabilities capabilities = RemoteCapabilities.query(connection, usage.executesActions());
+      RemoteCapabilities capabilities =
+          RemoteCapabilities.query(connection, usage.executesActions());
       return new RemoteCluster(new RemoteServer(connection, capabilities, store), usage, warnings);
     } catch (RuntimeException | InterruptedException e) {
       connection.close();

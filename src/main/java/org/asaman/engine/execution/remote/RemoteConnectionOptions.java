@@ -20,7 +20,8 @@ public record RemoteConnectionOptions(
     SortedMap<String, String> platformProperties) {
 
   public RemoteConnectionOptions withCaCertificates(Optional<Path> newCaCertificates) {
-    return new RemoteConnectionOptions(address, headers, newCaCertificates, clientCertificate, clientKey, platformProperties);
+    return new RemoteConnectionOptions(
+        address, headers, newCaCertificates, clientCertificate, clientKey, platformProperties);
   }
 
   @Override

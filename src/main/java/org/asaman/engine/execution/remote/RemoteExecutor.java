@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.digest.Digest;
 
@@ -25,7 +25,8 @@ record RemoteExecutor(
     implements ActionExecutor {
 
   @Override
-  public ActionResult execute(Action action, ActionExecutor.Observer observer) throws InterruptedException {
+  public ActionResult execute(Action action, ActionExecutor.Observer observer)
+      throws InterruptedException {
     UploadBlob actionBlob = server.serializeAction(action);
     Optional<RootfsManifest> rootfsToUpload = rootfs.filter(_ -> server.needsRootfsUpload(action));
     Duration timeout = action.remoteTimeout();
@@ -36,7 +37,12 @@ record RemoteExecutor(
         server.uploader.uploadAction(action, actionBlob, rootfsToUpload);
         RemoteOperation operation =
             new RemoteOperation(
-                server.connection, actionBlob.digest(), skipCacheLookup, timeout, timeout.multipliedBy(jobs), observer);
+                server.connection,
+                actionBlob.digest(),
+                skipCacheLookup,
+                timeout,
+                timeout.multipliedBy(jobs),
+                observer);
         Optional<Reapi.ExecuteResponse> response = operation.run();
         if (response.isEmpty()) {
           Digest emptyLog = server.store.put(new byte[0]);

@@ -35,7 +35,8 @@ final class RemoteOperation {
           "grpc-status-details-bin",
           ProtoLiteUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
 
-  private static final String EXECUTE_RESPONSE_TYPE = "build.bazel.remote.execution.v2.ExecuteResponse";
+  private static final String EXECUTE_RESPONSE_TYPE =
+      "build.bazel.remote.execution.v2.ExecuteResponse";
 
   private final GrpcConnection connection;
   private final Digest actionDigest;
@@ -103,7 +104,8 @@ final class RemoteOperation {
                 .setActionDigest(DigestProtos.toProto(actionDigest))
                 .setSkipCacheLookup(skipCacheLookup)
                 .build())
-        : stub.waitExecution(Reapi.WaitExecutionRequest.newBuilder().setName(operationName).build());
+        : stub.waitExecution(
+            Reapi.WaitExecutionRequest.newBuilder().setName(operationName).build());
   }
 
   /// Opens a stream and reads updates until the operation is done. Returns empty if the stream goes
@@ -133,7 +135,8 @@ final class RemoteOperation {
     long remainingMillis = Duration.between(Instant.now(), deadline).toMillis();
     long idleTimeoutMillis = connection.retryPolicy.idleTimeout().toMillis();
     try {
-      Operation operation = stream.read(Math.min(remainingMillis, idleTimeoutMillis), TimeUnit.MILLISECONDS);
+      Operation operation =
+          stream.read(Math.min(remainingMillis, idleTimeoutMillis), TimeUnit.MILLISECONDS);
       if (operation == null) {
         throw GrpcRetrier.statusException(
             Status.UNAVAILABLE, "it ended the connection before the build had ended");
@@ -203,7 +206,8 @@ final class RemoteOperation {
         .asRuntimeException(trailers);
   }
 
-  private void handleFailure(StatusRuntimeException e, Instant startTime) throws InterruptedException {
+  private void handleFailure(StatusRuntimeException e, Instant startTime)
+      throws InterruptedException {
     Status.Code code = e.getStatus().getCode();
     if (isMissingBlobError(e)) {
       throw new MissingBlobException(String.valueOf(e.getStatus().getDescription()));
@@ -213,7 +217,8 @@ final class RemoteOperation {
     }
     // The server lost the operation in a restart, or does not implement WaitExecution.
     boolean operationLost =
-        !operationName.isEmpty() && (code == Status.Code.NOT_FOUND || code == Status.Code.UNIMPLEMENTED);
+        !operationName.isEmpty()
+            && (code == Status.Code.NOT_FOUND || code == Status.Code.UNIMPLEMENTED);
     boolean serverResponded = code != Status.Code.UNAVAILABLE && code != Status.Code.CANCELLED;
     if (operationLost || serverResponded) {
       operationName = "";

@@ -10,13 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.sandbox.SystemToolchain;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.remote.RemoteCluster.WorkerRequirements;
+import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -45,11 +45,13 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
   /// Probes one worker, and throws if it does not meet the requirements.
   ///
   /// @return the identity of the system toolchain that native builds use on the worker
-  SystemToolchain probe(WorkerRequirements requirements, Optional<RootfsManifest> rootfs) throws InterruptedException {
+  SystemToolchain probe(WorkerRequirements requirements, Optional<RootfsManifest> rootfs)
+      throws InterruptedException {
     SortedMap<String, String> hashesByPath = expectedHashes(requirements, rootfs);
     ActionResult result = executor.execute(createProbeAction(requirements, hashesByPath), _ -> {});
     if (result.exitCode() != 0) {
-      throw unsuitableWorkersError(requirements, "cannot start " + requirements.interpreter() + formatLastLogLine(result));
+      throw unsuitableWorkersError(
+          requirements, "cannot start " + requirements.interpreter() + formatLastLogLine(result));
     }
     JsonNode report = readReport(result);
     String workingDirectory = report.path("folder").asString("");
@@ -72,17 +74,22 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
     }
     Map<List<String>, String> outputsByCommand = new LinkedHashMap<>();
     for (int i = 0; i < SystemToolchain.PROBE_COMMANDS.size(); i++) {
-      outputsByCommand.put(SystemToolchain.PROBE_COMMANDS.get(i), report.path("answers").path(i).asString(""));
+      outputsByCommand.put(
+          SystemToolchain.PROBE_COMMANDS.get(i), report.path("answers").path(i).asString(""));
     }
-    return requirements.rootfs().isPresent() ? SystemToolchain.NONE : SystemToolchain.fromProbeOutputs(outputsByCommand);
+    return requirements.rootfs().isPresent()
+        ? SystemToolchain.NONE
+        : SystemToolchain.fromProbeOutputs(outputsByCommand);
   }
 
   /// Returns the SHA-256 of each file to compare, by path: the required files and an evenly spaced
   /// sample of the rootfs.
-  private static SortedMap<String, String> expectedHashes(WorkerRequirements requirements, Optional<RootfsManifest> rootfs) {
+  private static SortedMap<String, String> expectedHashes(
+      WorkerRequirements requirements, Optional<RootfsManifest> rootfs) {
     SortedMap<String, String> hashesByPath = new TreeMap<>();
     requirements.files().forEach(file -> hashesByPath.put(file.toString(), sha256(file)));
-    SortedMap<String, Digest> rootfsFiles = rootfs.map(RootfsManifest::files).orElseGet(TreeMap::new);
+    SortedMap<String, Digest> rootfsFiles =
+        rootfs.map(RootfsManifest::files).orElseGet(TreeMap::new);
     int stride = Math.max(1, rootfsFiles.size() / ROOTFS_SAMPLE_SIZE);
     int index = 0;
     for (var file : rootfsFiles.entrySet()) {
@@ -93,16 +100,20 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
     return hashesByPath;
   }
 
-  private Action createProbeAction(WorkerRequirements requirements, SortedMap<String, String> hashesByPath) {
+  private Action createProbeAction(
+      WorkerRequirements requirements, SortedMap<String, String> hashesByPath) {
     Map<String, Object> request = new TreeMap<>();
     request.put("files", hashesByPath.keySet());
-    request.put("questions", requirements.rootfs().isPresent() ? List.of() : SystemToolchain.PROBE_COMMANDS);
+    request.put(
+        "questions",
+        requirements.rootfs().isPresent() ? List.of() : SystemToolchain.PROBE_COMMANDS);
     String script = Resource.text("engine/remote/look.py");
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     inputRoot.addFile(WORK_FOLDER + "/look.py", server.store.putText(script));
     // Start Python through a symlink, as a build environment does.
     inputRoot.addSymlink(WORK_FOLDER + "/python", requirements.interpreter());
-    inputRoot.addFile(WORK_FOLDER + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));
+    inputRoot.addFile(
+        WORK_FOLDER + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));
     ActionCommand command =
         new ActionCommand(
             List.of("/" + WORK_FOLDER + "/python", "-I", "look.py"),
@@ -117,7 +128,9 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
         "",
         requirements
             .rootfs()
-            .map(rootfs -> ExecutionProperties.DEFAULT.with(ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString()))
+            .map(rootfs ->
+                ExecutionProperties.DEFAULT.with(
+                    ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString()))
             .orElse(ExecutionProperties.DEFAULT),
         TIMEOUT);
   }
@@ -135,7 +148,8 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
   }
 
   private AsamanException invalidReportError() {
-    return server.retrier.serverError("its workers do not tell what they are", "name another server");
+    return server.retrier.serverError(
+        "its workers do not tell what they are", "name another server");
   }
 
   private static String sha256(Path file) {
@@ -148,7 +162,8 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
     return lastLine.isEmpty() ? "" : " (" + server.retrier.sanitize(lastLine) + ")";
   }
 
-  private AsamanException unsuitableWorkersError(WorkerRequirements requirements, String description) {
+  private AsamanException unsuitableWorkersError(
+      WorkerRequirements requirements, String description) {
     return server.retrier.serverError(
         "its workers " + description,
         requirements.rootfs().isPresent()

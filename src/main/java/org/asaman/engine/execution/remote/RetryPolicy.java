@@ -12,7 +12,12 @@ import org.asaman.engine.host.concurrent.Backoff;
 /// @param idleTimeout how long an execution stream may be silent before it is reopened, in case the
 ///   connection is dead
 record RetryPolicy(
-    int maxAttempts, int maxAttemptsIfUnavailable, Duration initialDelay, Duration maxDelay, Duration callTimeout, Duration idleTimeout) {
+    int maxAttempts,
+    int maxAttemptsIfUnavailable,
+    Duration initialDelay,
+    Duration maxDelay,
+    Duration callTimeout,
+    Duration idleTimeout) {
   /// Retries an unavailable server for about two minutes, which a busy server needs to restart.
   static final RetryPolicy DEFAULT =
       new RetryPolicy(
@@ -27,7 +32,13 @@ record RetryPolicy(
   /// reported quickly.
   RetryPolicy failFast() {
     int reducedAttempts = Math.min(3, maxAttempts);
-    return new RetryPolicy(reducedAttempts, reducedAttempts, initialDelay.dividedBy(2), maxDelay, callTimeout, idleTimeout);
+    return new RetryPolicy(
+        reducedAttempts,
+        reducedAttempts,
+        initialDelay.dividedBy(2),
+        maxDelay,
+        callTimeout,
+        idleTimeout);
   }
 
   /// Sleeps before the next attempt. `failures` is 1 after the first failure.

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -20,7 +20,8 @@ import org.asaman.formats.problem.ProblemFormatter;
 ///
 /// @param files the digest of each file, by its path in the rootfs without a leading slash
 /// @param pathsByDigest the local file to read for each digest
-record RootfsManifest(RootfsDirectory rootfs, SortedMap<String, Digest> files, Map<Digest, Path> pathsByDigest) {
+record RootfsManifest(
+    RootfsDirectory rootfs, SortedMap<String, Digest> files, Map<Digest, Path> pathsByDigest) {
 
   /// Hashes every file of a rootfs and caches the REAPI `Directory` messages of its folders. Throws
   /// if the rootfs no longer matches its digest.
@@ -57,6 +58,7 @@ record RootfsManifest(RootfsDirectory rootfs, SortedMap<String, Digest> files, M
   }
 
   private static AsamanException invalidRootfs(RootfsDirectory rootfs, String message) {
-    return AsamanException.badFile(rootfs.folder(), message, "remove it and run the same command again");
+    return AsamanException.badFile(
+        rootfs.folder(), message, "remove it and run the same command again");
   }
 }

@@ -26,7 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param id a digest of the image's configuration and layers
 /// @param layers the names of the layer archives in `blobSource`, base layer first
 /// @param environment the image's environment variables, as `NAME=VALUE`
-record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, List<String> environment) {
+record ContainerImage(
+    Digest id, List<String> layers, BlobSource blobSource, List<String> environment) {
   private static final JsonMapper JSON = new JsonMapper();
   private static final int MAX_JSON_BYTES = 16 << 20;
 
@@ -37,7 +38,8 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
   private static final int MAX_INDEX_DEPTH = 3;
 
   /// Maps Java's `os.arch` to the OCI architecture name where the two differ.
-  private static final Map<String, String> OCI_ARCHITECTURES = Map.of("x86_64", "amd64", "aarch64", "arm64");
+  private static final Map<String, String> OCI_ARCHITECTURES =
+      Map.of("x86_64", "amd64", "aarch64", "arm64");
 
   /// Supplies an image's manifests, configuration and layers by SHA-256, or by path for the output
   /// of `docker save`.
@@ -49,7 +51,8 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
   /// Returns true if the folder holds an image written by `docker save` or `skopeo copy`, rather
   /// than a plain rootfs.
   static boolean isImageFolder(Path folder) {
-    return Stream.of("manifest.json", "oci-layout").anyMatch(name -> isRegularFile(folder.resolve(name)))
+    return Stream.of("manifest.json", "oci-layout")
+            .anyMatch(name -> isRegularFile(folder.resolve(name)))
         && Stream.of("usr", "bin").noneMatch(name -> Files.exists(folder.resolve(name)));
   }
 
@@ -90,7 +93,10 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
       throw new IOException("it has more than " + MAX_LAYERS + " layers");
     }
     return new ContainerImage(
-        Digest.ofUtf8(hashBlob(configuration) + " " + layerHashes), layers, blobSource, readEnvironment(configuration));
+        Digest.ofUtf8(hashBlob(configuration) + " " + layerHashes),
+        layers,
+        blobSource,
+        readEnvironment(configuration));
   }
 
   private static String hashBlob(Path blob) throws IOException {
@@ -100,7 +106,8 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
     return Digest.ofFile(blob).hash();
   }
 
-  private static Path findVerifiedBlob(RootfsDirectory imageRoot, String sha256) throws IOException {
+  private static Path findVerifiedBlob(RootfsDirectory imageRoot, String sha256)
+      throws IOException {
     Path blob = imageRoot.resolve("blobs/sha256/" + sha256);
     Path file = isRegularFile(blob) ? blob : imageRoot.resolve(sha256);
     if (!hashBlob(file).equals(sha256)) {
@@ -111,7 +118,8 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
 
   /// Reads the image that a manifest describes. Given an image index, selects the Linux image for
   /// the host's architecture.
-  static ContainerImage fromManifest(JsonNode manifestOrIndex, BlobSource blobSource) throws IOException {
+  static ContainerImage fromManifest(JsonNode manifestOrIndex, BlobSource blobSource)
+      throws IOException {
     JsonNode manifest = manifestOrIndex;
     for (int depth = 0; manifest.path("manifests").isArray(); depth++) {
       if (depth == MAX_INDEX_DEPTH) {
@@ -123,8 +131,10 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
                   parseSha256(selectHostManifest(manifest.path("manifests"))),
                   OciRegistryClient.PartKind.MANIFEST));
     }
-    Path configuration = blobSource.fetch(parseSha256(manifest.path("config")), OciRegistryClient.PartKind.BLOB);
-    List<String> layers = manifest.path("layers").valueStream().map(ContainerImage::parseSha256).toList();
+    Path configuration =
+        blobSource.fetch(parseSha256(manifest.path("config")), OciRegistryClient.PartKind.BLOB);
+    List<String> layers =
+        manifest.path("layers").valueStream().map(ContainerImage::parseSha256).toList();
     return create(configuration, layers, layers, blobSource);
   }
 
@@ -137,7 +147,10 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
             .filter(descriptor ->
                 descriptor.path("platform").isMissingNode()
                     || (descriptor.at("/platform/os").asString("").equals("linux")
-                        && descriptor.at("/platform/architecture").asString("").equals(architecture)))
+                        && descriptor
+                            .at("/platform/architecture")
+                            .asString("")
+                            .equals(architecture)))
             .toList();
     if (matches.size() != 1) {
       String description = matches.isEmpty() ? "no image" : "several images";
@@ -181,13 +194,17 @@ record ContainerImage(Digest id, List<String> layers, BlobSource blobSource, Lis
     ArchiveLimits remainingLimits = RootfsArchiveReader.LIMITS;
     for (String layer : layers) {
       ImageLayerExtractor extractor = new ImageLayerExtractor(folder);
-      RootfsArchiveReader.read(blobSource.fetch(layer, OciRegistryClient.PartKind.BLOB), remainingLimits, extractor);
+      RootfsArchiveReader.read(
+          blobSource.fetch(layer, OciRegistryClient.PartKind.BLOB), remainingLimits, extractor);
       remainingLimits = remainingLimits.minusBytes(extractor.bytesWritten);
     }
     if (!environment.isEmpty()) {
       byte[] text = (String.join("\n", environment) + "\n").getBytes(StandardCharsets.UTF_8);
       new ImageLayerExtractor(folder)
-          .file(RootfsDirectory.ENVIRONMENT_FILE, /* executable= */ false, new ByteArrayInputStream(text));
+          .file(
+              RootfsDirectory.ENVIRONMENT_FILE,
+              /* executable= */ false,
+              new ByteArrayInputStream(text));
     }
   }
 }

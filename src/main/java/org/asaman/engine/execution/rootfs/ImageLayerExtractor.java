@@ -12,8 +12,8 @@ import java.util.Set;
 import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.execution.sandbox.ArchiveExtractor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 
@@ -78,7 +78,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
   public void file(String path, boolean executable, InputStream content) throws IOException {
     String name = fileName(path);
     if (!name.startsWith(WHITEOUT_PREFIX)) {
-      try (OutputStream out = extractor.createFile(prepareDestination(path, /* directory= */ false), executable)) {
+      try (OutputStream out =
+          extractor.createFile(prepareDestination(path, /* directory= */ false), executable)) {
         bytesWritten += content.transferTo(out);
       }
       return;
@@ -89,7 +90,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
     } else if (Set.of("", ".", "..").contains(deletedName)) {
       throw new IOException(path + " deletes nothing that a layer can have");
     } else {
-      applyWhiteout(resolveParentSymlinks(path.substring(0, path.length() - name.length()) + deletedName));
+      applyWhiteout(
+          resolveParentSymlinks(path.substring(0, path.length() - name.length()) + deletedName));
     }
   }
 
@@ -100,7 +102,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
 
   @Override
   public void hardLink(String path, String target) {
-    extractor.hardLink(prepareDestination(path, /* directory= */ false), resolveParentSymlinks(target));
+    extractor.hardLink(
+        prepareDestination(path, /* directory= */ false), resolveParentSymlinks(target));
   }
 
   private void applyWhiteout(String path) throws IOException {

@@ -9,12 +9,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.asaman.engine.execution.action.VerifiedDirectoryCache;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.index.registry.OciRegistryClient;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
-import org.asaman.engine.host.files.FileTimeNormalizer;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.FileTimeNormalizer;
+import org.asaman.engine.index.registry.OciRegistryClient;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -69,7 +69,8 @@ public record RootfsCache(CacheStore store) {
               };
           return openImage(
               ContainerImage.fromManifest(
-                  ContainerImage.readJson(blobSource.fetch(registry.digest(), OciRegistryClient.PartKind.MANIFEST)),
+                  ContainerImage.readJson(
+                      blobSource.fetch(registry.digest(), OciRegistryClient.PartKind.MANIFEST)),
                   blobSource));
         });
   }
@@ -159,18 +160,22 @@ public record RootfsCache(CacheStore store) {
       Digest digest = tree.digest();
       FileTimeNormalizer.normalizeTree(stagingFolder);
       return new RootfsDirectory(
-          directoryCache(digest).put(stagingFolder, digest.hash(), tree.fileDigests(stagingFolder)), digest);
+          directoryCache(digest).put(stagingFolder, digest.hash(), tree.fileDigests(stagingFolder)),
+          digest);
     } finally {
       store.discard(stagingFolder);
     }
   }
 
   private Optional<RootfsDirectory> findByDigest(Digest digest) {
-    return directoryCache(digest).find(digest.hash()).map(folder -> new RootfsDirectory(folder, digest));
+    return directoryCache(digest)
+        .find(digest.hash())
+        .map(folder -> new RootfsDirectory(folder, digest));
   }
 
   private VerifiedDirectoryCache directoryCache(Digest digest) {
-    return new VerifiedDirectoryCache(store, CACHE_FOLDER, new FileDigestCache(store, digest.hash()));
+    return new VerifiedDirectoryCache(
+        store, CACHE_FOLDER, new FileDigestCache(store, digest.hash()));
   }
 
   private static AsamanException invalidRootfs(String location, IOException e) {

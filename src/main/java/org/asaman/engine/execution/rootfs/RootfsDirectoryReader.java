@@ -33,7 +33,8 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
   }
 
   static void read(Path root, RootfsTreeBuilder tree) throws IOException {
-    DirectoryMemberValidator memberReader = new DirectoryMemberValidator(root.toString(), RootfsArchiveReader.LIMITS, tree);
+    DirectoryMemberValidator memberReader =
+        new DirectoryMemberValidator(root.toString(), RootfsArchiveReader.LIMITS, tree);
     Files.walkFileTree(root, new RootfsDirectoryReader(root, memberReader));
   }
 
@@ -44,7 +45,9 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
     }
     String path = relativePath(folder);
     memberReader.directory(path);
-    return RootfsTreeBuilder.isIncluded(path + "/") ? FileVisitResult.CONTINUE : FileVisitResult.SKIP_SUBTREE;
+    return RootfsTreeBuilder.isIncluded(path + "/")
+        ? FileVisitResult.CONTINUE
+        : FileVisitResult.SKIP_SUBTREE;
   }
 
   @Override

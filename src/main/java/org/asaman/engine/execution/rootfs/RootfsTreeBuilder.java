@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.sandbox.ArchiveExtractor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.archive.ArchiveMemberSink;
@@ -67,7 +67,9 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
       return;
     }
     try (OutputStream out =
-        extractor.isPresent() ? extractor.get().createFile(path, executable) : OutputStream.nullOutputStream()) {
+        extractor.isPresent()
+            ? extractor.get().createFile(path, executable)
+            : OutputStream.nullOutputStream()) {
       addFile(path, new Node.File(Digest.copyAndHash(content, out), executable));
     }
   }
@@ -93,8 +95,7 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
     Node.File targetFile = files.get(target);
     if (targetFile == null) {
       throw new UncheckedIOException(
-          new IOException(
-              path + " is a hard link to " + target + ", which is not part of a root"));
+          new IOException(path + " is a hard link to " + target + ", which is not part of a root"));
     }
     addFile(path, targetFile);
     extractor.ifPresent(writer -> writer.hardLink(path, target));

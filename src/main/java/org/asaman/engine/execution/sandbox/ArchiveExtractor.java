@@ -42,6 +42,7 @@ public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMembe
 
   @Override
   public void hardLink(String path, String existingPath) {
-    Uncheck.run(() -> Files.createLink(folder.prepareFile(path), folder.path().resolve(existingPath)));
+    Uncheck.run(
+        () -> Files.createLink(folder.prepareFile(path), folder.path().resolve(existingPath)));
   }
 }

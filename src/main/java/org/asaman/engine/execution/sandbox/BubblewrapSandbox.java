@@ -11,7 +11,8 @@ import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 ///
 /// With `--as-pid-1`, bubblewrap exits only after the kernel has killed every process in the
 /// sandbox.
-record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcMount procMount) implements Sandbox {
+record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcMount procMount)
+    implements Sandbox {
 
   @Override
   public String name() {
@@ -39,7 +40,9 @@ record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcMount procMo
     command.addAll(List.of("--size", "" + limits.totalFileBytes(), "--tmpfs", "/tmp"));
     hostMounts.parentDirectories().forEach(parent -> command.addAll(List.of("--dir", parent)));
     hostMounts.binds().forEach(bind -> command.addAll(bindArguments(bind, toAccessiblePath)));
-    hostMounts.symlinks().forEach((link, target) -> command.addAll(List.of("--symlink", target, link)));
+    hostMounts
+        .symlinks()
+        .forEach((link, target) -> command.addAll(List.of("--symlink", target, link)));
     command.addAll(
         procMount == ProcMount.HOST
             ? List.of("--ro-bind", "/proc", "/proc")

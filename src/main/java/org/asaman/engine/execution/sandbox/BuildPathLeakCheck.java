@@ -1,12 +1,12 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ActionResult;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionResult.OutputFile;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -54,8 +54,10 @@ final class BuildPathLeakCheck {
     return result.outputs().stream().filter(file -> file.path().endsWith(".whl")).findFirst();
   }
 
-  private static Map<String, Long> readChecksums(OutputFile wheel, CacheStore store) throws IOException {
-    try (ZipArchive archive = ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
+  private static Map<String, Long> readChecksums(OutputFile wheel, CacheStore store)
+      throws IOException {
+    try (ZipArchive archive =
+        ZipArchive.open(store.verifiedPath(wheel.digest()), ArchiveLimits.DEFAULT)) {
       Map<String, Long> checksums = new TreeMap<>();
       archive.members().forEach(member -> checksums.put(member.name(), member.crc()));
       return checksums;

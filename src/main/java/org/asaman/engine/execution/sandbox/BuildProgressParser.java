@@ -1,10 +1,10 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.BuildStepCount;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.asaman.engine.execution.action.BuildStepCount;
 
 /// Parses the progress output of Ninja, Cargo, CMake, make and setuptools from a build log. The log
 /// is untrusted, so only numbers are extracted.
@@ -18,7 +18,8 @@ final class BuildProgressParser {
       Pattern.compile(
           "\\[ *+(\\d{1,7})/(\\d{1,7})] .*| *+Building \\[[ =>]*+] (\\d{1,7})/(\\d{1,7})\\b.*",
           Pattern.DOTALL);
-  private static final Pattern PERCENTAGE_PATTERN = Pattern.compile("\\[ *+(\\d{1,3})%] .*", Pattern.DOTALL);
+  private static final Pattern PERCENTAGE_PATTERN =
+      Pattern.compile("\\[ *+(\\d{1,3})%] .*", Pattern.DOTALL);
   private static final Pattern COMPILATION_PATTERN =
       Pattern.compile(
           " ++(Compiling [\\w-]++ v\\d|(CC|CXX|FC) ).*|(libtool: compile: ++)?(\\S*[/-])?(cc|gcc|clang|(c|g|clang)\\+\\+|gfortran) .*",
@@ -51,7 +52,9 @@ final class BuildProgressParser {
     Matcher percentage = PERCENTAGE_PATTERN.matcher(text);
     if (stepCount.matches()) {
       int doneGroup = stepCount.group(1) == null ? 3 : 1;
-      updateProgress(Integer.parseInt(stepCount.group(doneGroup)), Integer.parseInt(stepCount.group(doneGroup + 1)));
+      updateProgress(
+          Integer.parseInt(stepCount.group(doneGroup)),
+          Integer.parseInt(stepCount.group(doneGroup + 1)));
     } else if (percentage.matches()) {
       updateProgress(Integer.parseInt(percentage.group(1)), PERCENT_TOTAL);
     } else if (!hasStepsLeft() && COMPILATION_PATTERN.matcher(text).matches()) {

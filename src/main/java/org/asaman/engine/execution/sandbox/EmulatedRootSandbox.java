@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
-import org.asaman.engine.host.files.WindowsFileRetry;
 import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.WindowsFileRetry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
@@ -41,13 +41,15 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
       HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     try {
       Path folder = FilePermissions.createPublicFolder(scratch.resolve("files")).toRealPath();
-      FilePermissions.set(FilePermissions.createPublicFolder(folder.resolve("programs")), "rwxrwxrwx");
+      FilePermissions.set(
+          FilePermissions.createPublicFolder(folder.resolve("programs")), "rwxrwxrwx");
       Path rootfs = FilePermissions.createPublicFolder(folder.resolve("root"));
       Path workingDirectory = resolveInRootfs(rootfs, spec.workingDirectory());
       for (Path writableDirectory : List.of(rootfs.resolve("tmp"), workingDirectory)) {
         FilePermissions.set(createDirectories(writableDirectory), "rwxrwxrwx");
       }
-      for (BindMount bind : Stream.concat(hostMounts.binds().stream(), spec.inputBinds().stream()).toList()) {
+      for (BindMount bind :
+          Stream.concat(hostMounts.binds().stream(), spec.inputBinds().stream()).toList()) {
         emulateBindMount(bind, rootfs);
       }
       for (var link : hostMounts.symlinks().entrySet()) {
@@ -59,7 +61,9 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
               spec.innerCommand(),
               Map.of("PATH", TRUSTED_PATH),
               folder,
-              List.of(resolveInRootfs(rootfs, USR_DIRECTORY).toRealPath().toString(), folder.toString()),
+              List.of(
+                  resolveInRootfs(rootfs, USR_DIRECTORY).toRealPath().toString(),
+                  folder.toString()),
               Map.of(
                   "start_in_root",
                   List.of(spec.workingDirectory()),
@@ -84,7 +88,9 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
       Path copy = target.resolve(source.relativize(file));
       if (Files.isSymbolicLink(file)) {
         String linkTarget = RootfsDirectory.readSymlink(file);
-        Files.createSymbolicLink(copy, linkTarget.startsWith("/") ? resolveInRootfs(rootfs, linkTarget) : Path.of(linkTarget));
+        Files.createSymbolicLink(
+            copy,
+            linkTarget.startsWith("/") ? resolveInRootfs(rootfs, linkTarget) : Path.of(linkTarget));
       } else if (Files.isDirectory(file)) {
         createDirectories(copy);
       } else {

@@ -1,7 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ExecutionProperties;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,13 +32,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.ActionResult.OutputFile;
-import org.asaman.engine.host.process.ShutdownHook;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FileLocks;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FolderListing;
@@ -86,15 +85,19 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
 
   /// Like [#acquire], but falls back to a random directory so that another user cannot block the
   /// build. A path outside [#FIXED_PATH_PREFIX] always gets a random directory.
-  static HostBuildDirectory acquireWithFallback(String actionPath) throws IOException, InterruptedException {
+  static HostBuildDirectory acquireWithFallback(String actionPath)
+      throws IOException, InterruptedException {
     try {
-      return actionPath.startsWith(FIXED_PATH_PREFIX) ? acquire(actionPath) : acquireRandom(actionPath);
+      return actionPath.startsWith(FIXED_PATH_PREFIX)
+          ? acquire(actionPath)
+          : acquireRandom(actionPath);
     } catch (AsamanException | IOException _) {
       return acquireRandom(actionPath);
     }
   }
 
-  static HostBuildDirectory acquireRandom(String actionPath) throws IOException, InterruptedException {
+  static HostBuildDirectory acquireRandom(String actionPath)
+      throws IOException, InterruptedException {
     String randomParent = RANDOM_PATH_PREFIX + UUID.randomUUID().toString().substring(0, 8);
     return acquire(actionPath, Path.of(randomParent).resolve(Path.of(actionPath).getFileName()));
   }
@@ -104,10 +107,12 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
     return actionPath.startsWith(FIXED_PATH_PREFIX) && !folder.startsWith(FIXED_PATH_PREFIX);
   }
 
-  private static HostBuildDirectory acquire(String actionPath, Path folder) throws IOException, InterruptedException {
+  private static HostBuildDirectory acquire(String actionPath, Path folder)
+      throws IOException, InterruptedException {
     if (folder.startsWith("/tmp") && !Files.isWritable(Path.of("/tmp"))) {
       throw new AsamanException(
-          new Problem.SandboxUnavailable("builds run in /tmp, which cannot be written", MOUNT_HINT));
+          new Problem.SandboxUnavailable(
+              "builds run in /tmp, which cannot be written", MOUNT_HINT));
     }
     Semaphore semaphore =
         folder.toString().startsWith(RANDOM_PATH_PREFIX)
@@ -116,14 +121,16 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
     semaphore.acquire();
     HostBuildDirectory buildDirectory;
     try {
-      buildDirectory = new HostBuildDirectory(actionPath, folder, semaphore, acquireFileLock(folder));
+      buildDirectory =
+          new HostBuildDirectory(actionPath, folder, semaphore, acquireFileLock(folder));
     } catch (IOException | InterruptedException | RuntimeException e) {
       semaphore.release();
       throw e;
     }
     try {
       RecursiveDeleter.delete(folder); // Remove the leftovers of a killed run.
-      NoexecMountCheck.requireExecAllowed(FilePermissions.createPrivateFolder(folder), "/tmp", MOUNT_HINT);
+      NoexecMountCheck.requireExecAllowed(
+          FilePermissions.createPrivateFolder(folder), "/tmp", MOUNT_HINT);
       return buildDirectory;
     } catch (IOException | AsamanException e) {
       buildDirectory.close();
@@ -168,7 +175,8 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
   /// The check gives the locked file a random size and reads the size back by path. Comparing inode
   /// numbers is unreliable because they are reused, and reopening the file would release the POSIX
   /// lock.
-  static boolean lockAndVerify(FileChannel channel, Path file) throws IOException, InterruptedException {
+  static boolean lockAndVerify(FileChannel channel, Path file)
+      throws IOException, InterruptedException {
     var _ = FileLocks.acquire(channel);
     // Another user may have recreated the parent directory during the wait.
     requirePrivate(parent(file));
@@ -188,7 +196,8 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
 
   /// Returns the spec for running a command in this directory. Replaces `actionPath` with the
   /// actual path in the arguments, the environment and the Cargo configuration file.
-  SandboxSpec prepareSpec(List<String> arguments, Map<String, String> environment, ExecutionProperties properties)
+  SandboxSpec prepareSpec(
+      List<String> arguments, Map<String, String> environment, ExecutionProperties properties)
       throws IOException {
     SortedMap<String, String> variables = new TreeMap<>();
     environment.forEach((name, value) -> variables.put(name, rewritePaths(value)));
@@ -204,7 +213,8 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
     if (OperatingSystem.isWindows()) {
       // Also set the Windows equivalents of HOME, TMPDIR and USER.
       Map.of("USERPROFILE", "HOME", "TEMP", "TMPDIR", "TMP", "TMPDIR", "USERNAME", "USER")
-          .forEach((name, unixName) -> variables.computeIfAbsent(name, _ -> variables.get(unixName)));
+          .forEach(
+              (name, unixName) -> variables.computeIfAbsent(name, _ -> variables.get(unixName)));
       variables.put("PYTHONUTF8", "1");
     }
     Path cargoConfig = folder.resolve(".cargo/config.toml");
@@ -212,7 +222,10 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
       Files.writeString(cargoConfig, rewritePaths(Files.readString(cargoConfig)));
     }
     return SandboxSpec.of(
-        folder.toString(), variables, arguments.stream().map(this::rewritePaths).toList(), properties);
+        folder.toString(),
+        variables,
+        arguments.stream().map(this::rewritePaths).toList(),
+        properties);
   }
 
   /// Returns a process builder that runs the command of `spec` without any sandbox.
@@ -223,7 +236,9 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
           .find(command.getFirst())
           .ifPresent(program -> command.set(0, program.toString()));
     }
-    return OperatingSystem.current().newProcessBuilder(command, spec.environment()).directory(folder.toFile());
+    return OperatingSystem.current()
+        .newProcessBuilder(command, spec.environment())
+        .directory(folder.toFile());
   }
 
   /// Replaces `actionPath` in `text` with the path of the actual directory.
@@ -317,7 +332,8 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
         Files.readAttributes(parent, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (!attributes.isDirectory()
         || !attributes.owner().equals(FilePermissions.currentUser())
-        || !PosixFilePermissions.fromString(PARENT_PERMISSIONS).containsAll(attributes.permissions())) {
+        || !PosixFilePermissions.fromString(PARENT_PERMISSIONS)
+            .containsAll(attributes.permissions())) {
       throw AsamanException.badFile(
           parent,
           "is another user's or open to others (owner " + attributes.owner().getName() + ")",

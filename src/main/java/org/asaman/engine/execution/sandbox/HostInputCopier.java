@@ -1,8 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.MerkleDirectory;
-import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.execution.action.LazyInputDirectory;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,12 +16,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.files.WindowsFileRetry;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.WindowsFileRetry;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.RootfsArchiveReader;
@@ -37,7 +36,8 @@ import org.asaman.formats.project.FolderListing;
 /// are therefore listed in a file named `executables`, and each symlink becomes a copy of its
 /// target.
 final class HostInputCopier {
-  private static final ArchiveLimits ARCHIVE_LIMITS = new ArchiveLimits(Long.MAX_VALUE, Integer.MAX_VALUE, 1000);
+  private static final ArchiveLimits ARCHIVE_LIMITS =
+      new ArchiveLimits(Long.MAX_VALUE, Integer.MAX_VALUE, 1000);
 
   /// Limits the files copied in place of symlinks. A symlink can point to a directory with more
   /// symlinks, so the copies can multiply.
@@ -60,7 +60,8 @@ final class HostInputCopier {
     for (var input : new MerkleTreeStore(store).readEntries(inputs).entrySet()) {
       Path target = folder.resolve(input.getKey());
       switch (input.getValue()) {
-        case Node.File(Digest content, boolean _) -> WindowsFileRetry.copy(store.verifiedPath(content), target);
+        case Node.File(Digest content, boolean _) ->
+            WindowsFileRetry.copy(store.verifiedPath(content), target);
         case Node.Folder(Digest directory) ->
             materializeDirectory(directory, Optional.ofNullable(lazyInputs.get(directory)), target);
         case Node.Link _ -> {}
@@ -73,9 +74,12 @@ final class HostInputCopier {
     }
   }
 
-  private void materializeDirectory(Digest directory, Optional<LazyInputDirectory> lazyInput, Path target)
-      throws IOException {
-    InputSink sink = new InputSink(new ArchiveExtractor(new ConfinedDirectory(FilePermissions.createPublicFolder(target))));
+  private void materializeDirectory(
+      Digest directory, Optional<LazyInputDirectory> lazyInput, Path target) throws IOException {
+    InputSink sink =
+        new InputSink(
+            new ArchiveExtractor(
+                new ConfinedDirectory(FilePermissions.createPublicFolder(target))));
     switch (lazyInput.flatMap(LazyInputDirectory::localForm).orElse(null)) {
       case LazyInputDirectory.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
         copyTree(source, target);
@@ -84,7 +88,8 @@ final class HostInputCopier {
         }
       }
       case LazyInputDirectory.TarArchive(Digest tar) -> {
-        try (InputStream archive = new BufferedInputStream(Files.newInputStream(store.verifiedPath(tar)))) {
+        try (InputStream archive =
+            new BufferedInputStream(Files.newInputStream(store.verifiedPath(tar)))) {
           RootfsArchiveReader.readTarStream(archive, "the source", ARCHIVE_LIMITS, sink);
         }
       }
@@ -96,7 +101,8 @@ final class HostInputCopier {
     copySymlinkTargets(sink.pendingSymlinks, target);
   }
 
-  private void streamTree(Digest directory, String prefix, ArchiveMemberSink sink) throws IOException {
+  private void streamTree(Digest directory, String prefix, ArchiveMemberSink sink)
+      throws IOException {
     for (var node : new MerkleTreeStore(store).readEntries(directory).entrySet()) {
       String path = prefix + node.getKey();
       switch (node.getValue()) {
@@ -116,14 +122,16 @@ final class HostInputCopier {
 
   /// Materializes each symlink as a copy of its target, once the symlinks inside that target are
   /// done. Skips symlinks that dangle, form a cycle or point outside `inputDirectory`.
-  private void copySymlinkTargets(SortedMap<Path, Path> pendingSymlinks, Path inputDirectory) throws IOException {
+  private void copySymlinkTargets(SortedMap<Path, Path> pendingSymlinks, Path inputDirectory)
+      throws IOException {
     for (int previousCount = -1; previousCount != pendingSymlinks.size(); ) {
       previousCount = pendingSymlinks.size();
       for (Path link : List.copyOf(pendingSymlinks.keySet())) {
         Path target = Objects.requireNonNull(pendingSymlinks.get(link));
         if (target.startsWith(inputDirectory)
             && Files.exists(target)
-            && pendingSymlinks.keySet().stream().noneMatch(pendingLink -> pendingLink.startsWith(target))) {
+            && pendingSymlinks.keySet().stream()
+                .noneMatch(pendingLink -> pendingLink.startsWith(target))) {
           symlinkCopyCount += copyTree(target, link);
           pendingSymlinks.remove(link);
         }

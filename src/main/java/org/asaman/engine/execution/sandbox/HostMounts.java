@@ -31,7 +31,10 @@ import org.asaman.formats.project.FolderListing;
 ///   access
 /// @param libfaketime the libfaketime library of the rootfs, if it has one
 record HostMounts(
-    List<BindMount> binds, List<BindMount> networkBinds, Map<String, String> symlinks, Optional<Path> libfaketime) {
+    List<BindMount> binds,
+    List<BindMount> networkBinds,
+    Map<String, String> symlinks,
+    Optional<Path> libfaketime) {
   private static final List<String> SYSTEM_DIRECTORIES =
       List.of("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/libx32");
 
@@ -103,7 +106,9 @@ record HostMounts(
     return of(
         listMatching(rootfs.folder(), "*")
             .filter(entry -> !entry.endsWith("etc"))
-            .filter(entry -> !RootfsDirectory.EXCLUDED_DIRECTORIES.contains(String.valueOf(entry.getFileName()))),
+            .filter(entry ->
+                !RootfsDirectory.EXCLUDED_DIRECTORIES.contains(
+                    String.valueOf(entry.getFileName()))),
         List.of(new BindMount(etcCopy, "/etc")),
         bindAtSamePaths(listMatching(ETC, "resolv.conf")),
         Libfaketime.findInRootfs(rootfs));
@@ -131,13 +136,17 @@ record HostMounts(
     Path _ =
         Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)
             ? FilePermissions.createPublicFolder(target)
-            : Files.copy(source, target, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+            : Files.copy(
+                source, target, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
   }
 
   /// Creates mounts that place each of `topLevelEntries` directly under `/`. An entry that is a
   /// symlink stays a symlink.
   private static HostMounts of(
-      Stream<Path> topLevelEntries, List<BindMount> extraBinds, List<BindMount> networkBinds, Optional<Path> libfaketime) {
+      Stream<Path> topLevelEntries,
+      List<BindMount> extraBinds,
+      List<BindMount> networkBinds,
+      Optional<Path> libfaketime) {
     List<BindMount> binds = new ArrayList<>();
     Map<String, String> symlinks = new TreeMap<>();
     topLevelEntries.forEach(entry -> {
@@ -175,7 +184,8 @@ record HostMounts(
     if (spec.properties().hasNetwork()) {
       sandboxBinds.addAll(networkBinds);
     }
-    sandboxBinds.addAll(new SimulatedMachine(spec.properties()).writeSystemFiles(scratch, libfaketime));
+    sandboxBinds.addAll(
+        new SimulatedMachine(spec.properties()).writeSystemFiles(scratch, libfaketime));
     sandboxBinds.addAll(spec.systemBinds());
     return new HostMounts(sandboxBinds, List.of(), symlinks, libfaketime);
   }

@@ -1,6 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ExecutionProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -14,9 +13,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.resource.Resource;
@@ -29,7 +29,11 @@ import org.asaman.formats.resource.Resource;
 ///   builds
 /// @param maxAbiVersion the highest Landlock ABI version to use
 record LandlockSandbox(
-    Path python, Path scriptDirectory, Map<String, String> environment, SandboxLimits limits, int maxAbiVersion)
+    Path python,
+    Path scriptDirectory,
+    Map<String, String> environment,
+    SandboxLimits limits,
+    int maxAbiVersion)
     implements Sandbox {
   private static final List<String> SUPERVISOR_SCRIPTS =
       List.of(
@@ -52,14 +56,17 @@ record LandlockSandbox(
           "/proc/sys/vm/overcommit_memory");
 
   private static final List<String> CPU_INFO_FILES = List.of("/proc/cpuinfo", "/proc/stat");
-  private static final List<String> NAME_RESOLUTION_FILES = List.of("/etc/hosts", "/etc/nsswitch.conf");
+  private static final List<String> NAME_RESOLUTION_FILES =
+      List.of("/etc/hosts", "/etc/nsswitch.conf");
 
   /// Returns a sandbox whose supervisor runs on the Python that launched asaman, or else on
   /// `python3` from PATH. Returns empty if neither exists.
-  static Optional<LandlockSandbox> find(Path scriptDirectory, Map<String, String> environment, SandboxLimits limits) {
+  static Optional<LandlockSandbox> find(
+      Path scriptDirectory, Map<String, String> environment, SandboxLimits limits) {
     return Interpreter.launcher()
         .or(() -> ExecutableSearchPath.of(environment).find("python3"))
-        .map(python -> new LandlockSandbox(python, scriptDirectory, environment, limits, Integer.MAX_VALUE));
+        .map(python ->
+            new LandlockSandbox(python, scriptDirectory, environment, limits, Integer.MAX_VALUE));
   }
 
   @Override
@@ -88,7 +95,9 @@ record LandlockSandbox(
       ExceptionTranslator.write(
           scriptDirectory,
           "",
-          () -> Files.writeString(scriptDirectory.resolve(script), Resource.text("engine/exec/" + script)));
+          () ->
+              Files.writeString(
+                  scriptDirectory.resolve(script), Resource.text("engine/exec/" + script)));
     }
   }
 
@@ -106,14 +115,22 @@ record LandlockSandbox(
         .ifPresent(clock ->
             variables.putAll(
                 Map.of(
-                    "LD_PRELOAD", Libfaketime.findOnHost().orElseThrow().toString(), "FAKETIME", clock)));
+                    "LD_PRELOAD",
+                    Libfaketime.findOnHost().orElseThrow().toString(),
+                    "FAKETIME",
+                    clock)));
     try {
       Path workingDirectory = Path.of(spec.workingDirectory());
       installPythonShims(workingDirectory);
       List<String> traversablePaths = new ArrayList<>(hostMounts.symlinks().keySet());
       traversablePaths.add(spec.workingDirectory());
       return commandLine(
-          new SupervisorRequest(spec.arguments(), variables, workingDirectory, readablePaths, Map.of("passable", traversablePaths)),
+          new SupervisorRequest(
+              spec.arguments(),
+              variables,
+              workingDirectory,
+              readablePaths,
+              Map.of("passable", traversablePaths)),
           spec.properties(),
           scratch);
     } catch (IOException e) {
@@ -132,8 +149,10 @@ record LandlockSandbox(
       List<String> readablePaths,
       Map<String, List<?>> extraEntries) {}
 
-  List<String> commandLine(SupervisorRequest request, ExecutionProperties properties, Path scratch) throws IOException {
-    Path requestFile = Files.writeString(scratch.resolve("request"), serializeRequest(request, properties));
+  List<String> commandLine(SupervisorRequest request, ExecutionProperties properties, Path scratch)
+      throws IOException {
+    Path requestFile =
+        Files.writeString(scratch.resolve("request"), serializeRequest(request, properties));
     List<String> command = new ArrayList<>(List.of("env"));
     // Pass on the variables that Python, or a shim in front of it, may need to start.
     Stream.of("PATH", "HOME", "LD_LIBRARY_PATH")
@@ -151,7 +170,8 @@ record LandlockSandbox(
 
   /// Serializes a request as NUL-terminated `key=value` entries. JSON is avoided because importing
   /// `json` would double Python's startup time.
-  private String serializeRequest(SupervisorRequest request, ExecutionProperties properties) throws IOException {
+  private String serializeRequest(SupervisorRequest request, ExecutionProperties properties)
+      throws IOException {
     List<String> readablePaths = new ArrayList<>(READABLE_PROC_FILES);
     readablePaths.addAll(request.readablePaths());
     readablePaths.addAll(properties.processors() == 0 ? CPU_INFO_FILES : List.of());
@@ -167,7 +187,9 @@ record LandlockSandbox(
     request.variables().forEach((name, value) -> addEntry.accept("variable", name + "=" + value));
     readablePaths.forEach(path -> addEntry.accept("readable", path));
     addEntry.accept("folder", request.writableDirectory().toRealPath());
-    request.extraEntries().forEach((key, values) -> values.forEach(value -> addEntry.accept(key, value)));
+    request
+        .extraEntries()
+        .forEach((key, values) -> values.forEach(value -> addEntry.accept(key, value)));
     addEntry.accept("network", properties.hasNetwork());
     addEntry.accept("host_name", properties.hostName());
     addEntry.accept("processors", properties.processors());
@@ -187,13 +209,19 @@ record LandlockSandbox(
     }
     if (Files.notExists(workingDirectory.resolve("env/lib"), LinkOption.NOFOLLOW_LINKS)) {
       for (Path python : HostMounts.listMatching(binDirectory, "python3.*").toList()) {
-        Path libDirectory = FilePermissions.createPublicFolder(workingDirectory.resolve("env/lib")).resolve(python.getFileName());
-        Path _ = FilePermissions.createPublicFolder(FilePermissions.createPublicFolder(libDirectory).resolve("site-packages"));
+        Path libDirectory =
+            FilePermissions.createPublicFolder(workingDirectory.resolve("env/lib"))
+                .resolve(python.getFileName());
+        Path _ =
+            FilePermissions.createPublicFolder(
+                FilePermissions.createPublicFolder(libDirectory).resolve("site-packages"));
       }
     }
-    for (Path libDirectory : HostMounts.listMatching(workingDirectory.resolve("env/lib"), "*").toList()) {
+    for (Path libDirectory :
+        HostMounts.listMatching(workingDirectory.resolve("env/lib"), "*").toList()) {
       Path sitePackages = libDirectory.resolve("site-packages");
-      if (Files.isDirectory(sitePackages) && sitePackages.toRealPath().startsWith(workingDirectory.toRealPath())) {
+      if (Files.isDirectory(sitePackages)
+          && sitePackages.toRealPath().startsWith(workingDirectory.toRealPath())) {
         replaceFile(
             sitePackages.resolve("_asaman_stand_ins.py"),
             RootfsDirectory.sortedListingsScript() + Resource.text("engine/exec/stand_ins.py"));

@@ -21,16 +21,18 @@ public final class Libfaketime {
 
   /// Finds libfaketime in a rootfs made of conda packages.
   static Optional<Path> findInRootfs(RootfsDirectory rootfs) {
-    return Optional.of(rootfs.resolve("/usr/lib/faketime/" + LIBRARY_NAME)).filter(Files::isRegularFile);
+    return Optional.of(rootfs.resolve("/usr/lib/faketime/" + LIBRARY_NAME))
+        .filter(Files::isRegularFile);
   }
 
   public static Optional<Path> findOnHost() {
     return Stream.of("/usr/lib", "/usr/lib64", "/usr/local/lib")
         .map(Path::of)
-        .flatMap(
-            folder -> Stream.concat(Stream.of(folder), HostMounts.listMatching(folder, "*-linux-*")))
         .flatMap(folder ->
-            Stream.of(folder.resolve("faketime").resolve(LIBRARY_NAME), folder.resolve(LIBRARY_NAME)))
+            Stream.concat(Stream.of(folder), HostMounts.listMatching(folder, "*-linux-*")))
+        .flatMap(folder ->
+            Stream.of(
+                folder.resolve("faketime").resolve(LIBRARY_NAME), folder.resolve(LIBRARY_NAME)))
         .filter(Files::isRegularFile)
         .findFirst();
   }

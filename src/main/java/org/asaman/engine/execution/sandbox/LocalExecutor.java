@@ -1,13 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.action.MerkleDirectory;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.execution.action.LazyInputDirectory;
-import org.asaman.engine.execution.action.ActionTimeout;
 import build.bazel.remote.execution.v2.Reapi;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,12 +13,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionResult.OutputFile;
+import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -65,7 +64,10 @@ public final class LocalExecutor implements ActionExecutor {
   private final Map<Digest, LazyInputDirectory> lazyInputs = new ConcurrentHashMap<>();
 
   private LocalExecutor(
-      CacheStore store, Optional<Path> rustSysroot, Optional<SandboxLauncher> launcher, SandboxLimits limits) {
+      CacheStore store,
+      Optional<Path> rustSysroot,
+      Optional<SandboxLauncher> launcher,
+      SandboxLimits limits) {
     this.store = store;
     this.rustSysroot = rustSysroot;
     this.launcher = launcher;
@@ -99,8 +101,10 @@ public final class LocalExecutor implements ActionExecutor {
     List<Path> prefixes = new ArrayList<>(interpreterPrefixes);
     toolchain.rustSysroot().ifPresent(prefixes::add);
     SandboxProbe probe =
-        new SandboxProbe(store, HostMounts.forHost(prefixes), /* isSystemTrusted= */ true, limits, environment);
-    return new LocalExecutor(store, toolchain.rustSysroot(), Optional.of(probe.selectSandbox(kind)), limits);
+        new SandboxProbe(
+            store, HostMounts.forHost(prefixes), /* isSystemTrusted= */ true, limits, environment);
+    return new LocalExecutor(
+        store, toolchain.rustSysroot(), Optional.of(probe.selectSandbox(kind)), limits);
   }
 
   /// Creates an executor whose builds see a rootfs instead of the host system.
@@ -139,8 +143,8 @@ public final class LocalExecutor implements ActionExecutor {
       command
           .getEnvironmentVariablesList()
           .forEach(variable -> environment.put(variable.getName(), variable.getValue()));
-      rustSysroot.ifPresent(
-          sysroot -> environment.merge("PATH", sysroot + "/bin", (path, rustBin) -> path + ":" + rustBin));
+      rustSysroot.ifPresent(sysroot ->
+          environment.merge("PATH", sysroot + "/bin", (path, rustBin) -> path + ":" + rustBin));
       String workingDirectory = command.getWorkingDirectory();
       String outputDirectory = command.getOutputPaths(0);
       if (!(new MerkleTreeStore(store).findNode(action.inputRoot(), workingDirectory).orElse(null)
@@ -150,11 +154,18 @@ public final class LocalExecutor implements ActionExecutor {
       if (launcher.filter(sandboxLauncher -> sandboxLauncher.sandbox().hasMounts()).isEmpty()) {
         ParsedAction parsedAction =
             new ParsedAction(
-                action, command.getArgumentsList(), environment, stdin, inputDirectory, outputDirectory, observer);
+                action,
+                command.getArgumentsList(),
+                environment,
+                stdin,
+                inputDirectory,
+                outputDirectory,
+                observer);
         return executeInHostDirectory(parsedAction, "/" + workingDirectory, scratch);
       }
       SandboxInputs inputs =
-          new SandboxInputs(store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
+          new SandboxInputs(
+              store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
       inputs.add(inputDirectory, workingDirectory);
       SandboxSpec spec =
           new SandboxSpec(
@@ -168,8 +179,19 @@ public final class LocalExecutor implements ActionExecutor {
       Process process = sandboxedProcessBuilder(spec, scratch).start();
       SandboxOutput sandboxOutput =
           new SandboxOutput(
-              process, process.getErrorStream(), process.getInputStream(), outputDirectory, limits, store);
-      return awaitResult(process, sandboxOutput, stdin, action, observer, () -> Optional.of(sandboxOutput.awaitOutputs()));
+              process,
+              process.getErrorStream(),
+              process.getInputStream(),
+              outputDirectory,
+              limits,
+              store);
+      return awaitResult(
+          process,
+          sandboxOutput,
+          stdin,
+          action,
+          observer,
+          () -> Optional.of(sandboxOutput.awaitOutputs()));
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "the build cannot be run", e, "");
     } finally {
@@ -189,7 +211,8 @@ public final class LocalExecutor implements ActionExecutor {
 
   /// Executes an action without mounts. If a wheel had to be built in a random fallback directory,
   /// builds it again in another one, to check that the path does not affect the wheel.
-  private ActionResult executeInHostDirectory(ParsedAction parsedAction, String workingDirectory, Path scratch)
+  private ActionResult executeInHostDirectory(
+      ParsedAction parsedAction, String workingDirectory, Path scratch)
       throws IOException, InterruptedException {
     if (launcher.isEmpty()) {
       try (HostBuildDirectory buildDirectory = HostBuildDirectory.acquire(workingDirectory)) {
@@ -207,21 +230,35 @@ public final class LocalExecutor implements ActionExecutor {
       return result;
     }
     try (HostBuildDirectory secondDirectory = HostBuildDirectory.acquireRandom(workingDirectory)) {
-      ActionResult secondResult = runInDirectory(parsedAction, secondDirectory, FilePermissions.createPublicFolder(scratch.resolve("again")));
+      ActionResult secondResult =
+          runInDirectory(
+              parsedAction,
+              secondDirectory,
+              FilePermissions.createPublicFolder(scratch.resolve("again")));
       BuildPathLeakCheck.requireSameWheel(result, secondResult, store);
       return secondResult;
     }
   }
 
-  private ActionResult runInDirectory(ParsedAction parsedAction, HostBuildDirectory buildDirectory, Path scratch)
+  private ActionResult runInDirectory(
+      ParsedAction parsedAction, HostBuildDirectory buildDirectory, Path scratch)
       throws IOException, InterruptedException {
-    new HostInputCopier(store, buildDirectory.folder(), OperatingSystem.current()).copyInputs(parsedAction.inputDirectory, lazyInputs);
+    new HostInputCopier(store, buildDirectory.folder(), OperatingSystem.current())
+        .copyInputs(parsedAction.inputDirectory, lazyInputs);
     // A build started by root runs as another user, who must be able to write here. The enclosing
     // directory keeps everyone else out.
-    FilePermissions.set(Files.createDirectories(buildDirectory.folder().resolve(parsedAction.outputDirectory)), "rwxrwxrwx");
-    SandboxSpec spec = buildDirectory.prepareSpec(parsedAction.arguments, parsedAction.environment, parsedAction.action.executionProperties());
+    FilePermissions.set(
+        Files.createDirectories(buildDirectory.folder().resolve(parsedAction.outputDirectory)),
+        "rwxrwxrwx");
+    SandboxSpec spec =
+        buildDirectory.prepareSpec(
+            parsedAction.arguments,
+            parsedAction.environment,
+            parsedAction.action.executionProperties());
     Process process =
-        (launcher.isEmpty() ? buildDirectory.processBuilder(spec) : sandboxedProcessBuilder(spec, scratch))
+        (launcher.isEmpty()
+                ? buildDirectory.processBuilder(spec)
+                : sandboxedProcessBuilder(spec, scratch))
             .redirectErrorStream(true)
             .start();
     SandboxOutput sandboxOutput =
@@ -238,10 +275,13 @@ public final class LocalExecutor implements ActionExecutor {
         parsedAction.stdin,
         parsedAction.action,
         parsedAction.observer,
-        () -> buildDirectory.collectOutputs(parsedAction.outputDirectory, limits.outputBytes(), store));
+        () ->
+            buildDirectory.collectOutputs(
+                parsedAction.outputDirectory, limits.outputBytes(), store));
   }
 
-  private ProcessBuilder sandboxedProcessBuilder(SandboxSpec spec, Path scratch) throws IOException {
+  private ProcessBuilder sandboxedProcessBuilder(SandboxSpec spec, Path scratch)
+      throws IOException {
     List<String> command = launcher.orElseThrow().commandLine(spec, scratch);
     return spec.properties().overrides().containsKey(ExecutionProperties.CALLER)
         ? variedCallerProcessBuilder(command)
@@ -275,14 +315,21 @@ public final class LocalExecutor implements ActionExecutor {
   }
 
   private ActionResult awaitResult(
-      Process process, SandboxOutput sandboxOutput, String stdin, Action action, Observer observer, OutputCollector outputCollector)
+      Process process,
+      SandboxOutput sandboxOutput,
+      String stdin,
+      Action action,
+      Observer observer,
+      OutputCollector outputCollector)
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     ChildProcess.writeStdin(process, stdin);
     int exitCode = awaitExitCode(process, sandboxOutput, action.timeouts(), observer);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-    Optional<List<OutputFile>> outputs = exitCode == 0 ? outputCollector.collect() : Optional.of(List.of());
-    String sandboxName = launcher.map(sandboxLauncher -> sandboxLauncher.sandbox().name()).orElse("none");
+    Optional<List<OutputFile>> outputs =
+        exitCode == 0 ? outputCollector.collect() : Optional.of(List.of());
+    String sandboxName =
+        launcher.map(sandboxLauncher -> sandboxLauncher.sandbox().name()).orElse("none");
     return new ActionResult(
         outputs.orElse(List.of()),
         outputs.isPresent() ? exitCode : OUTPUT_LIMIT_EXCEEDED,
@@ -291,13 +338,15 @@ public final class LocalExecutor implements ActionExecutor {
         seconds);
   }
 
-  private int awaitExitCode(Process process, SandboxOutput sandboxOutput, ActionTimeout timeout, Observer observer)
+  private int awaitExitCode(
+      Process process, SandboxOutput sandboxOutput, ActionTimeout timeout, Observer observer)
       throws InterruptedException {
     long deadline = System.nanoTime() + timeout.total().toNanos();
     try {
       while (!process.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
         sandboxOutput.progress().ifPresent(observer::onProgress);
-        if (System.nanoTime() > deadline || sandboxOutput.idleTime().compareTo(timeout.silent()) > 0) {
+        if (System.nanoTime() > deadline
+            || sandboxOutput.idleTime().compareTo(timeout.silent()) > 0) {
           return TIMED_OUT;
         }
         if (sandboxOutput.exceedsLimit()) {

@@ -3,8 +3,8 @@ package org.asaman.engine.execution.sandbox;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 

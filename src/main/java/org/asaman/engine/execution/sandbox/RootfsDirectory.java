@@ -126,6 +126,8 @@ public record RootfsDirectory(Path folder, Digest digest) {
 
   private static Deque<String> splitPath(String path) {
     return new ArrayDeque<>(
-        Arrays.stream(path.split("/")).filter(segment -> !segment.isEmpty() && !segment.equals(".")).toList());
+        Arrays.stream(path.split("/"))
+            .filter(segment -> !segment.isEmpty() && !segment.equals("."))
+            .toList());
   }
 }

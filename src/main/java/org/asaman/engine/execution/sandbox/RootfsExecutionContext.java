@@ -1,6 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ExecutionProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
@@ -19,14 +18,15 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.host.process.ExecutionContext.Mount;
-import org.asaman.engine.host.files.ConfinedDirectory;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -34,7 +34,9 @@ import org.asaman.formats.problem.Problem;
 
 /// Runs builds and their tools in a root file system. Each program gets its own sandbox, which
 /// contains the rootfs instead of the host system.
-public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher) implements ExecutionContext {
+public record RootfsExecutionContext(
+    CacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher)
+    implements ExecutionContext {
   /// Programs that the rootfs must contain, because the sandbox uses them to apply limits, start
   /// the command and return its output files.
   private static final List<String> REQUIRED_PROGRAMS = List.of("sh", "env", "tar", "cp");
@@ -82,12 +84,16 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
     try {
       return new RootfsExecutionContext(store, rootfs, probe.selectSandbox(kind));
     } catch (AsamanException e) {
-      if (!readElfMachine(rootfs.findProgram("sh").orElseThrow()).equals(readElfMachine(Path.of("/proc/self/exe")))) {
+      if (!readElfMachine(rootfs.findProgram("sh").orElseThrow())
+          .equals(readElfMachine(Path.of("/proc/self/exe")))) {
         throw AsamanException.badFile(
-            displayName, "is for a different processor", "pass an image for this machine with --root");
+            displayName,
+            "is for a different processor",
+            "pass an image for this machine with --root");
       }
       throw e.problem() instanceof Problem.SandboxUnavailable(String message, _, _)
-          ? new AsamanException(new Problem.SandboxUnavailable(displayName + ": " + message, BROKEN_ROOTFS_HINT), e)
+          ? new AsamanException(
+              new Problem.SandboxUnavailable(displayName + ": " + message, BROKEN_ROOTFS_HINT), e)
           : e;
     }
   }
@@ -107,7 +113,8 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
       CacheStore store, RootfsDirectory rootfs, SandboxKind kind, Map<String, String> environment) {
     requirePrograms(rootfs, "the hermetic lock", "renew it with asaman lock --upgrade");
     SandboxProbe probe = SandboxProbe.forRootfs(store, prepareMounts(store, rootfs), environment);
-    return new RootfsExecutionContext(store, rootfs, probe.selectSandbox(kind, Sandbox::forPinnedRootfs));
+    return new RootfsExecutionContext(
+        store, rootfs, probe.selectSandbox(kind, Sandbox::forPinnedRootfs));
   }
 
   /// Returns a context that uses the same sandbox with another rootfs. The new rootfs must be of
@@ -115,7 +122,8 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
   public RootfsExecutionContext withRootfs(RootfsDirectory newRootfs) {
     return newRootfs.equals(rootfs)
         ? this
-        : new RootfsExecutionContext(store, newRootfs, launcher.withMounts(prepareMounts(store, newRootfs)));
+        : new RootfsExecutionContext(
+            store, newRootfs, launcher.withMounts(prepareMounts(store, newRootfs)));
   }
 
   private static HostMounts prepareMounts(CacheStore store, RootfsDirectory rootfs) {
@@ -142,19 +150,23 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
   /// Returns the reason why the clock cannot be faked in this rootfs, or empty if it can. Tests the
   /// libfaketime of the rootfs, or else the host's.
   public Optional<String> fakeClockUnavailableReason() {
-    Optional<String> reason = Libfaketime.unavailableReason().filter(_ -> Libfaketime.findInRootfs(rootfs).isEmpty());
+    Optional<String> reason =
+        Libfaketime.unavailableReason().filter(_ -> Libfaketime.findInRootfs(rootfs).isEmpty());
     if (reason.isPresent()) {
       return reason;
     }
     try {
       ChildProcess.ProcessResult result =
           run(
-              new ChildProcess(List.of("date", "+%s"), Map.of(), Path.of("/"), "", CLOCK_PROBE_TIMEOUT),
+              new ChildProcess(
+                  List.of("date", "+%s"), Map.of(), Path.of("/"), "", CLOCK_PROBE_TIMEOUT),
               List.of(),
               ExecutionProperties.DEFAULT.with(ExecutionProperties.CLOCK, "+400d"));
       String minTimestamp = "" + Instant.now().plus(Duration.ofDays(399)).getEpochSecond();
       String reportedTimestamp = result.stdout().strip();
-      boolean isClockShifted = reportedTimestamp.length() == minTimestamp.length() && reportedTimestamp.compareTo(minTimestamp) > 0;
+      boolean isClockShifted =
+          reportedTimestamp.length() == minTimestamp.length()
+              && reportedTimestamp.compareTo(minTimestamp) > 0;
       return isClockShifted
           ? Optional.empty()
           : Optional.of("this machine's libfaketime does not run in the root");
@@ -169,9 +181,11 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
     return run(process, sharedPaths, ExecutionProperties.DEFAULT);
   }
 
-  private ChildProcess.ProcessResult run(ChildProcess process, List<Mount> sharedPaths, ExecutionProperties properties)
+  private ChildProcess.ProcessResult run(
+      ChildProcess process, List<Mount> sharedPaths, ExecutionProperties properties)
       throws IOException, TimeoutException {
-    List<Path> writablePaths = sharedPaths.stream().filter(Mount::writable).map(Mount::path).toList();
+    List<Path> writablePaths =
+        sharedPaths.stream().filter(Mount::writable).map(Mount::path).toList();
     try (ScratchFolder scratch = store.createScratchFolder("box")) {
       List<BindMount> binds = new ArrayList<>();
       for (Mount sharedPath : sharedPaths) {
@@ -179,13 +193,19 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
           // A sandbox started by root runs as another user, who needs access.
           FilePermissions.makeTraversable(sharedPath.path());
         }
-        binds.add(new BindMount(sharedPath.path(), (sharedPath.writable() ? ORIGINALS_PREFIX : SHARED_PATH_PREFIX) + mountName(sharedPath.path())));
+        binds.add(
+            new BindMount(
+                sharedPath.path(),
+                (sharedPath.writable() ? ORIGINALS_PREFIX : SHARED_PATH_PREFIX)
+                    + mountName(sharedPath.path())));
       }
       SandboxSpec spec =
           SandboxSpec.of(
                   "/tmp/work",
                   new TreeMap<>(process.environment()),
-                  writablePaths.isEmpty() ? process.command() : wrapToRunOnCopies(process.command(), writablePaths),
+                  writablePaths.isEmpty()
+                      ? process.command()
+                      : wrapToRunOnCopies(process.command(), writablePaths),
                   properties)
               .withSystemBinds(binds);
       ChildProcess sandboxedProcess =
@@ -195,7 +215,8 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
         return sandboxedProcess.run(ChildProcess::readTruncated, exceedsLimits);
       }
       Path outputDirectory = FilePermissions.createPublicFolder(scratch.resolve("changed"));
-      ChildProcess.ProcessResult result = sandboxedProcess.run(archive -> extractOutput(archive, outputDirectory), exceedsLimits);
+      ChildProcess.ProcessResult result =
+          sandboxedProcess.run(archive -> extractOutput(archive, outputDirectory), exceedsLimits);
       for (Path path : writablePaths) {
         Path modifiedCopy = outputDirectory.resolve(mountName(path));
         // Otherwise, keep the original.
@@ -209,8 +230,10 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
   }
 
   private static List<String> wrapToRunOnCopies(List<String> command, List<Path> folders) {
-    String names = folders.stream().map(RootfsExecutionContext::mountName).collect(Collectors.joining(" "));
-    List<String> arguments = new ArrayList<>(List.of("sh", "-c", RUN_ON_COPIES_SCRIPT, "sh", names));
+    String names =
+        folders.stream().map(RootfsExecutionContext::mountName).collect(Collectors.joining(" "));
+    List<String> arguments =
+        new ArrayList<>(List.of("sh", "-c", RUN_ON_COPIES_SCRIPT, "sh", names));
     arguments.addAll(command);
     return arguments;
   }
@@ -225,7 +248,8 @@ public record RootfsExecutionContext(CacheStore store, RootfsDirectory rootfs, S
     }
     in.unread(firstByte);
     ArchiveExtractor extractor = new ArchiveExtractor(new ConfinedDirectory(folder));
-    RootfsArchiveReader.readTarStream(in, "what a program of the root made", RootfsArchiveReader.LIMITS, extractor);
+    RootfsArchiveReader.readTarStream(
+        in, "what a program of the root made", RootfsArchiveReader.LIMITS, extractor);
     try (InputStream stdout =
         Files.newInputStream(folder.resolve(STDOUT_FILE), LinkOption.NOFOLLOW_LINKS)) {
       return ChildProcess.readTruncated(stdout);

@@ -52,5 +52,6 @@ interface Sandbox {
   /// @param scratch an empty host directory for this launch
   /// @param toAccessiblePath maps a host path to one at which the unprivileged user can access the
   ///   same file
-  List<String> commandLine(HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath);
+  List<String> commandLine(
+      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath);
 }

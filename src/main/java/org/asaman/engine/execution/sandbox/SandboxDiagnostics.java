@@ -47,7 +47,8 @@ record SandboxDiagnostics(Path fileSystemRoot, Map<String, String> environment) 
       return Optional.of(
           "set seccompProfile and appArmorProfile to Unconfined in the pod's securityContext");
     }
-    String hintPrefix = "start the container with --security-opt seccomp=unconfined --security-opt ";
+    String hintPrefix =
+        "start the container with --security-opt seccomp=unconfined --security-opt ";
     if (Files.exists(fileSystemRoot.resolve("run/.containerenv"))) {
       return Optional.of(hintPrefix + "unmask=ALL");
     }
@@ -58,7 +59,8 @@ record SandboxDiagnostics(Path fileSystemRoot, Map<String, String> environment) 
 
   private boolean isInstalled(String program) {
     return Stream.of(Sandbox.TRUSTED_PATH.split(":"))
-        .anyMatch(folder -> Files.exists(fileSystemRoot.resolve(folder.substring(1)).resolve(program)));
+        .anyMatch(
+            folder -> Files.exists(fileSystemRoot.resolve(folder.substring(1)).resolve(program)));
   }
 
   private boolean isBlockedBy(Sysctl sysctl) {

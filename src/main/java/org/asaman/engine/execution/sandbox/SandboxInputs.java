@@ -1,8 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.MerkleDirectory;
-import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.execution.action.LazyInputDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
+import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
@@ -51,10 +50,12 @@ final class SandboxInputs {
     switch (lazyInput.flatMap(LazyInputDirectory::localForm).orElse(null)) {
       case LazyInputDirectory.OnDisk(Path folder, SortedMap<String, Path> mounts) -> {
         binds.add(new BindMount(folder, target));
-        mounts.forEach((relativePath, source) -> binds.add(new BindMount(source, target + "/" + relativePath)));
+        mounts.forEach((relativePath, source) ->
+            binds.add(new BindMount(source, target + "/" + relativePath)));
       }
       case LazyInputDirectory.TarArchive(Digest tar) ->
-          archives.add(new BindMount(store.verifiedPath(tar), SandboxSpec.ARCHIVE_DIRECTORY + name));
+          archives.add(
+              new BindMount(store.verifiedPath(tar), SandboxSpec.ARCHIVE_DIRECTORY + name));
       case null -> {
         lazyInput.ifPresent(LazyInputDirectory::storeFiles);
         new MerkleTreeStore(store).materialize(directory, scratch.resolve(name));

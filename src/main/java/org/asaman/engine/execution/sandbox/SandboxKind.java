@@ -19,7 +19,8 @@ public enum SandboxKind {
   ///
   /// @param scriptDirectory an empty directory that must exist for as long as the sandboxes are
   ///   used
-  List<Sandbox> candidates(Map<String, String> environment, SandboxLimits limits, Path scriptDirectory) {
+  List<Sandbox> candidates(
+      Map<String, String> environment, SandboxLimits limits, Path scriptDirectory) {
     return switch (this) {
       case AUTO ->
           Stream.of(values())
@@ -39,7 +40,9 @@ public enum SandboxKind {
               new UnshareSandbox(limits, ProcMount.PRIVATE, /* trustsSystem= */ true),
               new UnshareSandbox(limits, ProcMount.HOST, /* trustsSystem= */ true));
       case LANDLOCK ->
-          LandlockSandbox.find(scriptDirectory, environment, limits).stream().map(Sandbox.class::cast).toList();
+          LandlockSandbox.find(scriptDirectory, environment, limits).stream()
+              .map(Sandbox.class::cast)
+              .toList();
       case NONE -> List.of();
     };
   }

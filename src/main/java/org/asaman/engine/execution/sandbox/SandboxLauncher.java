@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.RealPath;
 
@@ -29,7 +29,8 @@ import org.asaman.formats.project.RealPath;
 /// can access.
 ///
 /// @param startedAsRoot true if the launching process is root, as defined by [#isRoot]
-record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits limits, boolean startedAsRoot) {
+record SandboxLauncher(
+    HostMounts hostMounts, Sandbox sandbox, SandboxLimits limits, boolean startedAsRoot) {
   /// The file descriptor from which a sandbox reads the seccomp filter.
   static final int SECCOMP_FD = 9;
 
@@ -56,7 +57,8 @@ record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits lim
   /// few mapped UIDs, root counts as an unprivileged user.
   static boolean isRoot() {
     return Uncheck.get(() ->
-        Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0) && readIdLimit() > 2 * UID_POOL_SIZE);
+        Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)
+            && readIdLimit() > 2 * UID_POOL_SIZE);
   }
 
   /// Returns true if builds would run as another user, and this process lacks CAP_KILL to signal
@@ -79,7 +81,9 @@ record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits lim
   private static long readIdLimit() throws IOException {
     return Math.min(
         MAX_UID,
-        Math.min(readIdMapEnd(Path.of("/proc/self/uid_map")), readIdMapEnd(Path.of("/proc/self/gid_map"))));
+        Math.min(
+            readIdMapEnd(Path.of("/proc/self/uid_map")),
+            readIdMapEnd(Path.of("/proc/self/gid_map"))));
   }
 
   private static long readIdMapEnd(Path idMapFile) throws IOException {
@@ -114,14 +118,21 @@ record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits lim
   /// `folder`.
   List<String> commandLine(SandboxSpec spec, Path folder) throws IOException {
     Path scratch = FilePermissions.createPublicFolder(folder.resolve("root"));
-    HostMounts mounts = hostMounts.forSandbox(spec, FilePermissions.createPublicFolder(folder.resolve("system")));
-    Path filterFile = Files.write(folder.resolve("system-calls"), SeccompFilter.compileForSandbox());
+    HostMounts mounts =
+        hostMounts.forSandbox(spec, FilePermissions.createPublicFolder(folder.resolve("system")));
+    Path filterFile =
+        Files.write(folder.resolve("system-calls"), SeccompFilter.compileForSandbox());
     List<String> command = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
     command.addAll(limits.prlimitPrefix());
     command.addAll(new SimulatedMachine(spec.properties()).commandPrefix());
     if (!startedAsRoot || !sandbox.hasNamespaces()) {
-      List<String> sandboxCommand = sandbox.commandLine(mounts, spec, scratch, UnaryOperator.identity());
-      command.addAll(List.of("sh", "-c", scriptPreamble(filterFile) + "exec " + UnshareSandbox.quote(sandboxCommand) + "\n"));
+      List<String> sandboxCommand =
+          sandbox.commandLine(mounts, spec, scratch, UnaryOperator.identity());
+      command.addAll(
+          List.of(
+              "sh",
+              "-c",
+              scriptPreamble(filterFile) + "exec " + UnshareSandbox.quote(sandboxCommand) + "\n"));
       return command;
     }
     Map<Path, Path> stagedPaths = new LinkedHashMap<>();
@@ -129,7 +140,10 @@ record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits lim
     List<String> sandboxCommand = new ArrayList<>(dropPrivilegesPrefix());
     sandboxCommand.addAll(
         sandbox.commandLine(
-            mounts, spec, STAGING_DIRECTORY.resolve("scratch"), source -> toAccessiblePath(source, stagedPaths, traversableCache)));
+            mounts,
+            spec,
+            STAGING_DIRECTORY.resolve("scratch"),
+            source -> toAccessiblePath(source, stagedPaths, traversableCache)));
     command.addAll(List.of("unshare", "--mount", "--propagation", "private", "--", "sh", "-c"));
     command.add(
         scriptPreamble(filterFile)
@@ -144,7 +158,8 @@ record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits lim
     return new SandboxLauncher(mounts, sandbox, limits, startedAsRoot);
   }
 
-  ChildProcess createProcess(SandboxSpec spec, Path folder, String stdin, Duration timeout) throws IOException {
+  ChildProcess createProcess(SandboxSpec spec, Path folder, String stdin, Duration timeout)
+      throws IOException {
     Map<String, String> environment = Map.of("PATH", Sandbox.TRUSTED_PATH);
     return new ChildProcess(commandLine(spec, folder), environment, Path.of("/"), stdin, timeout);
   }
@@ -159,18 +174,23 @@ record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits lim
     { echo 1000 > /proc/self/oom_score_adj; } 2> /dev/null || :
     exec %d< %s
     """
-            .formatted(Sandbox.TRUSTED_PATH, SECCOMP_FD, UnshareSandbox.quote(filterFile.toString()))
+            .formatted(
+                Sandbox.TRUSTED_PATH, SECCOMP_FD, UnshareSandbox.quote(filterFile.toString()))
         + (startedAsRoot ? SHARE_PIPES_SCRIPT : "");
   }
 
   /// Returns a path at which any user can access `source`. That is its real path if possible, or
   /// else a path under [#STAGING_DIRECTORY], whose bind mount is added to `stagedPaths`.
-  private static Path toAccessiblePath(Path source, Map<Path, Path> stagedPaths, Map<Path, Boolean> traversableCache) {
+  private static Path toAccessiblePath(
+      Path source, Map<Path, Path> stagedPaths, Map<Path, Boolean> traversableCache) {
     Path realPath = RealPath.of(source);
     for (Path folder = realPath.getParent(); folder != null; folder = folder.getParent()) {
-      if (folder.equals(STAGING_DIRECTORY) || !traversableCache.computeIfAbsent(folder, SandboxLauncher::isWorldTraversable)) {
+      if (folder.equals(STAGING_DIRECTORY)
+          || !traversableCache.computeIfAbsent(folder, SandboxLauncher::isWorldTraversable)) {
         Path mountSource = folder.resolve(folder.relativize(realPath).getName(0));
-        Path mountPoint = stagedPaths.computeIfAbsent(mountSource, _ -> STAGING_DIRECTORY.resolve("" + stagedPaths.size()));
+        Path mountPoint =
+            stagedPaths.computeIfAbsent(
+                mountSource, _ -> STAGING_DIRECTORY.resolve("" + stagedPaths.size()));
         return mountPoint.resolve(mountSource.relativize(realPath));
       }
     }
@@ -197,7 +217,11 @@ record SandboxLauncher(HostMounts hostMounts, Sandbox sandbox, SandboxLimits lim
       } else {
         createFileCommands.append(": > " + name + "\n");
       }
-      fstabEntries.append(escapeForFstab(source) + " " + escapeForFstab(scratch.resolve(name)) + " none rbind 0 0\n");
+      fstabEntries.append(
+          escapeForFstab(source)
+              + " "
+              + escapeForFstab(scratch.resolve(name))
+              + " none rbind 0 0\n");
     });
     Files.writeString(fstab, fstabEntries);
     // Prefer --move, which halves the mount table that bubblewrap reads for each bind mount. Some

@@ -17,10 +17,12 @@ import org.asaman.engine.host.process.HardResourceLimit;
 /// @param maxProcesses limits concurrent processes, which the kernel counts per sandbox
 /// @param outputBytes limits the tar archive of the output directory
 /// @param logBytes limits the build log, which can be huge if a compiler warns about every line
-record SandboxLimits(long memoryBytes, long fileBytes, int maxProcesses, long outputBytes, long logBytes) {
+record SandboxLimits(
+    long memoryBytes, long fileBytes, int maxProcesses, long outputBytes, long logBytes) {
   /// Matches a process's resident and swapped memory in `/proc/PID/status`, excluding file-backed
   /// pages.
-  private static final Pattern RSS_PATTERN = Pattern.compile("(?m)^(?:RssAnon|RssShmem|VmSwap):\\s*(\\d+)");
+  private static final Pattern RSS_PATTERN =
+      Pattern.compile("(?m)^(?:RssAnon|RssShmem|VmSwap):\\s*(\\d+)");
 
   /// Matches the proportional set size in `/proc/PID/smaps_rollup`, which divides each shared page
   /// among the processes that use it. It is slower for the kernel to compute than the RSS.
@@ -71,17 +73,25 @@ record SandboxLimits(long memoryBytes, long fileBytes, int maxProcesses, long ou
     List<Path> procDirectories =
         process.descendants().map(handle -> Path.of("/proc", "" + handle.pid())).toList();
     return procDirectories.size() > maxProcesses
-        || (sumMemoryBytes(procDirectories, "status", RSS_PATTERN) > memoryBytes && sumMemoryBytes(procDirectories, "smaps_rollup", PSS_PATTERN) > memoryBytes);
+        || (sumMemoryBytes(procDirectories, "status", RSS_PATTERN) > memoryBytes
+            && sumMemoryBytes(procDirectories, "smaps_rollup", PSS_PATTERN) > memoryBytes);
   }
 
   private static long sumMemoryBytes(List<Path> procDirectories, String fileName, Pattern pattern) {
-    return procDirectories.stream().mapToLong(procDirectory -> readMemoryBytes(procDirectory, fileName, pattern)).sum();
+    return procDirectories.stream()
+        .mapToLong(procDirectory -> readMemoryBytes(procDirectory, fileName, pattern))
+        .sum();
   }
 
   private static long readMemoryBytes(Path procDirectory, String fileName, Pattern pattern) {
     try {
-      String text = new String(Files.readAllBytes(procDirectory.resolve(fileName)), StandardCharsets.UTF_8);
-      return pattern.matcher(text).results().mapToLong(match -> Long.parseLong(match.group(1)) << 10).sum();
+      String text =
+          new String(Files.readAllBytes(procDirectory.resolve(fileName)), StandardCharsets.UTF_8);
+      return pattern
+          .matcher(text)
+          .results()
+          .mapToLong(match -> Long.parseLong(match.group(1)) << 10)
+          .sum();
     } catch (IOException _) {
       // The process has exited, or its smaps_rollup is unreadable.
       return fileName.equals("status") ? 0 : readMemoryBytes(procDirectory, "status", RSS_PATTERN);

@@ -1,7 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.BuildStepCount;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,11 +15,12 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.execution.action.ActionResult.OutputFile;
-import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.execution.action.BuildStepCount;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.formats.archive.BulkInputStream;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.formats.archive.BulkInputStream;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 
@@ -74,7 +73,9 @@ final class SandboxOutput {
   private long readLog(Process process) throws IOException, InterruptedException {
     byte[] buffer = new byte[1 << 16];
     long totalBytes = 0;
-    for (int bytesRead = logStream.read(buffer); bytesRead >= 0; bytesRead = logStream.read(buffer)) {
+    for (int bytesRead = logStream.read(buffer);
+        bytesRead >= 0;
+        bytesRead = logStream.read(buffer)) {
       logTail.write(buffer, bytesRead);
       progressParser.feed(buffer, bytesRead);
       lastOutputNanos = System.nanoTime();
@@ -172,7 +173,8 @@ final class SandboxOutput {
   }
 
   /// Stores the top-level files of the output archive in the cache.
-  private record OutputFileSink(CacheStore store, SortedMap<String, OutputFile> filesByPath, String outputDirectory)
+  private record OutputFileSink(
+      CacheStore store, SortedMap<String, OutputFile> filesByPath, String outputDirectory)
       implements ArchiveMemberSink {
 
     static List<OutputFile> read(InputStream archive, String outputDirectory, CacheStore store)
@@ -185,7 +187,8 @@ final class SandboxOutput {
     @Override
     public void file(String path, boolean executable, InputStream content) {
       if (path.indexOf('/') < 0) {
-        filesByPath.put(path, new OutputFile(outputDirectory + "/" + path, store.put(content), executable));
+        filesByPath.put(
+            path, new OutputFile(outputDirectory + "/" + path, store.put(content), executable));
       }
     }
 
@@ -196,7 +199,8 @@ final class SandboxOutput {
     public void hardLink(String path, String existingPath) {
       OutputFile file = filesByPath.get(existingPath);
       if (path.indexOf('/') < 0 && file != null) {
-        filesByPath.put(path, new OutputFile(outputDirectory + "/" + path, file.digest(), file.executable()));
+        filesByPath.put(
+            path, new OutputFile(outputDirectory + "/" + path, file.digest(), file.executable()));
       }
     }
   }

@@ -26,7 +26,11 @@ public final class SandboxPreflightCheck {
     if (kind != SandboxKind.NONE && !verifiedRequests.contains(request)) {
       var _ =
           new SandboxProbe(
-                  store, HostMounts.forHost(List.of()), !forRootfs, SandboxLimits.forHost(), environment)
+                  store,
+                  HostMounts.forHost(List.of()),
+                  !forRootfs,
+                  SandboxLimits.forHost(),
+                  environment)
               .selectSandbox(kind);
       verifiedRequests.add(request);
     }

@@ -1,6 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ExecutionProperties;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,11 +12,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -33,9 +33,11 @@ record SandboxProbe(
   private static final String INSTALL_HINT = "install bubblewrap 0.7 or later";
 
   /// Matches bubblewrap versions before 0.7, which cannot limit the size of a tmpfs.
-  private static final Pattern OUTDATED_BWRAP_PATTERN = Pattern.compile("bubblewrap 0\\.[0-6]\\.\\d+");
+  private static final Pattern OUTDATED_BWRAP_PATTERN =
+      Pattern.compile("bubblewrap 0\\.[0-6]\\.\\d+");
 
-  private static final String MISSING_CAP_KILL_MESSAGE = "root lacks CAP_KILL, so it could not end a build";
+  private static final String MISSING_CAP_KILL_MESSAGE =
+      "root lacks CAP_KILL, so it could not end a build";
   private static final String PROBE_DIRECTORY = "/tmp/probe";
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
@@ -66,7 +68,8 @@ record SandboxProbe(
     Set<String> failures = new LinkedHashSet<>();
     for (Sandbox candidate : candidates) {
       candidate.prepare();
-      SandboxLauncher launcher = new SandboxLauncher(hostMounts, candidate, limits, SandboxLauncher.isRoot());
+      SandboxLauncher launcher =
+          new SandboxLauncher(hostMounts, candidate, limits, SandboxLauncher.isRoot());
       Optional<String> failure = findLaunchFailure(launcher);
       if (failure.isEmpty()) {
         return launcher;
@@ -77,15 +80,20 @@ record SandboxProbe(
     if (candidates.isEmpty()) {
       throw new AsamanException(
           kind == SandboxKind.LANDLOCK
-              ? new Problem.SandboxUnavailable("python3 is not on PATH", "install it", isSystemTrusted)
-              : new Problem.SandboxUnavailable("bubblewrap (bwrap) is not on PATH", INSTALL_HINT, isSystemTrusted));
+              ? new Problem.SandboxUnavailable(
+                  "python3 is not on PATH", "install it", isSystemTrusted)
+              : new Problem.SandboxUnavailable(
+                  "bubblewrap (bwrap) is not on PATH", INSTALL_HINT, isSystemTrusted));
     }
     if (failures.equals(Set.of(MISSING_CAP_KILL_MESSAGE))) {
       throw new AsamanException(
-          new Problem.SandboxUnavailable(MISSING_CAP_KILL_MESSAGE, "add that capability, or build as an ordinary user"));
+          new Problem.SandboxUnavailable(
+              MISSING_CAP_KILL_MESSAGE, "add that capability, or build as an ordinary user"));
     }
     Optional<String> outdatedVersion =
-        candidates.getLast() instanceof BubblewrapSandbox bubblewrap ? findOutdatedVersion(bubblewrap) : Optional.empty();
+        candidates.getLast() instanceof BubblewrapSandbox bubblewrap
+            ? findOutdatedVersion(bubblewrap)
+            : Optional.empty();
     if (outdatedVersion.isPresent()) {
       throw new AsamanException(
           new Problem.SandboxUnavailable(
@@ -102,7 +110,8 @@ record SandboxProbe(
   private static Optional<String> findOutdatedVersion(BubblewrapSandbox bubblewrap) {
     List<String> command = List.of(bubblewrap.executable().toString(), "--version");
     try {
-      String version = new ChildProcess(command, Map.of(), Path.of("/"), "", PROBE_TIMEOUT).run().stdout();
+      String version =
+          new ChildProcess(command, Map.of(), Path.of("/"), "", PROBE_TIMEOUT).run().stdout();
       return Optional.of(version.strip()).filter(OUTDATED_BWRAP_PATTERN.asMatchPredicate());
     } catch (IOException | TimeoutException _) {
       return Optional.empty();
@@ -115,7 +124,10 @@ record SandboxProbe(
       return Optional.of(MISSING_CAP_KILL_MESSAGE);
     }
     try (ScratchFolder scratch = store.createScratchFolder("probe");
-        HostBuildDirectory buildDirectory = launcher.sandbox().hasMounts() ? null : HostBuildDirectory.acquireRandom(PROBE_DIRECTORY)) {
+        HostBuildDirectory buildDirectory =
+            launcher.sandbox().hasMounts()
+                ? null
+                : HostBuildDirectory.acquireRandom(PROBE_DIRECTORY)) {
       SandboxSpec spec =
           SandboxSpec.of(
               buildDirectory == null ? PROBE_DIRECTORY : buildDirectory.folder().toString(),
@@ -127,17 +139,21 @@ record SandboxProbe(
                       ? "command -v tar > /dev/null || { echo there is no tar >&2; exit 1; }"
                       : ": > file && chmod +x file"),
               ExecutionProperties.DEFAULT);
-      ChildProcess.ProcessResult result = launcher.createProcess(spec, scratch.path(), "", PROBE_TIMEOUT).run();
+      ChildProcess.ProcessResult result =
+          launcher.createProcess(spec, scratch.path(), "", PROBE_TIMEOUT).run();
       // A noexec cache does not matter if a namespace sandbox has failed: the fallback, Landlock,
       // copies the tools out of the cache.
-      if (buildDirectory == null && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
-        NoexecMountCheck.requireExecAllowed(scratch.path(), "the cache", "choose another folder with --cache-dir");
+      if (buildDirectory == null
+          && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
+        NoexecMountCheck.requireExecAllowed(
+            scratch.path(), "the cache", "choose another folder with --cache-dir");
       }
       if (result.exitCode() == 0) {
         return Optional.empty();
       }
       List<String> errorLines = result.stderr().lines().toList();
-      return Optional.of(errorLines.isEmpty() ? "exit code " + result.exitCode() : errorLines.getLast());
+      return Optional.of(
+          errorLines.isEmpty() ? "exit code " + result.exitCode() : errorLines.getLast());
     } catch (IOException | TimeoutException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {
@@ -146,7 +162,8 @@ record SandboxProbe(
   }
 
   /// Returns a probe for a root file system, whose programs are not trusted to set up the sandbox.
-  static SandboxProbe forRootfs(CacheStore store, HostMounts rootfsMounts, Map<String, String> environment) {
+  static SandboxProbe forRootfs(
+      CacheStore store, HostMounts rootfsMounts, Map<String, String> environment) {
     return new SandboxProbe(
         store, rootfsMounts, /* isSystemTrusted= */ false, SandboxLimits.forHost(), environment);
   }

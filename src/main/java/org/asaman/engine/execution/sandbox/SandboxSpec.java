@@ -1,11 +1,11 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ExecutionProperties;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import org.asaman.engine.execution.action.ExecutionProperties;
 
 /// Describes a command to run in a sandbox. The command sees only the system directories and the
 /// bind mounts listed here.
@@ -34,11 +34,19 @@ record SandboxSpec(
       SortedMap<String, String> environment,
       List<String> arguments,
       ExecutionProperties properties) {
-    return new SandboxSpec(workingDirectory, List.of(), List.of(), environment, arguments, "", properties);
+    return new SandboxSpec(
+        workingDirectory, List.of(), List.of(), environment, arguments, "", properties);
   }
 
   SandboxSpec withSystemBinds(List<BindMount> systemBinds) {
-    return new SandboxSpec(workingDirectory, systemBinds, inputBinds, environment, arguments, outputDirectory, properties);
+    return new SandboxSpec(
+        workingDirectory,
+        systemBinds,
+        inputBinds,
+        environment,
+        arguments,
+        outputDirectory,
+        properties);
   }
 
   /// Each tar archive mounted here is extracted into a subdirectory of the working directory, named
@@ -72,10 +80,12 @@ record SandboxSpec(
             .map(archive ->
                 "mkdir %1$s && tar -C %1$s -xmf %2$s >&2 || exit\n"
                     .formatted(
-                        UnshareSandbox.quote(archive.substring(ARCHIVE_DIRECTORY.length())), UnshareSandbox.quote(archive)))
+                        UnshareSandbox.quote(archive.substring(ARCHIVE_DIRECTORY.length())),
+                        UnshareSandbox.quote(archive)))
             .collect(Collectors.joining());
     List<String> command =
-        new ArrayList<>(List.of("sh", "-c", extractScript + RUN_SCRIPT, "sh", outputDirectory, "env", "-i"));
+        new ArrayList<>(
+            List.of("sh", "-c", extractScript + RUN_SCRIPT, "sh", outputDirectory, "env", "-i"));
     environment.forEach((name, value) -> command.add(name + "=" + value));
     command.addAll(arguments);
     return command;

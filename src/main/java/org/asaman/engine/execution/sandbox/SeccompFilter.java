@@ -42,7 +42,8 @@ final class SeccompFilter {
     static SyscallTable forHost() {
       String architecture = System.getProperty("os.arch");
       return switch (architecture) {
-        case "amd64", "x86_64" -> new SyscallTable(0xc000003e, AMD64_BLOCKED, 41, 56, 272, 157, 317);
+        case "amd64", "x86_64" ->
+            new SyscallTable(0xc000003e, AMD64_BLOCKED, 41, 56, 272, 157, 317);
         case "aarch64" -> new SyscallTable(0xc00000b7, GENERIC_BLOCKED, 198, 220, 97, 167, 277);
         case "riscv64" -> new SyscallTable(0xc00000f3, GENERIC_BLOCKED, 198, 220, 97, 167, 277);
         default ->
@@ -94,8 +95,10 @@ final class SeccompFilter {
   private static final int SECCOMP_SET_MODE_FILTER = 1;
 
   private static final int FLAG_TSYNC = 1;
+
   /// Opts out of the speculative store bypass mitigation, which would slow the process down.
   private static final int FLAG_SPEC_ALLOW = 4;
+
   private static final int PR_SET_NO_NEW_PRIVS = 38;
 
   private static boolean isInstalled;
@@ -156,7 +159,14 @@ final class SeccompFilter {
       program.set(ValueLayout.ADDRESS, 8, arena.allocateFrom(ValueLayout.JAVA_BYTE, filter));
       long address = program.address();
       return (long) syscall.invoke(syscalls.prctlSyscall, PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0
-          && (long) syscall.invoke(syscalls.seccompSyscall, SECCOMP_SET_MODE_FILTER, FLAG_TSYNC | FLAG_SPEC_ALLOW, address, 0, 0)
+          && (long)
+                  syscall.invoke(
+                      syscalls.seccompSyscall,
+                      SECCOMP_SET_MODE_FILTER,
+                      FLAG_TSYNC | FLAG_SPEC_ALLOW,
+                      address,
+                      0,
+                      0)
               == 0;
     } catch (Throwable e) {
       throw new IllegalStateException(e);
@@ -180,6 +190,10 @@ final class SeccompFilter {
   }
 
   private void emit(int opcode, int jumpIfTrue, int jumpIfFalse, int value) {
-    instructions.putShort((short) opcode).put((byte) jumpIfTrue).put((byte) jumpIfFalse).putInt(value);
+    instructions
+        .putShort((short) opcode)
+        .put((byte) jumpIfTrue)
+        .put((byte) jumpIfFalse)
+        .putInt(value);
   }
 }

@@ -1,6 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ExecutionProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.files.FilePermissions;
 
@@ -22,7 +22,8 @@ record SimulatedMachine(ExecutionProperties properties) {
   ///
   /// libfaketime is loaded through `/etc/ld.so.preload` and configured by a file, which leaves the
   /// build's environment variables almost unchanged.
-  List<BindMount> writeSystemFiles(Path folder, Optional<Path> rootfsLibfaketime) throws IOException {
+  List<BindMount> writeSystemFiles(Path folder, Optional<Path> rootfsLibfaketime)
+      throws IOException {
     Map<String, String> files = new TreeMap<>();
     String user = properties.userName();
     int uid = properties.uid();
@@ -34,7 +35,9 @@ record SimulatedMachine(ExecutionProperties properties) {
     files.put("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
     List<BindMount> binds = new ArrayList<>();
     if (properties.clock().isPresent()) {
-      binds.add(new BindMount(rootfsLibfaketime.or(Libfaketime::findOnHost).orElseThrow(), LIBFAKETIME_PATH));
+      binds.add(
+          new BindMount(
+              rootfsLibfaketime.or(Libfaketime::findOnHost).orElseThrow(), LIBFAKETIME_PATH));
       files.put("/etc/ld.so.preload", LIBFAKETIME_PATH + "\n");
       files.put("/etc/faketimerc", properties.clock().get() + "\n");
     }

@@ -29,9 +29,12 @@ public record SystemLibraries(ExecutionContext context) {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
   private static final long MAX_LIBRARY_BYTES = 512L << 20;
   private static final long MAX_TEXT_BYTES = 1L << 20;
-  private static final Pattern DPKG_OWNER_PATTERN = Pattern.compile("(?m)^([a-z0-9][^\\s,]*)(?:, [^:]+)?: /");
-  private static final Pattern APK_OWNER_PATTERN = Pattern.compile(" is owned by (\\S+)-([^\\s-]+-r[0-9]+)\\s*$");
-  private static final Pattern OS_RELEASE_ID_PATTERN = Pattern.compile("(?m)^ID=\"?([^\"\\s]+)\"?$");
+  private static final Pattern DPKG_OWNER_PATTERN =
+      Pattern.compile("(?m)^([a-z0-9][^\\s,]*)(?:, [^:]+)?: /");
+  private static final Pattern APK_OWNER_PATTERN =
+      Pattern.compile(" is owned by (\\S+)-([^\\s-]+-r[0-9]+)\\s*$");
+  private static final Pattern OS_RELEASE_ID_PATTERN =
+      Pattern.compile("(?m)^ID=\"?([^\"\\s]+)\"?$");
 
   /// A system package, identified by the components of its package URL (purl).
   ///
@@ -41,7 +44,9 @@ public record SystemLibraries(ExecutionContext context) {
   /// Returns the digest of a system file, or empty if the file is missing, unreadable or too large.
   public Optional<Digest> digest(String path) {
     try {
-      return isAbsolutePath(path) && Files.isRegularFile(toHostPath(path)) && Files.size(toHostPath(path)) <= MAX_LIBRARY_BYTES
+      return isAbsolutePath(path)
+              && Files.isRegularFile(toHostPath(path))
+              && Files.size(toHostPath(path)) <= MAX_LIBRARY_BYTES
           ? Optional.of(Digest.of(Files.readAllBytes(toHostPath(path))))
           : Optional.empty();
     } catch (IOException _) {
@@ -55,15 +60,21 @@ public record SystemLibraries(ExecutionContext context) {
         ? Optional.empty()
         : pathAliases(path)
             .flatMap(alias ->
-                findCondaOwner(alias).or(() -> findDebOwner(alias)).or(() -> findRpmOwner(alias)).or(() -> findApkOwner(alias)).stream())
+                findCondaOwner(alias)
+                    .or(() -> findDebOwner(alias))
+                    .or(() -> findRpmOwner(alias))
+                    .or(() -> findApkOwner(alias))
+                    .stream())
             .findFirst();
   }
 
   /// Returns the paths under which a package database may list a file. If `/lib` is a symlink to
   /// `/usr/lib`, the database knows only one of the two.
   private Stream<String> pathAliases(String path) {
-    String usrMergeAlias = path.startsWith("/usr/") ? path.substring("/usr".length()) : "/usr" + path;
-    String resolvedPath = "/" + context.toHostPath(Path.of("/")).relativize(resolveSymlinks(toHostPath(path)));
+    String usrMergeAlias =
+        path.startsWith("/usr/") ? path.substring("/usr".length()) : "/usr" + path;
+    String resolvedPath =
+        "/" + context.toHostPath(Path.of("/")).relativize(resolveSymlinks(toHostPath(path)));
     return Stream.of(path, usrMergeAlias, resolvedPath).distinct();
   }
 
@@ -89,8 +100,8 @@ public record SystemLibraries(ExecutionContext context) {
   /// subpackage such as `libxml2-16`.
   public List<String> listCondaLibraries(String packageName) {
     return readPinnedLibraries().entrySet().stream()
-        .filter(
-            entry -> entry.getValue().name().matches("(lib)?" + Pattern.quote(packageName) + "(-?\\d+)?"))
+        .filter(entry ->
+            entry.getValue().name().matches("(lib)?" + Pattern.quote(packageName) + "(-?\\d+)?"))
         .map(entry -> entry.getKey().replaceFirst(".*/", ""))
         .filter(fileName -> fileName.startsWith("lib"))
         .toList();
@@ -107,7 +118,8 @@ public record SystemLibraries(ExecutionContext context) {
             .map(line -> line.split(" ", -1))
             .filter(fields -> fields.length == 3)
             .forEach(fields ->
-                ownersByPath.put(fields[0], new SystemPackage("conda", "conda-forge", fields[1], fields[2])));
+                ownersByPath.put(
+                    fields[0], new SystemPackage("conda", "conda-forge", fields[1], fields[2])));
       }
       return ownersByPath;
     } catch (IOException e) {
@@ -122,13 +134,16 @@ public record SystemLibraries(ExecutionContext context) {
     return runQuery("dpkg-query", "-S", path)
         .map(DPKG_OWNER_PATTERN::matcher)
         .filter(Matcher::find)
-        .flatMap(match -> runQuery("dpkg-query", "-W", "-f", "${Package}\\n${Version}", match.group(1)))
+        .flatMap(
+            match -> runQuery("dpkg-query", "-W", "-f", "${Package}\\n${Version}", match.group(1)))
         .flatMap(output -> parsePackage("deb", output));
   }
 
   private Optional<SystemPackage> findRpmOwner(String path) {
-    return Files.isDirectory(toHostPath("/var/lib/rpm")) || Files.isDirectory(toHostPath("/usr/lib/sysimage/rpm"))
-        ? runQuery("rpm", "-qf", "--qf", "%{NAME}\\n%{EVR}", path).flatMap(output -> parsePackage("rpm", output))
+    return Files.isDirectory(toHostPath("/var/lib/rpm"))
+            || Files.isDirectory(toHostPath("/usr/lib/sysimage/rpm"))
+        ? runQuery("rpm", "-qf", "--qf", "%{NAME}\\n%{EVR}", path)
+            .flatMap(output -> parsePackage("rpm", output))
         : Optional.empty();
   }
 
@@ -167,7 +182,8 @@ public record SystemLibraries(ExecutionContext context) {
     try {
       ChildProcess.ProcessResult result =
           context.run(
-              new ChildProcess(List.of(command), environment, Path.of("/"), "", QUERY_TIMEOUT), List.of());
+              new ChildProcess(List.of(command), environment, Path.of("/"), "", QUERY_TIMEOUT),
+              List.of());
       return result.exitCode() == 0 ? Optional.of(result.stdout()) : Optional.empty();
     } catch (IOException | TimeoutException _) {
       return Optional.empty();

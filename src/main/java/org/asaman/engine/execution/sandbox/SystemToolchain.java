@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.OperatingSystem;
 
 /// Identifies the system's compilers and libraries that a native build uses.
 ///
@@ -87,7 +87,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
           .toList();
 
   /// Fingerprint labels for the commands whose program name does not say what they probe.
-  private static final Map<List<String>, String> FINGERPRINT_LABELS = Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
+  private static final Map<List<String>, String> FINGERPRINT_LABELS =
+      Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
@@ -105,7 +106,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
     String rustupToolchain = environment.getOrDefault("RUSTUP_TOOLCHAIN", "");
     String cachedValue =
         cache.getOrRun(
-            String.join("\n", "toolchains", rustc.toString(), rustupHome.toString(), rustupToolchain),
+            String.join(
+                "\n", "toolchains", rustc.toString(), rustupHome.toString(), rustupToolchain),
             () -> {
               SystemToolchain toolchain = probe(environment);
               String sysroot = toolchain.rustSysroot.map(Path::toString).orElse("");
@@ -114,7 +116,9 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
               boolean rustcFailed = rustc.isPresent() && sysroot.isEmpty();
               return new HostFileCache.ProgramOutput(
                   String.join("\0", sysroot, binDirectory, toolchain.fingerprint),
-                  rustcFailed ? Optional.empty() : Optional.of(cacheDependencies(toolchain, rustc, rustupHome)));
+                  rustcFailed
+                      ? Optional.empty()
+                      : Optional.of(cacheDependencies(toolchain, rustc, rustupHome)));
             });
     String[] fields = cachedValue.split("\0", 3);
     return new SystemToolchain(fields[0].lines().map(Path::of).findFirst(), fields[2]);
@@ -122,7 +126,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
 
   /// Returns the files whose change invalidates a cached probe: the tools themselves, and the state
   /// of package managers.
-  private static List<Path> cacheDependencies(SystemToolchain toolchain, Optional<Path> rustc, Path rustupHome) {
+  private static List<Path> cacheDependencies(
+      SystemToolchain toolchain, Optional<Path> rustc, Path rustupHome) {
     List<Path> files = new ArrayList<>(rustc.stream().toList());
     files.add(rustupHome.resolve("settings.toml"));
     toolchain.rustSysroot.ifPresent(sysroot -> files.add(sysroot.resolve("bin/rustc")));
@@ -139,7 +144,9 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
     Optional<String> sysroot = runProbe(environment, List.of("rustc", "--print", "sysroot"));
     Map<String, String> systemEnvironment = Map.of("PATH", SYSTEM_PATH);
     Map<List<String>, String> outputs = new HashMap<>();
-    sysroot.flatMap(_ -> runProbe(environment, RUSTC_COMMAND)).ifPresent(output -> outputs.put(RUSTC_COMMAND, output));
+    sysroot
+        .flatMap(_ -> runProbe(environment, RUSTC_COMMAND))
+        .ifPresent(output -> outputs.put(RUSTC_COMMAND, output));
     for (List<String> command : PROBE_COMMANDS.subList(1, PROBE_COMMANDS.size())) {
       boolean listsPackages = PACKAGE_LIST_COMMANDS.contains(command);
       if (listsPackages && PACKAGE_LIST_COMMANDS.stream().anyMatch(outputs::containsKey)) {
@@ -178,10 +185,12 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
 
   /// Returns the output of a command, or empty if the command is missing, fails, times out or
   /// prints nothing.
-  private static Optional<String> runProbe(Map<String, String> environment, List<String> commandLine) {
+  private static Optional<String> runProbe(
+      Map<String, String> environment, List<String> commandLine) {
     Map<String, String> variables = new HashMap<>(environment);
     variables.put("LC_ALL", "C.UTF-8");
-    ChildProcess process = new ChildProcess(commandLine, variables, Path.of("/"), "", PROBE_TIMEOUT);
+    ChildProcess process =
+        new ChildProcess(commandLine, variables, Path.of("/"), "", PROBE_TIMEOUT);
     try {
       ChildProcess.ProcessResult result = process.run();
       boolean succeeded = result.exitCode() == 0 || commandLine.contains("dpkg-query");

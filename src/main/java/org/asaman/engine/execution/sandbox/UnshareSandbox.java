@@ -18,7 +18,8 @@ import org.asaman.formats.requirements.ShellTokenizer;
 ///
 /// @param trustsSystem if false, the shell keeps using the host's programs, and only the build sees
 ///   the rootfs
-record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsSystem) implements Sandbox {
+record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsSystem)
+    implements Sandbox {
   /// The mount point of the build's root directory. This path is used because nothing else is
   /// mounted below it.
   private static final String CHROOT_DIRECTORY = "/dev/pts";
@@ -53,7 +54,8 @@ record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsS
     return command;
   }
 
-  private String setupScript(HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+  private String setupScript(
+      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     return "R=%s W=%s N=%s\n"
             .formatted(
                 quote(scratch.toString()),
@@ -83,9 +85,12 @@ record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsS
         + "mkdir -p \"$R/proc\" \"$R/tmp\" \"$R%1$s\"\nR=$R%1$s\n".formatted(CHROOT_DIRECTORY);
   }
 
-  private static String systemMountsScript(HostMounts hostMounts, UnaryOperator<Path> toAccessiblePath) {
+  private static String systemMountsScript(
+      HostMounts hostMounts, UnaryOperator<Path> toAccessiblePath) {
     StringBuilder script = new StringBuilder("mkdir -p \"$R\"");
-    hostMounts.parentDirectories().forEach(parent -> script.append(" \"$R\"").append(quote(parent)));
+    hostMounts
+        .parentDirectories()
+        .forEach(parent -> script.append(" \"$R\"").append(quote(parent)));
     script.append('\n');
     hostMounts
         .symlinks()
@@ -105,7 +110,8 @@ record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsS
   }
 
   /// Returns a script that creates the bind mounts recursively, including their submounts.
-  private static String bindMountsScript(List<BindMount> binds, UnaryOperator<Path> toAccessiblePath) {
+  private static String bindMountsScript(
+      List<BindMount> binds, UnaryOperator<Path> toAccessiblePath) {
     StringBuilder mkdirCommand = new StringBuilder("mkdir -p");
     StringBuilder mountCommands = new StringBuilder();
     for (BindMount bind : binds) {

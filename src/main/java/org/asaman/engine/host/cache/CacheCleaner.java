@@ -1,6 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.AtomicFile;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.cache.CacheUsageTracker.EntryAttributes;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.FolderListing;
 
@@ -60,7 +60,8 @@ public final class CacheCleaner {
 
   /// @param idle true if the current run is not using the cache, so that the entries it used
   ///   earlier may be evicted
-  CacheCleaner(Path root, RunTempDirectory tempDirectory, CacheUsageTracker usageTracker, boolean idle) {
+  CacheCleaner(
+      Path root, RunTempDirectory tempDirectory, CacheUsageTracker usageTracker, boolean idle) {
     this.root = root;
     this.limitFile = root.resolve("limit");
     this.tempDirectory = tempDirectory;
@@ -124,7 +125,8 @@ public final class CacheCleaner {
     if (lastChecked.isBefore(now.minus(SIZE_CHECK_INTERVAL)) || lastChecked.isAfter(now)) {
       // Record the check first, so that other runs skip theirs today.
       Files.setLastModifiedTime(limitFile, FileTime.from(now));
-      var _ = prune(Duration.between(Instant.EPOCH, now), readSizeLimit(), now.minus(BACKUP_LIFETIME));
+      var _ =
+          prune(Duration.between(Instant.EPOCH, now), readSizeLimit(), now.minus(BACKUP_LIFETIME));
     }
   }
 
@@ -145,7 +147,10 @@ public final class CacheCleaner {
     while (true) {
       long currentBytes = totalSize(entries).bytes();
       List<CacheEntry> removedEntries =
-          removeWhile(entries, (entry, freedBytes) -> entry.lastUsed().isBefore(ageCutoff) || currentBytes - freedBytes > maxBytes);
+          removeWhile(
+              entries,
+              (entry, freedBytes) ->
+                  entry.lastUsed().isBefore(ageCutoff) || currentBytes - freedBytes > maxBytes);
       if (removedEntries.isEmpty()) {
         return new Size(removedCount, Math.max(0, initialBytes - currentBytes));
       }
@@ -160,7 +165,8 @@ public final class CacheCleaner {
       entries.addAll(listEntries(section));
     }
     Path backupFolder = root.resolve(CacheStore.BACKUP_FOLDER);
-    entries.removeIf(entry -> entry.path().startsWith(backupFolder) && entry.lastUsed().isAfter(backupCutoff));
+    entries.removeIf(
+        entry -> entry.path().startsWith(backupFolder) && entry.lastUsed().isAfter(backupCutoff));
     entries.sort(Comparator.comparing(CacheEntry::lastUsed));
     return entries;
   }
@@ -175,7 +181,8 @@ public final class CacheCleaner {
   ///
   /// Entries are moved to a trash folder in batches under the cache lock. The slow deletion happens
   /// afterwards, so that it blocks no other process.
-  private List<CacheEntry> removeWhile(List<CacheEntry> entries, RemovalCondition condition) throws IOException {
+  private List<CacheEntry> removeWhile(List<CacheEntry> entries, RemovalCondition condition)
+      throws IOException {
     List<CacheEntry> removedEntries = new ArrayList<>();
     Path trashFolder = tempDirectory.createFolder("removed");
     Iterator<CacheEntry> iterator = entries.iterator();
@@ -208,7 +215,8 @@ public final class CacheCleaner {
       return Instant.MAX;
     }
     // A start time in the future means that the clock was changed, so treat every entry as in use.
-    Instant startTime = oldestRunStart.get().isAfter(Instant.now()) ? Instant.EPOCH : oldestRunStart.get();
+    Instant startTime =
+        oldestRunStart.get().isAfter(Instant.now()) ? Instant.EPOCH : oldestRunStart.get();
     return startTime.minus(CacheUsageTracker.UPDATE_INTERVAL);
   }
 
@@ -239,7 +247,8 @@ public final class CacheCleaner {
     List<CacheEntry> folders = new ArrayList<>(listEntries("trees"));
     folders.addAll(listEntries("roots"));
     folders.addAll(listEntries("git"));
-    return new RepairResult(corruptFiles, folders.size() - removeWhile(folders, (_, _) -> true).size());
+    return new RepairResult(
+        corruptFiles, folders.size() - removeWhile(folders, (_, _) -> true).size());
   }
 
   private static boolean isCorrupt(Path file) {
@@ -258,7 +267,8 @@ public final class CacheCleaner {
     return entries;
   }
 
-  private static void collectEntries(Path folder, int depth, List<CacheEntry> entries) throws IOException {
+  private static void collectEntries(Path folder, int depth, List<CacheEntry> entries)
+      throws IOException {
     for (Path child : FolderListing.globUntracked(folder, "*")) {
       try {
         if (depth > 1) {
@@ -290,6 +300,9 @@ public final class CacheCleaner {
   /// Estimates a file's disk usage: its size rounded up to whole blocks, divided equally among its
   /// hard links.
   private static long bytesOnDisk(EntryAttributes attributes) {
-    return (attributes.size() + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES / Math.max(1, attributes.linkCount());
+    return (attributes.size() + BLOCK_BYTES - 1)
+        / BLOCK_BYTES
+        * BLOCK_BYTES
+        / Math.max(1, attributes.linkCount());
   }
 }

@@ -1,8 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.files.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 
 /// Creates and validates the cache directory. It must have asaman's tag file, so that an unrelated
@@ -53,14 +53,20 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
         "it is another user's link",
         hint);
     Path root = FilePermissions.createPrivateFolders(requestedPath).toRealPath();
-    require(FileOwnership.isOwnedByCurrentUser(root), requestedPath, "it belongs to another user", hint);
+    require(
+        FileOwnership.isOwnedByCurrentUser(root),
+        requestedPath,
+        "it belongs to another user",
+        hint);
     boolean isNew = isEmpty(root);
     if (isNew) {
       FilePermissions.set(root, FilePermissions.OWNER_ONLY);
     }
     // Check again now that the folder is private and no other user can add files.
     if (isNew && isEmpty(root)) {
-      AtomicFile.write(root.resolve(TAG_FILE_NAME), out -> out.write(TAG_CONTENT.getBytes(StandardCharsets.UTF_8)));
+      AtomicFile.write(
+          root.resolve(TAG_FILE_NAME),
+          out -> out.write(TAG_CONTENT.getBytes(StandardCharsets.UTF_8)));
     }
     if (!hasTagFile(root) && isLegacyCache(root)) {
       if (containsOnly(root, SECTIONS::contains)) {
@@ -92,7 +98,8 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
     return containsOnly(root, name -> name.startsWith(AtomicFile.TEMP_PREFIX));
   }
 
-  private static boolean containsOnly(Path root, Predicate<String> isAllowedName) throws IOException {
+  private static boolean containsOnly(Path root, Predicate<String> isAllowedName)
+      throws IOException {
     try (Stream<Path> entries = Files.list(root)) {
       return entries
           .map(entry -> String.valueOf(entry.getFileName()))
@@ -127,7 +134,8 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
 
   private static void require(boolean condition, Path requestedPath, String reason, String hint) {
     if (!condition) {
-      throw AsamanException.badFile(requestedPath, "cannot be used as the cache (" + reason + ")", hint);
+      throw AsamanException.badFile(
+          requestedPath, "cannot be used as the cache (" + reason + ")", hint);
     }
   }
 }

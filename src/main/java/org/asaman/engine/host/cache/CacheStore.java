@@ -1,9 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.WindowsFileRetry;
-import org.asaman.engine.host.files.FileStatus;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.files.AtomicFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +19,10 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.FileStatus;
+import org.asaman.engine.host.files.WindowsFileRetry;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -64,7 +64,8 @@ public final class CacheStore implements AutoCloseable {
   public static CacheStore open(Path root) {
     try {
       CacheDirectoryGuard directory = CacheDirectoryGuard.open(root.toAbsolutePath().normalize());
-      CacheStore store = new CacheStore(directory, RunTempDirectory.open(directory.root().resolve("tmp")));
+      CacheStore store =
+          new CacheStore(directory, RunTempDirectory.open(directory.root().resolve("tmp")));
       // Wait for any cleanup batch in progress. Later batches will see this run as active.
       store.usageTracker.runLocked(() -> {});
       return store;
@@ -321,8 +322,12 @@ public final class CacheStore implements AutoCloseable {
       Path file = entryPath("ac", key);
       long _ = usageTracker.markUsed(file);
       byte[] entryBytes = Files.readAllBytes(file);
-      byte[] value = Arrays.copyOfRange(entryBytes, Math.min(SHA256_BYTES, entryBytes.length), entryBytes.length);
-      return Arrays.equals(entryBytes, prependChecksum(value)) ? Optional.of(value) : Optional.empty();
+      byte[] value =
+          Arrays.copyOfRange(
+              entryBytes, Math.min(SHA256_BYTES, entryBytes.length), entryBytes.length);
+      return Arrays.equals(entryBytes, prependChecksum(value))
+          ? Optional.of(value)
+          : Optional.empty();
     } catch (NoSuchFileException _) {
       return Optional.empty();
     } catch (IOException e) {
@@ -437,8 +442,7 @@ public final class CacheStore implements AutoCloseable {
     } catch (NoSuchFileException _) {
       Path folder = target.getParent();
       if (folder != null) {
-        Files.createDirectories(
-            folder); // It may have been created concurrently.
+        Files.createDirectories(folder); // It may have been created concurrently.
       }
       WindowsFileRetry.move(source, target);
     }

@@ -1,6 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.FileLocks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.apache.commons.io.function.IORunnable;
+import org.asaman.engine.host.files.FileLocks;
 
 /// Records when each cache entry was last used, for LRU eviction.
 ///
@@ -36,11 +36,13 @@ record CacheUsageTracker(Path lockFile) {
         BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
         return new EntryAttributes(
             attributes.size(),
-            Collections.max(List.of(attributes.creationTime(), attributes.lastModifiedTime())).toInstant(),
+            Collections.max(List.of(attributes.creationTime(), attributes.lastModifiedTime()))
+                .toInstant(),
             0,
             1);
       }
-      Map<String, Object> attributes = Files.readAttributes(path, UNIX_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+      Map<String, Object> attributes =
+          Files.readAttributes(path, UNIX_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
       return new EntryAttributes(
           attribute(attributes, "size", Long.class),
           attribute(attributes, "ctime", FileTime.class).toInstant(),
@@ -61,7 +63,8 @@ record CacheUsageTracker(Path lockFile) {
     if (attributes.lastUsed().isBefore(Instant.now().minus(UPDATE_INTERVAL))) {
       runLocked(() -> {
         if (isUnix(path)) {
-          Files.setAttribute(path, "unix:mode", EntryAttributes.read(path).mode(), LinkOption.NOFOLLOW_LINKS);
+          Files.setAttribute(
+              path, "unix:mode", EntryAttributes.read(path).mode(), LinkOption.NOFOLLOW_LINKS);
         } else {
           Files.setLastModifiedTime(path, FileTime.from(Instant.now()));
         }

@@ -1,6 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.FileStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.host.files.FileStatus;
 import org.asaman.formats.digest.Digest;
 
 /// Caches the digests of many extracted files in a single cache entry, like git's index.

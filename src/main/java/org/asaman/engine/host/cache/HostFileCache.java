@@ -1,6 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.FileStatus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.FileStatus;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -65,9 +65,7 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
   public static Digest put(Path file, CacheStore store) {
     try {
       Optional<Digest> key = Files.isSymbolicLink(file) ? Optional.empty() : fingerprint(file);
-      return key.flatMap(store::findDigest)
-          .filter(store::has)
-          .orElseGet(() -> store.putFile(file));
+      return key.flatMap(store::findDigest).filter(store::has).orElseGet(() -> store.putFile(file));
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     }
@@ -85,7 +83,9 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     Digest key = Digest.ofUtf8("answer 1\n" + query);
     String[] fields = cacheStore.get().findText(key).orElse("").split("\0", 3);
     if (fields.length == 3
-        && fingerprintAll(fields[1].lines().map(Path::of).toList()).filter(fields[0]::equals).isPresent()) {
+        && fingerprintAll(fields[1].lines().map(Path::of).toList())
+            .filter(fields[0]::equals)
+            .isPresent()) {
       return fields[2];
     }
     ProgramOutput output = program.get();
@@ -101,7 +101,8 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
   /// Returns a hash that changes when any of the files changes, or empty if a change could go
   /// unnoticed.
   private static Optional<String> fingerprintAll(List<Path> files) {
-    List<Optional<Digest>> fingerprints = files.stream().map(HostFileCache::fingerprintAllowingMissing).toList();
+    List<Optional<Digest>> fingerprints =
+        files.stream().map(HostFileCache::fingerprintAllowingMissing).toList();
     return fingerprints.isEmpty() || fingerprints.contains(Optional.<Digest>empty())
         ? Optional.empty()
         : Optional.of(Digest.ofUtf8(fingerprints.toString()).hash());
@@ -147,7 +148,8 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return Optional.empty();
     }
-    Map<String, Object> attributes = new TreeMap<>(Files.readAttributes(file, FINGERPRINT_ATTRIBUTES));
+    Map<String, Object> attributes =
+        new TreeMap<>(Files.readAttributes(file, FINGERPRINT_ATTRIBUTES));
     return attributes.get("ctime") instanceof FileTime ctime
             && ctime.toInstant().plus(FileStatus.TIMESTAMP_GRANULARITY).isBefore(Instant.now())
         ? Optional.of(Digest.ofUtf8("host file 2\n" + file.toAbsolutePath() + "\n" + attributes))

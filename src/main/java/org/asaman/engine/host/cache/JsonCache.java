@@ -23,7 +23,8 @@ public final class JsonCache {
     return value;
   }
 
-  public static <T> T getOrCompute(CacheStore store, Digest key, Class<T> type, Supplier<T> supplier) {
+  public static <T> T getOrCompute(
+      CacheStore store, Digest key, Class<T> type, Supplier<T> supplier) {
     return find(store, key, type).orElseGet(() -> put(store, key, supplier.get()));
   }
 }

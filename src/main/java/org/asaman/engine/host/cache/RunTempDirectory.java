@@ -1,7 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.host.files.FilePermissions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -25,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
 
@@ -82,7 +82,8 @@ final class RunTempDirectory implements AutoCloseable {
       boolean isFromOtherHost = name.contains("@") && !name.endsWith(HOST_SUFFIX + LOCK_SUFFIX);
       if (!OWN_LOCK_NAMES.contains(name)
           && Files.isRegularFile(lockFile, LinkOption.NOFOLLOW_LINKS)
-          && (!isFromOtherHost || Files.getLastModifiedTime(lockFile).toInstant().isBefore(yesterday))) {
+          && (!isFromOtherHost
+              || Files.getLastModifiedTime(lockFile).toInstant().isBefore(yesterday))) {
         deleteIfUnlocked(lockFile);
       }
     }
@@ -101,7 +102,8 @@ final class RunTempDirectory implements AutoCloseable {
         FileLock lock = channel.tryLock()) {
       if (lock != null) {
         String name = String.valueOf(lockFile.getFileName());
-        RecursiveDeleter.delete(lockFile.resolveSibling(name.substring(0, name.length() - LOCK_SUFFIX.length())));
+        RecursiveDeleter.delete(
+            lockFile.resolveSibling(name.substring(0, name.length() - LOCK_SUFFIX.length())));
         Files.deleteIfExists(lockFile);
       }
     } catch (IOException | OverlappingFileLockException _) {
@@ -146,7 +148,8 @@ final class RunTempDirectory implements AutoCloseable {
   }
 
   void deleteAsync(Path path) {
-    pendingDeletions.add(CompletableFuture.runAsync(() -> delete(path), Thread.ofPlatform()::start));
+    pendingDeletions.add(
+        CompletableFuture.runAsync(() -> delete(path), Thread.ofPlatform()::start));
   }
 
   void awaitDeletions() {

@@ -16,7 +16,8 @@ public record Backoff(Duration initialDelay, Duration maxDelay) {
   /// raised to the server's `Retry-After`, and then capped at `maxDelay`.
   Duration delay(int retryCount, Optional<Duration> retryAfter, double jitter) {
     Duration exponentialDelay = initialDelay.multipliedBy(1L << Math.min(retryCount, 10));
-    Duration jitteredDelay = Duration.ofNanos((long) (exponentialDelay.toNanos() * (0.5 + jitter / 2)));
+    Duration jitteredDelay =
+        Duration.ofNanos((long) (exponentialDelay.toNanos() * (0.5 + jitter / 2)));
     Duration serverDelay = retryAfter.orElse(Duration.ZERO);
     Duration delay = jitteredDelay.compareTo(serverDelay) > 0 ? jitteredDelay : serverDelay;
     return delay.compareTo(maxDelay) > 0 ? maxDelay : delay;

@@ -40,13 +40,17 @@ public final class ParallelTasks {
 
   /// Applies an I/O-bound function to each item, on up to [#MAX_CONCURRENT_FETCHES] virtual
   /// threads.
-  public static <T, R> List<R> mapIo(List<T> items, InterruptibleFunction<T, R> function) throws InterruptedException {
+  public static <T, R> List<R> mapIo(List<T> items, InterruptibleFunction<T, R> function)
+      throws InterruptedException {
     return mapOnPool(
-        Executors.newFixedThreadPool(MAX_CONCURRENT_FETCHES, Thread.ofVirtual().factory()), items, function);
+        Executors.newFixedThreadPool(MAX_CONCURRENT_FETCHES, Thread.ofVirtual().factory()),
+        items,
+        function);
   }
 
   /// Applies a function to all items at once, with one virtual thread per item.
-  public static <T, R> List<R> mapUnbounded(List<T> items, InterruptibleFunction<T, R> function) throws InterruptedException {
+  public static <T, R> List<R> mapUnbounded(List<T> items, InterruptibleFunction<T, R> function)
+      throws InterruptedException {
     return mapOnPool(Executors.newVirtualThreadPerTaskExecutor(), items, function);
   }
 
@@ -57,11 +61,13 @@ public final class ParallelTasks {
     return mapOnPool(Executors.newFixedThreadPool(jobs), items, function);
   }
 
-  private static <T, R> List<R> mapOnPool(ExecutorService pool, List<T> items, InterruptibleFunction<T, R> function)
+  private static <T, R> List<R> mapOnPool(
+      ExecutorService pool, List<T> items, InterruptibleFunction<T, R> function)
       throws InterruptedException {
     List<R> results = new ArrayList<>();
     try (pool) {
-      List<Callable<R>> tasks = items.stream().<Callable<R>>map(item -> () -> function.apply(item)).toList();
+      List<Callable<R>> tasks =
+          items.stream().<Callable<R>>map(item -> () -> function.apply(item)).toList();
       for (Future<R> future : pool.invokeAll(tasks)) {
         results.add(future.get());
       }

@@ -17,8 +17,8 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
   /// Runs a step and returns its value or problem. A user-facing or out-of-memory error is also
   /// reported to the listener as a failure of `subject`. Other exceptions, including interrupts,
   /// propagate.
-  public static <T> ValueOrProblem<T> capture(String subject, ProgressListener listener, Step<T> step)
-      throws InterruptedException {
+  public static <T> ValueOrProblem<T> capture(
+      String subject, ProgressListener listener, Step<T> step) throws InterruptedException {
     try {
       return new ValueOrProblem<>(Optional.of(step.run()), Optional.empty());
     } catch (AsamanException e) {

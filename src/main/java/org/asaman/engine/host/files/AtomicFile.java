@@ -80,21 +80,24 @@ public final class AtomicFile {
     void apply(PosixFileAttributeView oldFile, PosixFileAttributeView newFile) throws IOException;
   }
 
-  private static void write(Path target, ContentWriter writer, AttributeSetter attributeSetter) throws IOException {
+  private static void write(Path target, ContentWriter writer, AttributeSetter attributeSetter)
+      throws IOException {
     Path absoluteTarget = target.toAbsolutePath();
     Path tempPath = absoluteTarget.resolveSibling(TEMP_PREFIX + UUID.randomUUID());
     try (DirectoryStream<Path> parentStream =
         Files.newDirectoryStream(Objects.requireNonNull(absoluteTarget.getParent()))) {
       if (parentStream instanceof SecureDirectoryStream<Path> folder) {
         Path name = Objects.requireNonNull(absoluteTarget.getFileName());
-        writeSecurely(folder, name, FilePermissions.createPrivateFolder(tempPath), writer, attributeSetter);
+        writeSecurely(
+            folder, name, FilePermissions.createPrivateFolder(tempPath), writer, attributeSetter);
       } else {
         writeByPath(tempPath, absoluteTarget, writer);
       }
     }
   }
 
-  private static void writeByPath(Path tempPath, Path target, ContentWriter writer) throws IOException {
+  private static void writeByPath(Path tempPath, Path target, ContentWriter writer)
+      throws IOException {
     try {
       // Without the buffer, Java would copy files with a system call that Wine lacks.
       try (OutputStream out =
@@ -108,13 +111,19 @@ public final class AtomicFile {
   }
 
   private static void writeSecurely(
-      SecureDirectoryStream<Path> folder, Path name, Path tempFolderPath, ContentWriter writer, AttributeSetter attributeSetter)
+      SecureDirectoryStream<Path> folder,
+      Path name,
+      Path tempFolderPath,
+      ContentWriter writer,
+      AttributeSetter attributeSetter)
       throws IOException {
     Path tempName = Objects.requireNonNull(tempFolderPath.getFileName());
-    try (SecureDirectoryStream<Path> tempFolder = folder.newDirectoryStream(tempName, NOFOLLOW_LINKS)) {
+    try (SecureDirectoryStream<Path> tempFolder =
+        folder.newDirectoryStream(tempName, NOFOLLOW_LINKS)) {
       try {
         try (OutputStream out =
-            Channels.newOutputStream(tempFolder.newByteChannel(tempName, Set.of(CREATE_NEW, WRITE)))) {
+            Channels.newOutputStream(
+                tempFolder.newByteChannel(tempName, Set.of(CREATE_NEW, WRITE)))) {
           writer.writeTo(out);
         }
         // Set attributes only if the temporary folder is private. Otherwise another user could swap
@@ -135,12 +144,13 @@ public final class AtomicFile {
     }
   }
 
-  private static PosixFileAttributeView attributeView(SecureDirectoryStream<Path> folder, Path name) {
+  private static PosixFileAttributeView attributeView(
+      SecureDirectoryStream<Path> folder, Path name) {
     return folder.getFileAttributeView(name, PosixFileAttributeView.class, NOFOLLOW_LINKS);
   }
 
-  private static void copyOwnerAndPermissions(PosixFileAttributeView source, PosixFileAttributeView target)
-      throws IOException {
+  private static void copyOwnerAndPermissions(
+      PosixFileAttributeView source, PosixFileAttributeView target) throws IOException {
     PosixFileAttributes attributes = source.readAttributes();
     if (!attributes.isRegularFile()) {
       throw new FileSystemException(null, null, "something else was put in its place");

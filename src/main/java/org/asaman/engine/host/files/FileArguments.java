@@ -18,11 +18,14 @@ public final class FileArguments {
   public static List<Path> listMatching(Path folder, Pattern pattern, String noMatchMessage) {
     try (Stream<Path> entries = Files.list(folder)) {
       List<Path> files =
-          entries.filter(file -> pattern.matcher(file.toString()).matches() && Files.isRegularFile(file))
+          entries
+              .filter(
+                  file -> pattern.matcher(file.toString()).matches() && Files.isRegularFile(file))
               .sorted()
               .toList();
       if (files.isEmpty()) {
-        throw AsamanException.badFile(folder, noMatchMessage, "name a file in it, or another folder");
+        throw AsamanException.badFile(
+            folder, noMatchMessage, "name a file in it, or another folder");
       }
       files.forEach(file -> FileOwnership.requireTrusted(file, folder));
       return files;

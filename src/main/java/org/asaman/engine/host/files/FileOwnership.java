@@ -42,7 +42,8 @@ public final class FileOwnership {
     if (Files.exists(file)) {
       requireTrusted(file, userPath);
     }
-    return config.withVerify(config.verify().withAcceptedFindings(AcceptedFindingsFile.read(file).findings()));
+    return config.withVerify(
+        config.verify().withAcceptedFindings(AcceptedFindingsFile.read(file).findings()));
   }
 
   /// Throws if an automatically discovered file may have been planted by someone other than the
@@ -57,12 +58,16 @@ public final class FileOwnership {
     Path absoluteFile = file.toAbsolutePath().normalize();
     Path absoluteUserPath = userPath.toAbsolutePath().normalize();
     try {
-      for (Path path = absoluteFile; path != null && !absoluteUserPath.startsWith(path); path = path.getParent()) {
+      for (Path path = absoluteFile;
+          path != null && !absoluteUserPath.startsWith(path);
+          path = path.getParent()) {
         if (isSharedStickyFolder(path.getParent())) {
           requireTrustedOwner(file, path, userPath);
         }
       }
-      if (isSharedStickyFolder(absoluteFile.getParent()) && !Files.isSymbolicLink(absoluteFile) && isWritableByOthers(absoluteFile)) {
+      if (isSharedStickyFolder(absoluteFile.getParent())
+          && !Files.isSymbolicLink(absoluteFile)
+          && isWritableByOthers(absoluteFile)) {
         // The owner proves nothing here: anyone who can write to a file can hard-link it into this
         // folder.
         throw AsamanException.badFile(
@@ -81,7 +86,11 @@ public final class FileOwnership {
           path.equals(file.toAbsolutePath().normalize()) ? "" : "lies in " + path + ", which ";
       throw AsamanException.badFile(
           file,
-          messagePrefix + "belongs to " + owner(path).getName() + ", not to you or the owner of " + userPath,
+          messagePrefix
+              + "belongs to "
+              + owner(path).getName()
+              + ", not to you or the owner of "
+              + userPath,
           "copy what you trust into a folder of your own");
     }
   }
@@ -119,7 +128,8 @@ public final class FileOwnership {
 
   /// Returns true if another user can rename or replace entries of the folder.
   public static boolean canOthersReplaceEntries(Path folder) throws IOException {
-    return !hasTrustedOwner(folder) || (isWritableByOthers(folder) && !isSharedStickyFolder(folder));
+    return !hasTrustedOwner(folder)
+        || (isWritableByOthers(folder) && !isSharedStickyFolder(folder));
   }
 
   private static boolean supportsOwners(Path path) {

@@ -78,6 +78,8 @@ public record FileStatus(int mode, long inode, long size, long mtime, long ctime
   /// a recently changed file on a file system with whole-second timestamps.
   public boolean hasReliableCtime() {
     Instant changeTime = Instant.EPOCH.plusNanos(ctime);
-    return ctime != 0 && (ctime % 1_000_000_000 != 0 || changeTime.plus(TIMESTAMP_GRANULARITY).isBefore(Instant.now()));
+    return ctime != 0
+        && (ctime % 1_000_000_000 != 0
+            || changeTime.plus(TIMESTAMP_GRANULARITY).isBefore(Instant.now()));
   }
 }

@@ -32,7 +32,8 @@ public final class FileTimeNormalizer {
   public static void normalizeTree(Path root) throws IOException {
     Map<Path, FileTime> moduleMtimes = new HashMap<>();
     try (Stream<Path> paths = Files.walk(root)) {
-      for (Path file : (Iterable<Path>) paths.filter(path -> !Files.isSymbolicLink(path))::iterator) {
+      for (Path file :
+          (Iterable<Path>) paths.filter(path -> !Files.isSymbolicLink(path))::iterator) {
         Files.setLastModifiedTime(file, FIXED_MTIME);
         Matcher matcher = BYTECODE_NAME_PATTERN.matcher(String.valueOf(file.getFileName()));
         Path folder = file.getParent();
@@ -41,7 +42,8 @@ public final class FileTimeNormalizer {
             && folder.endsWith("__pycache__")
             && Files.isRegularFile(file)) {
           Path module = folder.resolveSibling(matcher.group(1) + ".py");
-          readSourceMtime(file).ifPresent(time -> moduleMtimes.merge(module, time, FileTimeNormalizer::later));
+          readSourceMtime(file)
+              .ifPresent(time -> moduleMtimes.merge(module, time, FileTimeNormalizer::later));
         }
       }
     }

@@ -32,7 +32,8 @@ public final class FolderLock implements AutoCloseable {
 
   /// Locks the folder, waiting if another process holds the lock. Returns a no-op lock if the
   /// folder is not writable.
-  public static FolderLock acquire(Path folder, Runnable beforeWaiting) throws InterruptedException {
+  public static FolderLock acquire(Path folder, Runnable beforeWaiting)
+      throws InterruptedException {
     Path lockFile = folder.resolve(LOCK_FILE_NAME);
     while (Files.isWritable(folder.toAbsolutePath())) {
       FileChannel channel = null;

@@ -75,7 +75,8 @@ public final class RecursiveDeleter {
 
   /// Deletes everything inside `root`. Nested folders are moved up into `root` before they are
   /// emptied, so that trees of any depth can be deleted.
-  private static void deleteContents(SecureDirectoryStream<Path> root, Path path) throws IOException {
+  private static void deleteContents(SecureDirectoryStream<Path> root, Path path)
+      throws IOException {
     Deque<Path> pendingFolders = new ArrayDeque<>(deleteFilesAndListFolders(root));
     while (!pendingFolders.isEmpty()) {
       Path folder = pendingFolders.pop();
@@ -91,7 +92,8 @@ public final class RecursiveDeleter {
   }
 
   /// Deletes every entry that is not a folder, and returns the names of the subfolders.
-  private static List<Path> deleteFilesAndListFolders(SecureDirectoryStream<Path> folder) throws IOException {
+  private static List<Path> deleteFilesAndListFolders(SecureDirectoryStream<Path> folder)
+      throws IOException {
     List<Path> subfolders = new ArrayList<>();
     for (Path entry : folder) {
       Path name = Objects.requireNonNull(entry.getFileName());

@@ -36,7 +36,8 @@ public final class StaleTempFileCleaner {
   }
 
   public static void removeOlderThan(Path folder, Instant cutoff) throws IOException {
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, AtomicFile::isTemporary)) {
+    try (DirectoryStream<Path> entries =
+        Files.newDirectoryStream(folder, AtomicFile::isTemporary)) {
       for (Path entry : entries) {
         // The removal fails if another run has already removed the entry, or if another user owns
         // it.
@@ -55,7 +56,8 @@ public final class StaleTempFileCleaner {
   }
 
   private static boolean hasTempFiles(Path folder) {
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, AtomicFile::isTemporary)) {
+    try (DirectoryStream<Path> entries =
+        Files.newDirectoryStream(folder, AtomicFile::isTemporary)) {
       return entries.iterator().hasNext();
     } catch (IOException _) {
       return false;

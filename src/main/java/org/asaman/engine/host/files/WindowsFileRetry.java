@@ -38,8 +38,8 @@ public final class WindowsFileRetry {
 
   /// Copies a file with its permissions and mtime. A symlink is copied as a symlink.
   public static void copy(Path source, Path target) throws IOException {
-    retry(
-        () -> Files.copy(source, target, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES));
+    retry(() ->
+        Files.copy(source, target, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES));
   }
 
   private static void retry(IORunnable operation) throws IOException {

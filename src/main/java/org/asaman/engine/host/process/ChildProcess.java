@@ -85,7 +85,8 @@ public record ChildProcess(
   /// Polls `exceedsLimits`, and kills the process as soon as that returns true.
   public ProcessResult run(OutputReader stdoutReader, Predicate<Process> exceedsLimits)
       throws IOException, TimeoutException {
-    FutureTask<ProcessResult> task = new FutureTask<>(() -> runOnCurrentThread(stdoutReader, exceedsLimits));
+    FutureTask<ProcessResult> task =
+        new FutureTask<>(() -> runOnCurrentThread(stdoutReader, exceedsLimits));
     Thread thread = Thread.ofPlatform().name("run " + command.getFirst()).daemon().start(task);
     try {
       return task.get();
@@ -98,7 +99,8 @@ public record ChildProcess(
     }
   }
 
-  private static RuntimeException unwrap(ExecutionException e) throws IOException, TimeoutException {
+  private static RuntimeException unwrap(ExecutionException e)
+      throws IOException, TimeoutException {
     return switch (e.getCause()) {
       case IOException cause -> throw cause;
       case TimeoutException cause -> throw cause;
@@ -118,7 +120,8 @@ public record ChildProcess(
     Process process = toProcessBuilder().start();
     try {
       FutureTask<String> stdout = readInBackground(process.getInputStream(), reader);
-      FutureTask<String> stderr = readInBackground(process.getErrorStream(), ChildProcess::readTruncated);
+      FutureTask<String> stderr =
+          readInBackground(process.getErrorStream(), ChildProcess::readTruncated);
       writeStdin(process, input);
       long deadline = System.nanoTime() + timeout.toNanos();
       while (!process.waitFor(POLL_INTERVAL)) {
@@ -130,7 +133,8 @@ public record ChildProcess(
         }
       }
       awaitInterruptIfSigint(process.exitValue());
-      return new ProcessResult(process.exitValue(), awaitOutput(stdout, deadline), awaitOutput(stderr, deadline));
+      return new ProcessResult(
+          process.exitValue(), awaitOutput(stdout, deadline), awaitOutput(stderr, deadline));
     } finally {
       killTree(process);
     }

@@ -51,7 +51,10 @@ public record ExecutableSearchPath(List<Path> folders, List<String> extensions) 
   /// Returns the first executable with this name. Relative `PATH` entries, such as the current
   /// directory, are skipped.
   public Optional<Path> find(String program) {
-    return candidates(program).filter(Path::isAbsolute).filter(ExecutableSearchPath::isExecutableFile).findFirst();
+    return candidates(program)
+        .filter(Path::isAbsolute)
+        .filter(ExecutableSearchPath::isExecutableFile)
+        .findFirst();
   }
 
   public static boolean isExecutableFile(Path file) {
@@ -64,11 +67,13 @@ public record ExecutableSearchPath(List<Path> folders, List<String> extensions) 
     if (extensions.stream().anyMatch(extension -> hasExtension(program, extension))) {
       return Stream.of(program);
     }
-    List<String> baseNames = program.equals("python3") ? List.of(program, "python") : List.of(program);
+    List<String> baseNames =
+        program.equals("python3") ? List.of(program, "python") : List.of(program);
     return baseNames.stream().flatMap(name -> extensions.stream().map(name::concat));
   }
 
   private static boolean hasExtension(String name, String extension) {
-    return name.regionMatches(true, name.length() - extension.length(), extension, 0, extension.length());
+    return name.regionMatches(
+        true, name.length() - extension.length(), extension, 0, extension.length());
   }
 }

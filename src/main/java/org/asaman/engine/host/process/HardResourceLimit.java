@@ -23,7 +23,9 @@ public enum HardResourceLimit {
   public long clamp(long requestedLimit) {
     try {
       Matcher matcher = linePattern.matcher(Files.readString(Path.of("/proc/self/limits")));
-      return matcher.find() ? Math.min(requestedLimit, Long.parseLong(matcher.group(1))) : requestedLimit;
+      return matcher.find()
+          ? Math.min(requestedLimit, Long.parseLong(matcher.group(1)))
+          : requestedLimit;
     } catch (IOException _) {
       return requestedLimit;
     }

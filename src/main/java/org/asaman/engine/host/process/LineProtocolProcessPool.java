@@ -30,7 +30,9 @@ public final class LineProtocolProcessPool {
   /// @param serviceFailure returns the error, if any, of a helper service that the worker uses
   /// @param stopService shuts down that service after the worker has stopped
   public record WorkerSpec(
-      ChildProcess program, Supplier<Optional<RuntimeException>> serviceFailure, Runnable stopService) {}
+      ChildProcess program,
+      Supplier<Optional<RuntimeException>> serviceFailure,
+      Runnable stopService) {}
 
   private record Worker(WorkerSpec spec, Process process, FutureTask<String> stderr) {
     void stop() {
@@ -76,7 +78,9 @@ public final class LineProtocolProcessPool {
     try {
       Process process = spec.program().toProcessBuilder().start();
       return new Worker(
-          spec, process, ChildProcess.runInBackground(() -> ChildProcess.readTruncated(process.getErrorStream())));
+          spec,
+          process,
+          ChildProcess.runInBackground(() -> ChildProcess.readTruncated(process.getErrorStream())));
     } catch (IOException e) {
       spec.stopService().run();
       throw e;
@@ -113,7 +117,9 @@ public final class LineProtocolProcessPool {
           return response;
         });
     Duration timeout = worker.spec().program().timeout();
-    for (long waitedMillis = 0; waitedMillis < timeout.toMillis(); waitedMillis += POLL_INTERVAL_MILLIS) {
+    for (long waitedMillis = 0;
+        waitedMillis < timeout.toMillis();
+        waitedMillis += POLL_INTERVAL_MILLIS) {
       try {
         String response = responseTask.get(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         worker

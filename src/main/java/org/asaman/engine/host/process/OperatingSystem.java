@@ -100,7 +100,8 @@ public enum OperatingSystem {
 
   /// Returns the path in an environment variable. A relative path is ignored, as in the XDG
   /// specification.
-  public static Optional<Path> folderFromVariable(Map<String, String> environment, String variable) {
+  public static Optional<Path> folderFromVariable(
+      Map<String, String> environment, String variable) {
     return ExceptionTranslator.tryParse(() -> Path.of(environment.getOrDefault(variable, "")))
         .filter(Path::isAbsolute);
   }

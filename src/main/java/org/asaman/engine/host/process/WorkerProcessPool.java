@@ -78,13 +78,16 @@ public final class WorkerProcessPool {
   }
 
   private Worker acquireWorker() throws IOException {
-    for (IdleWorker candidate = idleWorkers.poll(); candidate != null; candidate = idleWorkers.poll()) {
+    for (IdleWorker candidate = idleWorkers.poll();
+        candidate != null;
+        candidate = idleWorkers.poll()) {
       if (candidate.worker.process.isAlive()) {
         return candidate.worker;
       }
       candidate.worker.stop();
     }
-    Process process = program.toProcessBuilder().redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    Process process =
+        program.toProcessBuilder().redirectError(ProcessBuilder.Redirect.DISCARD).start();
     try {
       return new Worker(process, new ShutdownHook(() -> ChildProcess.killTree(process)));
     } catch (CancellationException _) {

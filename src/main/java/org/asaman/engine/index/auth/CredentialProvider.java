@@ -1,11 +1,5 @@
 package org.asaman.engine.index.auth;
 
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.HttpProxy;
-import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.IndexAuthPolicy;
-import org.asaman.engine.index.settings.IndexRouter;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.IndexAuthPolicy;
+import org.asaman.engine.index.settings.IndexRouter;
 import org.asaman.formats.problem.SetupException;
 
 /// Chooses the credentials for each HTTP request. They come from the request URL, or from a
@@ -45,7 +45,8 @@ public final class CredentialProvider {
     this.keyring = keyring;
     this.indexRouter = indexRouter;
     this.uvCredentials = new Lazy<>(() -> new UvCredentialStore(environment));
-    this.configuredUrls = configuredUrls.stream().filter(Urls::isValidHttpUrl).map(netrc::addCredentials).toList();
+    this.configuredUrls =
+        configuredUrls.stream().filter(Urls::isValidHttpUrl).map(netrc::addCredentials).toList();
   }
 
   /// Returns the `Authorization` header for a request, if any. After a cross-origin redirect, the
@@ -65,7 +66,8 @@ public final class CredentialProvider {
         }
         yield Optional.of(
             findAuthorization(url, originalUrl)
-                .orElseThrow(() -> authenticationError(url, "needs a login (authenticate = \"always\")")));
+                .orElseThrow(
+                    () -> authenticationError(url, "needs a login (authenticate = \"always\")")));
       }
     };
   }
@@ -93,11 +95,15 @@ public final class CredentialProvider {
     if (storedHeader.isPresent()) {
       return storedHeader;
     }
-    return Stream.concat(isOriginalOrigin ? Stream.of(url, originalUrl) : Stream.empty(), configuredUrlsFor(url))
+    return Stream.concat(
+            isOriginalOrigin ? Stream.of(url, originalUrl) : Stream.empty(), configuredUrlsFor(url))
         .filter(candidate -> Urls.origin(candidate).equals(origin))
         .flatMap(candidate -> Urls.credentials(candidate).stream())
         .findFirst()
-        .or(() -> isOriginalOrigin && isStandardHttps ? netrc.credentialsForHost(url.getHost()) : Optional.empty())
+        .or(() ->
+            isOriginalOrigin && isStandardHttps
+                ? netrc.credentialsForHost(url.getHost())
+                : Optional.empty())
         .map(HttpProxy::basicAuthHeader);
   }
 
@@ -118,7 +124,8 @@ public final class CredentialProvider {
   public void loadStoredCredentials(URI url, boolean authRequired) {
     if (indexRouter.authPolicyFor(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
       originsRequiringAuth.add(Urls.origin(url));
-      if (findUvAuthorization(url).isEmpty() && (authRequired || (lacksPassword(url) && !configuredUser(url).isEmpty()))) {
+      if (findUvAuthorization(url).isEmpty()
+          && (authRequired || (lacksPassword(url) && !configuredUser(url).isEmpty()))) {
         var _ = configuredUrlsFor(url).findFirst().flatMap(keyring::fetchCredentials);
       }
     }
@@ -128,9 +135,11 @@ public final class CredentialProvider {
   /// index may belong to any index of the same origin, so all of those are tried.
   private Optional<String> findUvAuthorization(URI url) {
     boolean isBelowIndex = url.getRawPath().startsWith(indexUrlFor(url).getRawPath());
-    return Stream.concat(Stream.of(url), isBelowIndex ? Stream.of(indexUrlFor(url)) : configuredUrlsFor(url))
+    return Stream.concat(
+            Stream.of(url), isBelowIndex ? Stream.of(indexUrlFor(url)) : configuredUrlsFor(url))
         .filter(_ -> originsRequiringAuth.contains(Urls.origin(url)) && lacksPassword(url))
-        .flatMap(candidate -> uvCredentials.get().authorization(candidate, configuredUser(url)).stream())
+        .flatMap(
+            candidate -> uvCredentials.get().authorization(candidate, configuredUser(url)).stream())
         .findFirst();
   }
 

@@ -1,9 +1,5 @@
 package org.asaman.engine.index.auth;
 
-import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexRouter;
-import org.asaman.engine.index.settings.ConfiguredIndex;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -18,6 +14,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -48,7 +48,8 @@ public final class Keyring {
   /// Returns the index URL with its keyring credentials embedded, if any. Runs `keyring` only if
   /// the URL has a user name but no password, and otherwise uses the result of an earlier lookup.
   public URI addCredentials(URI indexUrl) {
-    boolean lacksPassword = Urls.credentials(indexUrl).filter(credentials -> credentials.endsWith(":")).isPresent();
+    boolean lacksPassword =
+        Urls.credentials(indexUrl).filter(credentials -> credentials.endsWith(":")).isPresent();
     return (lacksPassword ? fetchCredentials(indexUrl) : cachedCredentials(indexUrl))
         .map(credentials -> Urls.withUserInfo(Urls.withoutUserInfo(indexUrl), credentials))
         .orElse(indexUrl);
@@ -67,14 +68,17 @@ public final class Keyring {
                 Urls.withoutUserInfo(indexUrl).getRawAuthority(),
                 redactedUrl.replaceFirst("/$", "")));
     for (ConfiguredIndex source : indexRouter.configuredIndexes()) {
-      if (!source.name().isEmpty() && source.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
+      if (!source.name().isEmpty()
+          && source.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
         PackageManager.formats()
             .forEach(format -> format.keyringService(source.name()).ifPresent(services::add));
       }
     }
     return findExecutable()
         .flatMap(program ->
-            services.stream().flatMap(service -> queryService(program, service, user).stream()).findFirst());
+            services.stream()
+                .flatMap(service -> queryService(program, service, user).stream())
+                .findFirst());
   }
 
   private Optional<String> queryService(Path program, String service, String user) {

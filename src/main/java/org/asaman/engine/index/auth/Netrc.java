@@ -1,6 +1,5 @@
 package org.asaman.engine.index.auth;
 
-import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The per-host credentials in the user's netrc file. As in pip, an unreadable file is ignored.
@@ -53,7 +53,8 @@ public final class Netrc {
   /// Returns the host's `user:password`, falling back to the `default` entry. Use this only for
   /// hosts that the user configured.
   Optional<String> credentialsOrDefault(String host) {
-    return credentialsForHost(host).or(() -> Optional.ofNullable(credentialsByHost.get(DEFAULT_ENTRY_KEY)));
+    return credentialsForHost(host)
+        .or(() -> Optional.ofNullable(credentialsByHost.get(DEFAULT_ENTRY_KEY)));
   }
 
   /// Returns the `user:password` of the host's own `machine` entry, ignoring the `default` entry.
@@ -64,7 +65,9 @@ public final class Netrc {
   /// Adds netrc credentials to a user-configured URL, unless it already has credentials.
   public URI addCredentials(URI url) {
     return Urls.isValidHttpUrl(url) && url.getRawUserInfo() == null
-        ? credentialsOrDefault(url.getHost()).map(credentials -> Urls.withUserInfo(url, credentials)).orElse(url)
+        ? credentialsOrDefault(url.getHost())
+            .map(credentials -> Urls.withUserInfo(url, credentials))
+            .orElse(url)
         : url;
   }
 
@@ -93,7 +96,8 @@ public final class Netrc {
 
   /// Splits a line into tokens, handling double quotes and backslash escapes.
   private static List<String> tokenizeLine(String line) {
-    return TOKEN_PATTERN.matcher(line)
+    return TOKEN_PATTERN
+        .matcher(line)
         .results()
         .map(match -> match.group(1) != null ? match.group(1) : match.group(2))
         .map(token -> token.replaceAll("\\\\(.)", "$1"))
@@ -106,7 +110,10 @@ public final class Netrc {
     while (!remainingTokens.isEmpty()) {
       String keyword = remainingTokens.pop();
       if (keyword.equals("default") || (keyword.equals("machine") && !remainingTokens.isEmpty())) {
-        String host = keyword.equals("default") ? DEFAULT_ENTRY_KEY : remainingTokens.pop().toLowerCase(Locale.ROOT);
+        String host =
+            keyword.equals("default")
+                ? DEFAULT_ENTRY_KEY
+                : remainingTokens.pop().toLowerCase(Locale.ROOT);
         Map<String, String> fields = new HashMap<>();
         while (remainingTokens.size() > 1 && FIELDS.contains(remainingTokens.getFirst())) {
           fields.put(remainingTokens.pop(), remainingTokens.pop());

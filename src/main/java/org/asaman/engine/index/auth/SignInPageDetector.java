@@ -1,6 +1,5 @@
 package org.asaman.engine.index.auth;
 
-import org.asaman.engine.index.http.HttpResponse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
@@ -9,6 +8,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
+import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.formats.requirements.ProjectName;
 
 /// Detects the HTML sign-in page that some servers return instead of status 401.

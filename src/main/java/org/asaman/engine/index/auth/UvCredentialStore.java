@@ -1,8 +1,5 @@
 package org.asaman.engine.index.auth;
 
-import org.asaman.engine.index.http.HttpProxy;
-import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -11,6 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.toml.TomlTableReader;
@@ -28,7 +28,8 @@ public final class UvCredentialStore {
         settings
             .environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")
             .map(Path::of)
-            .or(() -> settings.environmentVariable("HOME").map(home -> Path.of(home, ".local/share")));
+            .or(() ->
+                settings.environmentVariable("HOME").map(home -> Path.of(home, ".local/share")));
     credentials =
         settings
             .environmentVariable("UV_CREDENTIALS_DIR")
@@ -59,12 +60,15 @@ public final class UvCredentialStore {
     String user = entry.optionalString("username").orElse("");
     return new Credential(
         entry.parseRequired(
-            "service", text -> Urls.parseUrlOrPath(text.contains("://") ? text : "https://" + text)),
+            "service",
+            text -> Urls.parseUrlOrPath(text.contains("://") ? text : "https://" + text)),
         user,
         entry
             .optionalString("token")
             .map("Bearer "::concat)
-            .orElseGet(() -> HttpProxy.basicAuthHeader(user + ":" + entry.optionalString("password").orElse(""))));
+            .orElseGet(() ->
+                HttpProxy.basicAuthHeader(
+                    user + ":" + entry.optionalString("password").orElse(""))));
   }
 
   /// Returns the `Authorization` header of the entry whose service URL is the longest prefix of
@@ -74,7 +78,8 @@ public final class UvCredentialStore {
   public Optional<String> authorization(URI url, String user) {
     return credentials.stream()
         .filter(credential ->
-            Urls.isBelow(url, credential.service()) && (user.isEmpty() || user.equals(credential.user())))
+            Urls.isBelow(url, credential.service())
+                && (user.isEmpty() || user.equals(credential.user())))
         .max(Comparator.comparingInt(credential -> credential.service().getRawPath().length()))
         .map(Credential::authorization);
   }

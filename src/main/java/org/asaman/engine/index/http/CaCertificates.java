@@ -21,7 +21,8 @@ import org.asaman.formats.problem.AsamanException;
 /// Java's own trust store is never used, because asaman's runtime image has none.
 public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pipBundle) {
   /// Uses only the environment variables and the system's certificates, without any pip settings.
-  public static final CaCertificates DEFAULT = new CaCertificates(Optional.empty(), Optional.empty());
+  public static final CaCertificates DEFAULT =
+      new CaCertificates(Optional.empty(), Optional.empty());
 
   private static final List<String> BUNDLE_VARIABLES =
       List.of("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE");
@@ -38,7 +39,8 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
 
   /// Returns the CA bundle file or folder, if any, for passing to other programs.
   public Optional<Path> findBundle(Map<String, String> environment) {
-    return findExplicitBundle(environment, FileSystems.getDefault()).or(() -> findDefaultBundle(FileSystems.getDefault()));
+    return findExplicitBundle(environment, FileSystems.getDefault())
+        .or(() -> findDefaultBundle(FileSystems.getDefault()));
   }
 
   /// Like [#findBundle], but includes the certificates in the Windows or macOS trust store.
@@ -49,27 +51,37 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         || findExplicitBundle(environment, FileSystems.getDefault()).isPresent()) {
       return findBundle(environment);
     }
-    Certificate[] certificates = createTrustManager(environment, FileSystems.getDefault()).getAcceptedIssuers();
+    Certificate[] certificates =
+        createTrustManager(environment, FileSystems.getDefault()).getAcceptedIssuers();
     return certificates.length == 0
         ? Optional.empty()
-        : Optional.of(PemCertificates.write(List.of(certificates), tempFolder.resolve("authorities.pem")));
+        : Optional.of(
+            PemCertificates.write(List.of(certificates), tempFolder.resolve("authorities.pem")));
   }
 
   /// Creates a trust manager for the chosen CA certificates. If there are none, it rejects every
   /// server.
-  X509ExtendedTrustManager createTrustManager(Map<String, String> environment, FileSystem fileSystem) {
+  X509ExtendedTrustManager createTrustManager(
+      Map<String, String> environment, FileSystem fileSystem) {
     return createTrustManager(environment, fileSystem, SystemCertificates::load);
   }
 
   X509ExtendedTrustManager createTrustManager(
-      Map<String, String> environment, FileSystem fileSystem, Supplier<List<Certificate>> systemCertificates) {
+      Map<String, String> environment,
+      FileSystem fileSystem,
+      Supplier<List<Certificate>> systemCertificates) {
     Optional<Path> explicitBundle = findExplicitBundle(environment, fileSystem);
-    List<Certificate> certificates = new ArrayList<>(explicitBundle.isPresent() ? List.of() : systemCertificates.get());
-    explicitBundle.or(() -> findDefaultBundle(fileSystem)).map(PemCertificates::load).ifPresent(certificates::addAll);
+    List<Certificate> certificates =
+        new ArrayList<>(explicitBundle.isPresent() ? List.of() : systemCertificates.get());
+    explicitBundle
+        .or(() -> findDefaultBundle(fileSystem))
+        .map(PemCertificates::load)
+        .ifPresent(certificates::addAll);
     return PemCertificates.createTrustManager(certificates);
   }
 
-  private Optional<Path> findExplicitBundle(Map<String, String> environment, FileSystem fileSystem) {
+  private Optional<Path> findExplicitBundle(
+      Map<String, String> environment, FileSystem fileSystem) {
     if (configuredBundle.isPresent()) {
       return configuredBundle;
     }

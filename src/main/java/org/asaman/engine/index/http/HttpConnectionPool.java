@@ -1,6 +1,5 @@
 package org.asaman.engine.index.http;
 
-import org.asaman.engine.host.concurrent.Lazy;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,6 +37,7 @@ import org.apache.hc.core5.http.HttpHost;
 import org.apache.hc.core5.http.NoHttpResponseException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.util.Timeout;
+import org.asaman.engine.host.concurrent.Lazy;
 
 /// Sends HTTP requests over pooled blocking connections, without following redirects.
 ///
@@ -59,9 +59,13 @@ public final class HttpConnectionPool {
         createTlsStrategy(
             TrustedHosts.createSslContext(
                 settings,
-                Optional.of(settings.caCertificates().createTrustManager(environment, FileSystems.getDefault()))));
+                Optional.of(
+                    settings
+                        .caCertificates()
+                        .createTrustManager(environment, FileSystems.getDefault()))));
     Lazy<TlsSocketStrategy> insecureTls =
-        new Lazy<>(() -> createTlsStrategy(TrustedHosts.createSslContext(settings, Optional.empty())));
+        new Lazy<>(
+            () -> createTlsStrategy(TrustedHosts.createSslContext(settings, Optional.empty())));
     TlsSocketStrategy tls =
         (socket, host, port, attachment, context) ->
             (TrustedHosts.contains(settings.trustedHosts(), host, port)
@@ -129,7 +133,8 @@ public final class HttpConnectionPool {
   }
 
   /// Sends a GET request. The caller must close the response body.
-  public HttpResponse get(URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit)
+  public HttpResponse get(
+      URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit)
       throws IOException {
     try {
       return send(url, headers, timeLimit);
@@ -139,7 +144,8 @@ public final class HttpConnectionPool {
     }
   }
 
-  private HttpResponse send(URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit)
+  private HttpResponse send(
+      URI url, Map<String, String> headers, ResponseBodyStream.TimeLimit timeLimit)
       throws IOException {
     HttpGet request = new HttpGet(Urls.withoutFragment(Urls.withoutUserInfo(url)));
     headers.forEach(request::setHeader);
@@ -195,7 +201,8 @@ public final class HttpConnectionPool {
         .map(credentials -> credentials.split(":", 2))
         .ifPresent(credentials -> {
           BasicScheme basicAuth = new BasicScheme();
-          basicAuth.initPreemptive(new UsernamePasswordCredentials(credentials[0], credentials[1].toCharArray()));
+          basicAuth.initPreemptive(
+              new UsernamePasswordCredentials(credentials[0], credentials[1].toCharArray()));
           context.resetAuthExchange(toHttpHost(proxy.orElseThrow()), basicAuth);
         });
     return context;

@@ -17,7 +17,8 @@ import org.asaman.formats.problem.SetupException;
 /// Selects the HTTP proxy for a request. A configured proxy takes precedence over environment
 /// variables such as `HTTPS_PROXY` and `NO_PROXY`.
 public record HttpProxy(Optional<URI> configuredProxy, Map<String, String> environment) {
-  private static final Pattern CIDR_PATTERN = Pattern.compile("(\\d+\\.\\d+\\.\\d+\\.\\d+)/(\\d{1,2})");
+  private static final Pattern CIDR_PATTERN =
+      Pattern.compile("(\\d+\\.\\d+\\.\\d+\\.\\d+)/(\\d{1,2})");
   private static final Pattern IPV4_PATTERN = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.\\d+");
 
   /// Parses a proxy URL. The `http://` prefix is optional, and other schemes are rejected.
@@ -48,12 +49,15 @@ public record HttpProxy(Optional<URI> configuredProxy, Map<String, String> envir
       return Optional.empty();
     }
     String scheme = url.getScheme().toLowerCase(Locale.ROOT);
-    return readVariable(scheme + "_proxy").or(() -> readVariable("all_proxy")).map(HttpProxy::parseUrl);
+    return readVariable(scheme + "_proxy")
+        .or(() -> readVariable("all_proxy"))
+        .map(HttpProxy::parseUrl);
   }
 
   public static SetupException authenticationError(URI url) {
     return new SetupException(
-        NetworkErrors.requestError(url, "the proxy refuses the request (status 407)", "check its credentials"));
+        NetworkErrors.requestError(
+            url, "the proxy refuses the request (status 407)", "check its credentials"));
   }
 
   public static String basicAuthHeader(String userAndPassword) {

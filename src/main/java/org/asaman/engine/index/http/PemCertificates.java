@@ -1,6 +1,5 @@
 package org.asaman.engine.index.http;
 
-import org.asaman.engine.host.concurrent.OnceMap;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,6 +25,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
@@ -63,7 +63,10 @@ final class PemCertificates {
   static List<Certificate> load(Path fileOrFolder) {
     String text = translateErrors(fileOrFolder, () -> readAllText(fileOrFolder));
     return PARSE_CACHE.get(
-        text, () -> translateErrors(fileOrFolder, () -> List.copyOf(parseCertificates(fileOrFolder, text))));
+        text,
+        () ->
+            translateErrors(
+                fileOrFolder, () -> List.copyOf(parseCertificates(fileOrFolder, text))));
   }
 
   static Path write(List<Certificate> certificates, Path file) {
@@ -127,7 +130,10 @@ final class PemCertificates {
   private static Collection<? extends Certificate> parseCertificates(Path fileOrFolder, String text)
       throws GeneralSecurityException {
     StringBuilder pemBlocks = new StringBuilder();
-    CERTIFICATE_PATTERN.matcher(text).results().forEach(block -> pemBlocks.append(block.group()).append('\n'));
+    CERTIFICATE_PATTERN
+        .matcher(text)
+        .results()
+        .forEach(block -> pemBlocks.append(block.group()).append('\n'));
     if (pemBlocks.isEmpty()) {
       throw AsamanException.badFile(
           fileOrFolder, "holds no certificate", "name a file in PEM form");

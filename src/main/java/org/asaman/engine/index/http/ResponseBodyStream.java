@@ -13,7 +13,8 @@ public final class ResponseBodyStream extends BulkInputStream {
   /// bytes received.
   public record TimeLimit(Duration gracePeriod, long minBytesPerSecond) {
     /// A fixed limit that is long enough for the largest index pages on a slow connection.
-    public static final TimeLimit INDEX_PAGE = new TimeLimit(Duration.ofMinutes(15), Long.MAX_VALUE);
+    public static final TimeLimit INDEX_PAGE =
+        new TimeLimit(Duration.ofMinutes(15), Long.MAX_VALUE);
 
     /// Requires only a tenth of the throughput of the slowest real connections.
     public static final TimeLimit FILE_DOWNLOAD = new TimeLimit(Duration.ofMinutes(2), 512);

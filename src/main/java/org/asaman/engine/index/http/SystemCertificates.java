@@ -82,7 +82,8 @@ final class SystemCertificates {
       if (store.address() == 0) {
         return certificates;
       }
-      for (MemorySegment context = (MemorySegment) nextCertificate.invokeExact(store, MemorySegment.NULL);
+      for (MemorySegment context =
+              (MemorySegment) nextCertificate.invokeExact(store, MemorySegment.NULL);
           context.address() != 0;
           context = (MemorySegment) nextCertificate.invokeExact(store, context)) {
         MemorySegment fields = context.reinterpret(DATA_LENGTH_OFFSET + Integer.BYTES);

@@ -27,7 +27,10 @@ public final class TrustedHosts extends X509ExtendedTrustManager {
   static SSLContext createSslContext(
       ConnectionSettings settings, Optional<X509ExtendedTrustManager> delegate) {
     KeyManager[] keyManagers =
-        settings.clientCert().map(PemCertificates::loadKeyManagers).orElseGet(() -> new KeyManager[0]);
+        settings
+            .clientCert()
+            .map(PemCertificates::loadKeyManagers)
+            .orElseGet(() -> new KeyManager[0]);
     TrustManager trustManager = new TrustedHosts(delegate);
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -40,7 +43,8 @@ public final class TrustedHosts extends X509ExtendedTrustManager {
 
   public static boolean contains(List<String> trustedHosts, String host, int port) {
     return trustedHosts.stream()
-        .anyMatch(entry -> entry.equalsIgnoreCase(host) || entry.equalsIgnoreCase(host + ":" + port));
+        .anyMatch(
+            entry -> entry.equalsIgnoreCase(host) || entry.equalsIgnoreCase(host + ":" + port));
   }
 
   @Override
@@ -86,7 +90,9 @@ public final class TrustedHosts extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return delegate.map(X509ExtendedTrustManager::getAcceptedIssuers).orElse(new X509Certificate[0]);
+    return delegate
+        .map(X509ExtendedTrustManager::getAcceptedIssuers)
+        .orElse(new X509Certificate[0]);
   }
 
   private boolean needsVerification() throws CertificateException {

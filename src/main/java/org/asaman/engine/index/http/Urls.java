@@ -88,7 +88,9 @@ public final class Urls {
     try {
       URI url = page.resolve(parse(href));
       boolean isLocalLink = isFile(url) && isFile(page) && url.getRawPath() != null;
-      return (isValidHttpUrl(url) && isLinkAllowed(page, url)) || isLocalLink ? Optional.of(url) : Optional.empty();
+      return (isValidHttpUrl(url) && isLinkAllowed(page, url)) || isLocalLink
+          ? Optional.of(url)
+          : Optional.empty();
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
@@ -144,7 +146,8 @@ public final class Urls {
   }
 
   public static Path toPath(URI fileUrl) {
-    return Path.of(PortablePath.fromUrlPath(decode(fileUrl.getRawPath()), FileSystems.getDefault()));
+    return Path.of(
+        PortablePath.fromUrlPath(decode(fileUrl.getRawPath()), FileSystems.getDefault()));
   }
 
   public static int port(URI url) {
@@ -231,7 +234,10 @@ public final class Urls {
     String withoutQuery = text.replaceFirst("[?#].*", "");
     int authorityStart = withoutQuery.indexOf("://") + 3;
     int atIndex = withoutQuery.lastIndexOf('@');
-    return atIndex < 0 ? withoutQuery : (authorityStart < 3 ? "" : withoutQuery.substring(0, authorityStart)) + withoutQuery.substring(atIndex + 1);
+    return atIndex < 0
+        ? withoutQuery
+        : (authorityStart < 3 ? "" : withoutQuery.substring(0, authorityStart))
+            + withoutQuery.substring(atIndex + 1);
   }
 
   /// Returns true if the text certainly needs no escaping. This is a fast path for the thousands of

@@ -1,15 +1,5 @@
 package org.asaman.engine.index.registry;
 
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.ResumableDownload;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.LoopbackServer;
-import org.asaman.engine.index.IndexTransport;
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.engine.index.http.Urls;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,11 +11,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.commons.io.input.BoundedInputStream;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexTransport;
+import org.asaman.engine.index.LoopbackServer;
+import org.asaman.engine.index.ResumableDownload;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.ResponseBodyStream;
+import org.asaman.engine.index.http.Urls;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -113,13 +113,16 @@ public final class CondaChannelClient {
     return indexFiles.get(
         path,
         () -> {
-          Digest key = Digest.ofUtf8("conda index 1\n" + redactSecrets(channelUrl.toString()) + path);
+          Digest key =
+              Digest.ofUtf8("conda index 1\n" + redactSecrets(channelUrl.toString()) + path);
           Optional<CacheEntry> cachedEntry =
-              JsonCache.find(store, key, CacheEntry.class).filter(entry -> store.has(entry.digest()));
+              JsonCache.find(store, key, CacheEntry.class)
+                  .filter(entry -> store.has(entry.digest()));
           // A shard is named after its hash, so a cached shard needs no revalidation.
           return cachedEntry
               .filter(entry -> path.contains(entry.sha256()))
-              .or(() -> fetchIfModified(path, cachedEntry).map(entry -> JsonCache.put(store, key, entry)))
+              .or(() ->
+                  fetchIfModified(path, cachedEntry).map(entry -> JsonCache.put(store, key, entry)))
               .map(CacheEntry::digest);
         });
   }
@@ -128,7 +131,8 @@ public final class CondaChannelClient {
     int nameStart = path.lastIndexOf('/') + 1;
     return get(
         upstreamShardUrls
-            .getOrDefault(path.substring(0, nameStart), channelUrl.resolve(path.substring(0, nameStart)))
+            .getOrDefault(
+                path.substring(0, nameStart), channelUrl.resolve(path.substring(0, nameStart)))
             .resolve(path.substring(nameStart)),
         new IndexTransport.Exchange<>() {
           @Override
@@ -167,7 +171,8 @@ public final class CondaChannelClient {
                   .get(),
               file)
           == MAX_FILE_BYTES) {
-        throw NetworkErrors.requestError(response.url(), "has more than 1 GiB", "use another --toolchain-mirror");
+        throw NetworkErrors.requestError(
+            response.url(), "has more than 1 GiB", "use another --toolchain-mirror");
       }
       Digest digest = Digest.ofFile(file);
       store.moveIn(file, digest);
@@ -250,10 +255,13 @@ public final class CondaChannelClient {
                   // The solver probes every repodata format. Skip the .bz2 download if the .zst
                   // file exists.
                   .filter(_ ->
-                      !path.endsWith(".bz2") || fetchIndexFile(path.replace(".bz2", ".zst")).isEmpty())
+                      !path.endsWith(".bz2")
+                          || fetchIndexFile(path.replace(".bz2", ".zst")).isEmpty())
                   .flatMap(this::fetchIndexFile)
                   .map(digest ->
-                      path.endsWith(CondaShardIndex.FILE_NAME) ? routeShardsThroughRelay(path, digest) : digest);
+                      path.endsWith(CondaShardIndex.FILE_NAME)
+                          ? routeShardsThroughRelay(path, digest)
+                          : digest);
           if (file.isEmpty() || exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(file.isEmpty() ? 404 : 200, -1);
           } else {

@@ -47,7 +47,11 @@ record CondaShardIndex(String content, int urlStart, int urlEnd, String shardsBa
               }];
       buffer.get(urlBytes);
       return Optional.of(
-          new CondaShardIndex(latin1Content, keyOffset + ENCODED_URL_KEY.length(), buffer.position(), new String(urlBytes, UTF_8)));
+          new CondaShardIndex(
+              latin1Content,
+              keyOffset + ENCODED_URL_KEY.length(),
+              buffer.position(),
+              new String(urlBytes, UTF_8)));
     } catch (IOException | RuntimeException _) {
       return Optional.empty();
     }

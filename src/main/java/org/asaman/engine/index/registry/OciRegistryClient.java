@@ -1,12 +1,5 @@
 package org.asaman.engine.index.registry;
 
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.ResumableDownload;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexTransport;
-import org.asaman.engine.index.http.NetworkErrors;
-import org.asaman.engine.index.http.HttpResponse;
-import org.asaman.engine.index.http.Urls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -19,6 +12,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexTransport;
+import org.asaman.engine.index.ResumableDownload;
+import org.asaman.engine.index.http.HttpResponse;
+import org.asaman.engine.index.http.NetworkErrors;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
@@ -29,7 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// specification. Credentials come from the netrc file.
 ///
 /// @param digest the SHA-256 of the image's manifest, or of its multi-platform manifest list
-public record OciRegistryClient(IndexTransport transport, URI registryUrl, String repository, String digest) {
+public record OciRegistryClient(
+    IndexTransport transport, URI registryUrl, String repository, String digest) {
   /// The prefix that marks a reference to a container image.
   public static final String SCHEME = "oci://";
 
@@ -39,7 +40,8 @@ public record OciRegistryClient(IndexTransport transport, URI registryUrl, Strin
               + "(?<host>[A-Za-z0-9.-]+(:[0-9]+)?|\\[[0-9a-f:]+](:[0-9]+)?)/(?<name>[a-z0-9][a-z0-9._/-]*)"
               + "(:(?<tag>\\w[\\w.-]{0,127}))?(@sha256:(?<digest>[0-9a-f]{64}))?");
 
-  private static final Pattern CHALLENGE_PARAMETER_PATTERN = Pattern.compile("(realm|service)=\"([^\"]*)\"");
+  private static final Pattern CHALLENGE_PARAMETER_PATTERN =
+      Pattern.compile("(realm|service)=\"([^\"]*)\"");
 
   private static final String ACCEPT =
       "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json,"
@@ -99,7 +101,9 @@ public record OciRegistryClient(IndexTransport transport, URI registryUrl, Strin
   }
 
   private String resolveTag(String tag) {
-    return Digest.of(transport.get(endpointUrl("manifests", tag), OciRegistryClient::readJsonBody, authenticate()))
+    return Digest.of(
+            transport.get(
+                endpointUrl("manifests", tag), OciRegistryClient::readJsonBody, authenticate()))
         .hash();
   }
 
@@ -130,7 +134,9 @@ public record OciRegistryClient(IndexTransport transport, URI registryUrl, Strin
     // credentials.
     byte[] response =
         transport.get(
-            URI.create(realm + "?" + query), OciRegistryClient::readJsonBody, transport.authorizationFor(registryUrl));
+            URI.create(realm + "?" + query),
+            OciRegistryClient::readJsonBody,
+            transport.authorizationFor(registryUrl));
     try {
       var json = new JsonMapper().readTree(response);
       String token = json.path("token").asString(json.path("access_token").asString(""));
@@ -162,7 +168,8 @@ public record OciRegistryClient(IndexTransport transport, URI registryUrl, Strin
 
   /// Reads the registry's `WWW-Authenticate: Bearer` challenge. The result is empty if the registry
   /// demands no token.
-  private static final class BearerChallengeExchange implements IndexTransport.Exchange<Optional<String>> {
+  private static final class BearerChallengeExchange
+      implements IndexTransport.Exchange<Optional<String>> {
     @Override
     public boolean handlesStatus(int status) {
       return status == 401;

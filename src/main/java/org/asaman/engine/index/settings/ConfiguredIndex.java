@@ -22,7 +22,8 @@ public record ConfiguredIndex(
     Set<String> pinnedPackages,
     Set<String> excludedPackages,
     IndexAuthPolicy authPolicy) {
-  public static final ConfiguredIndex FALLBACK = new ConfiguredIndex("pypi", Optional.empty(), Role.MAIN);
+  public static final ConfiguredIndex FALLBACK =
+      new ConfiguredIndex("pypi", Optional.empty(), Role.MAIN);
 
   public enum Role {
     /// The index replaces the public index.
@@ -42,7 +43,8 @@ public record ConfiguredIndex(
   }
 
   public ConfiguredIndex withUrl(IndexUrl url) {
-    return new ConfiguredIndex(name, Optional.of(url), role, pinnedPackages, excludedPackages, authPolicy);
+    return new ConfiguredIndex(
+        name, Optional.of(url), role, pinnedPackages, excludedPackages, authPolicy);
   }
 
   /// Returns a copy with `packages` added to the pinned packages.
@@ -54,7 +56,8 @@ public record ConfiguredIndex(
 
   /// Returns a copy whose packages come from the index in pip's configuration.
   public ConfiguredIndex withoutUrl() {
-    return new ConfiguredIndex(name, Optional.empty(), role, pinnedPackages, excludedPackages, authPolicy);
+    return new ConfiguredIndex(
+        name, Optional.empty(), role, pinnedPackages, excludedPackages, authPolicy);
   }
 
   /// Returns a copy that serves no packages, and only supplies the credentials for its URL.
@@ -73,7 +76,8 @@ public record ConfiguredIndex(
   private static boolean matches(Set<String> patterns, ProjectName project) {
     return patterns.contains(project.value())
         || patterns.stream()
-            .filter(pattern -> pattern.contains("*") || pattern.contains("?") || pattern.contains("["))
+            .filter(
+                pattern -> pattern.contains("*") || pattern.contains("?") || pattern.contains("["))
             .anyMatch(pattern -> compileGlob(pattern).matches(Path.of(project.value())));
   }
 

@@ -7,7 +7,8 @@ import org.asaman.formats.toml.TomlTableReader;
 /// uv's `authenticate` and `ignore-error-codes` settings for one index.
 ///
 /// @param ignoredStatuses the HTTP statuses to treat as "no such project"
-public record IndexAuthPolicy(IndexAuthPolicy.Authenticate authenticate, Set<Integer> ignoredStatuses) {
+public record IndexAuthPolicy(
+    IndexAuthPolicy.Authenticate authenticate, Set<Integer> ignoredStatuses) {
   public static final IndexAuthPolicy DEFAULT = new IndexAuthPolicy(Authenticate.AUTO, Set.of());
 
   /// Controls when credentials are looked up: after a rejected request (`AUTO`), before the first

@@ -1,10 +1,10 @@
 package org.asaman.engine.index.settings;
 
-import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileSnapshot;

@@ -1,6 +1,5 @@
 package org.asaman.engine.index.settings;
 
-import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -57,7 +57,10 @@ public record IndexRouter(List<ConfiguredIndex> configuredIndexes) {
   public IndexUrl addCredentials(IndexUrl index) {
     return index.url().getRawUserInfo() != null
         ? index
-        : indexesMatching(_ -> true).stream().filter(index::equalsIgnoringCredentials).findFirst().orElse(index);
+        : indexesMatching(_ -> true).stream()
+            .filter(index::equalsIgnoringCredentials)
+            .findFirst()
+            .orElse(index);
   }
 
   /// Describes every pin and exclusion without credentials, for messages and cache keys.
@@ -65,10 +68,14 @@ public record IndexRouter(List<ConfiguredIndex> configuredIndexes) {
     List<String> rules = new ArrayList<>();
     for (ConfiguredIndex source : configuredIndexes) {
       if (!source.pinnedPackages().isEmpty()) {
-        rules.add(source.index().orElseThrow() + " for " + describePackages(source.pinnedPackages()));
+        rules.add(
+            source.index().orElseThrow() + " for " + describePackages(source.pinnedPackages()));
       }
       if (!source.excludedPackages().isEmpty()) {
-        rules.add(source.index().orElseThrow() + " not for " + describePackages(source.excludedPackages()));
+        rules.add(
+            source.index().orElseThrow()
+                + " not for "
+                + describePackages(source.excludedPackages()));
       }
     }
     return rules;

@@ -1,8 +1,8 @@
 package org.asaman.engine.index.settings;
 
-import org.asaman.engine.index.http.Urls;
 import java.net.URI;
 import java.util.Optional;
+import org.asaman.engine.index.http.Urls;
 
 /// The base URL of a package index. It may contain credentials.
 ///

@@ -16,15 +16,19 @@ import org.asaman.formats.requirements.RequirementTarget;
 public final class LockedIndexPins {
   private LockedIndexPins() {}
 
-  public static List<ConfiguredIndex> apply(List<ConfiguredIndex> configuredIndexes, List<RequirementLine> lines) {
+  public static List<ConfiguredIndex> apply(
+      List<ConfiguredIndex> configuredIndexes, List<RequirementLine> lines) {
     Map<String, Set<LockedIndex>> indexesByPackage = new HashMap<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
           && configuredIndexes.stream()
-              .noneMatch(source -> source.pins(requirement.name()) || source.excludes(requirement.name()))) {
+              .noneMatch(source ->
+                  source.pins(requirement.name()) || source.excludes(requirement.name()))) {
         line.index()
             .ifPresent(index ->
-                indexesByPackage.computeIfAbsent(requirement.name().value(), _ -> new HashSet<>()).add(index));
+                indexesByPackage
+                    .computeIfAbsent(requirement.name().value(), _ -> new HashSet<>())
+                    .add(index));
       }
     }
     return configuredIndexes.stream()
@@ -42,7 +46,9 @@ public final class LockedIndexPins {
   /// @param lockedIndexes the indexes that the lock records for the package. There can be several
   ///   if extras conflict
   private static boolean shouldPin(
-      Set<LockedIndex> lockedIndexes, ConfiguredIndex source, List<ConfiguredIndex> configuredIndexes) {
+      Set<LockedIndex> lockedIndexes,
+      ConfiguredIndex source,
+      List<ConfiguredIndex> configuredIndexes) {
     boolean isInLock = lockedIndexes.stream().anyMatch(index -> refersTo(index, source));
     if (source.role() != ConfiguredIndex.Role.MAIN) {
       return isInLock;
@@ -51,12 +57,16 @@ public final class LockedIndexPins {
       // The main index may be a mirror of a locked index that is not configured.
       return isInLock
           || lockedIndexes.stream()
-              .anyMatch(index -> configuredIndexes.stream().noneMatch(other -> refersTo(index, other)));
+              .anyMatch(
+                  index -> configuredIndexes.stream().noneMatch(other -> refersTo(index, other)));
     }
     // Do not pin to the main index if all others are explicit. Such pins are redundant, and would
     // change cache keys whenever the lock changes.
     return isInLock
-        && configuredIndexes.stream().filter(other -> other.role() != ConfiguredIndex.Role.EXPLICIT).count() > 1;
+        && configuredIndexes.stream()
+                .filter(other -> other.role() != ConfiguredIndex.Role.EXPLICIT)
+                .count()
+            > 1;
   }
 
   private static boolean refersTo(LockedIndex lockedIndex, ConfiguredIndex source) {

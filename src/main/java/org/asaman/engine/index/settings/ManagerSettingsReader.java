@@ -1,6 +1,5 @@
 package org.asaman.engine.index.settings;
 
-import org.asaman.engine.index.http.Urls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
@@ -61,11 +61,16 @@ public record ManagerSettingsReader(
 
   /// Returns the normalized names of the dependencies whose field `key` names the index, as in `foo
   /// = { source = "internal" }`.
-  public List<String> findPinnedPackages(List<TomlTableReader> groups, String key, String indexName) {
+  public List<String> findPinnedPackages(
+      List<TomlTableReader> groups, String key, String indexName) {
     return findPinnedPackages(groups, key, indexName, _ -> true);
   }
 
-  public List<String> findPinnedPackages(List<TomlTableReader> groups, String key, String indexName, Predicate<TomlTableReader> filter) {
+  public List<String> findPinnedPackages(
+      List<TomlTableReader> groups,
+      String key,
+      String indexName,
+      Predicate<TomlTableReader> filter) {
     return groups.stream()
         .flatMap(group ->
             group.keys().stream()
@@ -73,7 +78,10 @@ public record ManagerSettingsReader(
                     dependencyTables(group, name).stream()
                         .filter(filter)
                         .anyMatch(entry ->
-                            entry.optionalString(key).filter(indexName::equalsIgnoreCase).isPresent()
+                            entry
+                                    .optionalString(key)
+                                    .filter(indexName::equalsIgnoreCase)
+                                    .isPresent()
                                 && matchesMarkers(entry))))
         .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-"))
         .toList();
@@ -144,10 +152,12 @@ public record ManagerSettingsReader(
 
   public static IndexUrl parseIndexUrl(String url, Path base, String location, boolean flat) {
     try {
-      return new IndexUrl(Urls.parseUrlOrPath(url.contains(":") ? url : base.resolve(url).toString()), flat);
+      return new IndexUrl(
+          Urls.parseUrlOrPath(url.contains(":") ? url : base.resolve(url).toString()), flat);
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
-          new Problem.Usage(location + ": " + e.getMessage(), "correct the address of the index"), e);
+          new Problem.Usage(location + ": " + e.getMessage(), "correct the address of the index"),
+          e);
     }
   }
 

@@ -113,7 +113,9 @@ public final class PipSettings {
   /// Returns the paths of pip's configuration files. Later files override earlier ones.
   private List<Path> configFiles(Optional<Path> prefix) {
     Optional<Path> explicitFile = environmentVariable("PIP_CONFIG_FILE").map(Path::of);
-    if (explicitFile.filter(file -> Set.of("/dev/null", "nul").contains(file.toString())).isPresent()) {
+    if (explicitFile
+        .filter(file -> Set.of("/dev/null", "nul").contains(file.toString()))
+        .isPresent()) {
       return List.of();
     }
     List<Path> folders = new ArrayList<>(systemFolders());
@@ -121,7 +123,8 @@ public final class PipSettings {
       folders.addAll(userFolders());
     }
     prefix.ifPresent(folders::add);
-    return Stream.concat(folders.stream().map(folder -> folder.resolve(configFileName())), explicitFile.stream())
+    return Stream.concat(
+            folders.stream().map(folder -> folder.resolve(configFileName())), explicitFile.stream())
         .toList();
   }
 
@@ -136,7 +139,8 @@ public final class PipSettings {
               .toList();
       case MACOS -> List.of(Path.of("/Library/Application Support/pip"));
       case WINDOWS ->
-          environmentVariable("PROGRAMDATA").map(folder -> Path.of(folder, "pip")).stream().toList();
+          environmentVariable("PROGRAMDATA").map(folder -> Path.of(folder, "pip")).stream()
+              .toList();
     };
   }
 
@@ -150,7 +154,8 @@ public final class PipSettings {
       case MACOS -> {
         Path applicationSupport = home().resolve("Library/Application Support/pip");
         yield List.of(
-            home().resolve(".pip"), Files.isDirectory(applicationSupport) ? applicationSupport : config.resolve("pip"));
+            home().resolve(".pip"),
+            Files.isDirectory(applicationSupport) ? applicationSupport : config.resolve("pip"));
       }
       case WINDOWS ->
           List.of(

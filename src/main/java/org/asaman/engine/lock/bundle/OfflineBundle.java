@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.BuildLockWriter;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.AtomicFile;
-import org.asaman.formats.archive.CanonicalTarGzWriter;
-import org.asaman.formats.archive.CanonicalTarGzWriter.Item;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.formats.archive.CanonicalTarGzWriter;
+import org.asaman.formats.archive.CanonicalTarGzWriter.Item;
 import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -40,7 +40,11 @@ public final class OfflineBundle {
   ///
   /// @param files the digests of cached files, by their path in the bundle
   public static void write(
-      Path target, BuildLock lock, SortedMap<String, Digest> files, long mtimeSeconds, CacheStore store) {
+      Path target,
+      BuildLock lock,
+      SortedMap<String, Digest> files,
+      long mtimeSeconds,
+      CacheStore store) {
     SortedMap<String, Item> members = new TreeMap<>();
     files.forEach((name, digest) -> members.put(name, new Item.File(store.verifiedPath(digest))));
     Digest lockDigest = store.putText(BuildLockWriter.renderPortable(lock));
@@ -48,7 +52,9 @@ public final class OfflineBundle {
     ExceptionTranslator.write(
         target,
         "name another file with -o",
-        () -> AtomicFile.write(target, out -> CanonicalTarGzWriter.writeTar(out, members, mtimeSeconds)));
+        () ->
+            AtomicFile.write(
+                target, out -> CanonicalTarGzWriter.writeTar(out, members, mtimeSeconds)));
   }
 
   /// Copies a bundle's files into the cache, and returns its build lock. Throws if the lock or a
@@ -66,7 +72,8 @@ public final class OfflineBundle {
                 AsamanException.badArchive(
                     bundle, "", "holds no lock: it was not made by asaman bundle"));
     BuildLock lock =
-        BuildLockReader.read(displayName, text, bundle.toAbsolutePath().resolveSibling("").normalize())
+        BuildLockReader.read(
+                displayName, text, bundle.toAbsolutePath().resolveSibling("").normalize())
             .first();
     lock.packages()
         .values()

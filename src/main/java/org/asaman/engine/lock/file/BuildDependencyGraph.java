@@ -50,7 +50,9 @@ public final class BuildDependencyGraph {
   public BuildToolWheel.Origin origin(Release dependent, Release dependency) {
     return lock.requirement(dependency)
         .binaryOrigin()
-        .filter(origin -> origin == BuildToolWheel.Origin.ALLOWED || transitiveDependencies(dependency).contains(dependent))
+        .filter(origin ->
+            origin == BuildToolWheel.Origin.ALLOWED
+                || transitiveDependencies(dependency).contains(dependent))
         .orElse(BuildToolWheel.Origin.SOURCE);
   }
 
@@ -69,7 +71,8 @@ public final class BuildDependencyGraph {
     for (Release dependent : lock.packages().keySet()) {
       Set<Release> dependencies = sourceDependencies(dependent);
       dependencies.retainAll(lock.packages().keySet());
-      dependencies.forEach(dependency -> dependents.computeIfAbsent(dependency, _ -> new ArrayList<>()).add(dependent));
+      dependencies.forEach(dependency ->
+          dependents.computeIfAbsent(dependency, _ -> new ArrayList<>()).add(dependent));
       remaining.put(dependent, dependencies);
     }
     Deque<Release> queue = new ArrayDeque<>(remaining.keySet());

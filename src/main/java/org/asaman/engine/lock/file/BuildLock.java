@@ -14,16 +14,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -55,7 +55,8 @@ public record BuildLock(
   }
 
   public BuildLock withToolchain(Optional<PinnedToolchain> newToolchain) {
-    return new BuildLock(interpreter, fromSource, packages, requirements, newToolchain, publishedWheels);
+    return new BuildLock(
+        interpreter, fromSource, packages, requirements, newToolchain, publishedWheels);
   }
 
   public BuildLock withPublishedWheels(List<DistributionFile> wheels) {
@@ -74,12 +75,14 @@ public record BuildLock(
   /// Returns a copy with only the given packages and the build tools that are built from source.
   public BuildLock restrictTo(Collection<Release> releases) {
     SortedMap<Release, LockedPackage> retainedPackages = new TreeMap<>(packages);
-    retainedPackages.keySet()
+    retainedPackages
+        .keySet()
         .removeIf(release ->
             !releases.contains(release)
                 && !(requirements.containsKey(release)
                     && (fromSource || requirement(release).isSourceOnly())));
-    return new BuildLock(interpreter, fromSource, retainedPackages, requirements, toolchain, publishedWheels);
+    return new BuildLock(
+        interpreter, fromSource, retainedPackages, requirements, toolchain, publishedWheels);
   }
 
   /// Returns the pinned published wheel that satisfies a requirement, if there is one.
@@ -88,12 +91,17 @@ public record BuildLock(
         .filter(wheel ->
             !(requirement.target() instanceof RequirementTarget.Git)
                 && requirement.target().fileName().map(wheel.filename()::equals).orElse(true)
-                && requirement.project().flatMap(wheel::version).filter(requirement.target()::allows).isPresent())
+                && requirement
+                    .project()
+                    .flatMap(wheel::version)
+                    .filter(requirement.target()::allows)
+                    .isPresent())
         // Prefer a wheel without a local version: ==2 also matches 2+cpu, which may be locked for
         // another requirement.
         .min(
             Comparator.comparing(wheel ->
-                requirement.project()
+                requirement
+                    .project()
                     .flatMap(wheel::version)
                     .filter(version -> !version.equals(version.withoutLocal()))
                     .isPresent()));
@@ -123,7 +131,8 @@ public record BuildLock(
           boolean cutoffApplies =
               !entry.undatedTools().contains(release.name())
                   && !entry.installer().cooldownsByTool().containsKey(release.name());
-          return requirement(release).toPin(entry.cutoff().filter(_ -> cutoffApplies).map(ResolutionCutoff::instant));
+          return requirement(release)
+              .toPin(entry.cutoff().filter(_ -> cutoffApplies).map(ResolutionCutoff::instant));
         })
         .toList();
   }
@@ -149,7 +158,9 @@ public record BuildLock(
   }
 
   public HermeticBuildRules rules() {
-    return toolchain.map(pinnedToolchain -> pinnedToolchain.spec().rules()).orElse(HermeticBuildRules.FIRST);
+    return toolchain
+        .map(pinnedToolchain -> pinnedToolchain.spec().rules())
+        .orElse(HermeticBuildRules.FIRST);
   }
 
   public PackageDefaults defaults() {
@@ -162,7 +173,9 @@ public record BuildLock(
     return Optional.of(
             "was made with Python %s, and this is %s: wheels with machine code may get other hashes; asaman lock --hermetic pins Python too"
                 .formatted(interpreter.version(), currentPython.version()))
-        .filter(_ -> hermeticToolchain().isEmpty() && !interpreter.version().equals(currentPython.version()));
+        .filter(_ ->
+            hermeticToolchain().isEmpty()
+                && !interpreter.version().equals(currentPython.version()));
   }
 
   /// Returns true if the package entries stay valid with another toolchain. In a hermetic lock, a
@@ -258,7 +271,10 @@ public record BuildLock(
   /// a digest of this text, so its format must never change.
   public String canonicalPinsText(Release release) {
     return List.of(
-            toolchain.map(sharedToolchain -> sharedToolchain.spec().toString() + sharedToolchain.packageLines()).orElse(python()),
+            toolchain
+                .map(sharedToolchain ->
+                    sharedToolchain.spec().toString() + sharedToolchain.packageLines())
+                .orElse(python()),
             fromSource,
             sourceBuildClosure(release).stream()
                 .flatMap(dependency -> Stream.ofNullable(packages.get(dependency)))

@@ -43,7 +43,8 @@ public final class BuildLockAssembler {
             fromSource && allowedBinaries.contains(release.name())
                 ? Optional.of(BuildToolWheel.Origin.ALLOWED)
                 : Optional.empty()));
-    BuildLock lock = new BuildLock(LockedInterpreter.of(interpreter), fromSource, packages, usedRequirements);
+    BuildLock lock =
+        new BuildLock(LockedInterpreter.of(interpreter), fromSource, packages, usedRequirements);
     if (!fromSource) {
       return lock;
     }
@@ -76,7 +77,9 @@ public final class BuildLockAssembler {
           requirement.binaryOrigin().isEmpty()
               && seeds.contains(release.name())
               && graph.isInCycle(release);
-      return isSeed ? requirement.withBinaryOrigin(Optional.of(BuildToolWheel.Origin.SEED)) : requirement;
+      return isSeed
+          ? requirement.withBinaryOrigin(Optional.of(BuildToolWheel.Origin.SEED))
+          : requirement;
     });
     return new BuildLock(lock.interpreter(), lock.fromSource(), lock.packages(), requirements);
   }
@@ -96,10 +99,14 @@ public final class BuildLockAssembler {
       ProjectName seed =
           Collections.min(
                   cycle,
-                  Comparator.comparingInt(
-                      release -> graph.dependencies(release).contains(release) ? 0 : graph.dependencies(release).size()))
+                  Comparator.comparingInt(release ->
+                      graph.dependencies(release).contains(release)
+                          ? 0
+                          : graph.dependencies(release).size()))
               .name();
-      problems.add(new Problem.DependencyCycle(cycle.stream().map(Release::displayName).toList(), seed.value()));
+      problems.add(
+          new Problem.DependencyCycle(
+              cycle.stream().map(Release::displayName).toList(), seed.value()));
       assumedSeeds.add(seed);
     }
   }

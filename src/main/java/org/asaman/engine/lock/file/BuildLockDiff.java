@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.sbom.UpstreamProject;
@@ -24,7 +24,8 @@ import org.asaman.formats.sbom.UpstreamProject;
 ///
 /// @param changedPins each changed tool, library or setting, with the packages that it affects.
 ///   Only packages that are in both locks count
-public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, AffectedPackages> changedPins) {
+public record BuildLockDiff(
+    Set<Release> removed, Set<Release> added, Map<Pin, AffectedPackages> changedPins) {
   /// A change to a build tool, a conda package or a setting. Changes are sorted by `toString()`,
   /// which includes these names.
   ///
@@ -50,7 +51,9 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, A
   public record AffectedPackages(SortedSet<ProjectName> names, boolean shared) {}
 
   public static BuildLockDiff between(
-      Optional<MultiTargetLock> oldLock, MultiTargetLock newLock, BundledLibraries bundledLibraries) {
+      Optional<MultiTargetLock> oldLock,
+      MultiTargetLock newLock,
+      BundledLibraries bundledLibraries) {
     Set<Release> removed = oldLock.map(BuildLockDiff::releases).orElseGet(TreeSet::new);
     Set<Release> added = releases(newLock);
     added.removeAll(removed);
@@ -61,10 +64,12 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, A
             added,
             new TreeMap<>(Comparator.comparing(Pin::kind).thenComparing(Pin::toString)));
     for (BuildLock target : newLock.locks()) {
-      oldLock.flatMap(lock -> lock.find(target.target()))
+      oldLock
+          .flatMap(lock -> lock.find(target.target()))
           .ifPresent(oldTarget -> diff.diffTarget(oldTarget, target, bundledLibraries));
     }
-    oldLock.map(LockOptions::of)
+    oldLock
+        .map(LockOptions::of)
         .ifPresent(oldOptions -> {
           diff.diffOption("Python", oldOptions.pythons(), LockOptions.of(newLock).pythons());
           diff.diffOption("platform", oldOptions.platforms(), LockOptions.of(newLock).platforms());
@@ -96,7 +101,8 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, A
       if (oldEntry == null || (sharedChanges.isEmpty() && oldEntry.equals(entry))) {
         continue;
       }
-      Optional<Set<String>> bundledNames = bundledLibraries.find(entry.release().name(), newLock.interpreter());
+      Optional<Set<String>> bundledNames =
+          bundledLibraries.find(entry.release().name(), newLock.interpreter());
       List<Pin> changes = new ArrayList<>();
       for (Pin pin :
           diffCondaPackages(
@@ -118,7 +124,8 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, A
       changes.addAll(diffValues(Kind.SETTING, settings(oldEntry), settings(entry)));
       for (Pin pin : changes) {
         AffectedPackages affectedPackages =
-            changedPins.computeIfAbsent(pin, _ -> new AffectedPackages(new TreeSet<>(), sharedChanges.contains(pin)));
+            changedPins.computeIfAbsent(
+                pin, _ -> new AffectedPackages(new TreeSet<>(), sharedChanges.contains(pin)));
         if (entry.source().isPresent()) {
           affectedPackages.names().add(entry.release().name());
         }
@@ -147,8 +154,10 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, A
 
   /// Returns the changed conda packages. The build string is included only if the version is
   /// unchanged.
-  private static List<Pin> diffCondaPackages(Optional<PinnedToolchain> oldToolchain, Optional<PinnedToolchain> newToolchain) {
-    return diffValues(Kind.CONDA_TOOL, condaBuilds(oldToolchain), condaBuilds(newToolchain)).stream()
+  private static List<Pin> diffCondaPackages(
+      Optional<PinnedToolchain> oldToolchain, Optional<PinnedToolchain> newToolchain) {
+    return diffValues(Kind.CONDA_TOOL, condaBuilds(oldToolchain), condaBuilds(newToolchain))
+        .stream()
         .map(pin -> {
           Pin versionChange =
               new Pin(
@@ -165,14 +174,16 @@ public record BuildLockDiff(Set<Release> removed, Set<Release> added, Map<Pin, A
     return toolchain.stream()
         .flatMap(pinnedToolchain -> pinnedToolchain.packages().stream())
         .collect(
-            Collectors.toMap(CondaPackage::qualifiedName, CondaPackage::versionAndBuild, (first, _) -> first));
+            Collectors.toMap(
+                CondaPackage::qualifiedName, CondaPackage::versionAndBuild, (first, _) -> first));
   }
 
   private static List<Pin> diffValues(
       Kind kind, Map<String, String> oldValues, Map<String, String> newValues) {
     return Stream.concat(oldValues.keySet().stream(), newValues.keySet().stream())
         .distinct()
-        .map(name -> new Pin(kind, name, oldValues.getOrDefault(name, ""), newValues.getOrDefault(name, "")))
+        .map(name ->
+            new Pin(kind, name, oldValues.getOrDefault(name, ""), newValues.getOrDefault(name, "")))
         .filter(pin -> !pin.before().equals(pin.after()))
         .toList();
   }

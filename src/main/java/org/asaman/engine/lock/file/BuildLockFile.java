@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.MergeConflict;
 import org.asaman.formats.project.ProjectFiles;
@@ -85,14 +85,19 @@ public final class BuildLockFile {
   }
 
   private static Optional<MultiTargetLock> parse(Path file, Path input, boolean forUpdate) {
-    String text = TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES, BuildLockReader.RECREATE_HINT);
+    String text =
+        TomlTableReader.readText(
+            file, TomlTableReader.MAX_LOCK_BYTES, BuildLockReader.RECREATE_HINT);
     BuildLockReader reader =
-        new BuildLockReader(file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), forUpdate);
+        new BuildLockReader(
+            file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), forUpdate);
     List<MultiTargetLock> sides =
         (forUpdate ? MergeConflict.splitSides(text) : List.of(text))
             .stream().map(side -> reader.read(file.toString(), side)).toList();
     return Optional.of(
-        forUpdate ? LockConflictResolver.merge(sides.getFirst(), sides.getLast()) : sides.getFirst());
+        forUpdate
+            ? LockConflictResolver.merge(sides.getFirst(), sides.getLast())
+            : sides.getFirst());
   }
 
   /// Returns the package selection recorded in a lock, or the default if the file does not exist.
@@ -111,7 +116,10 @@ public final class BuildLockFile {
   /// @param lockReader reads the whole lock, and throws if it is damaged
   public static LockHeader readHeader(Path file, Supplier<Optional<MultiTargetLock>> lockReader) {
     try {
-      return lockReader.get().map(lock -> LockHeader.of(readSelection(file), lock)).orElse(LockHeader.NONE);
+      return lockReader
+          .get()
+          .map(lock -> LockHeader.of(readSelection(file), lock))
+          .orElse(LockHeader.NONE);
     } catch (AsamanException _) {
       return LockHeader.recover(readSelection(file), ProjectFiles.readText(file));
     }
@@ -119,7 +127,8 @@ public final class BuildLockFile {
 
   /// Returns the lock as it would be after writing it to `file` and reading it back. Writes
   /// nothing.
-  public static MultiTargetLock roundTrip(MultiTargetLock lock, PackageSelection selection, Path file) {
+  public static MultiTargetLock roundTrip(
+      MultiTargetLock lock, PackageSelection selection, Path file) {
     return BuildLockReader.read(
         file.toString(), render(lock, selection, file), file.toAbsolutePath().resolveSibling(""));
   }

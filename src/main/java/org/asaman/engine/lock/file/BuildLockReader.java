@@ -14,20 +14,20 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.MergeConflict;
@@ -52,13 +52,15 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
 
   /// Parses the text of a `pyproject.build.toml`.
   public static MultiTargetLock readProject(String text) {
-    return new BuildLockReader(Path.of("").toAbsolutePath(), /* isProjectLock= */ true, /* isMergeSide= */ false)
+    return new BuildLockReader(
+            Path.of("").toAbsolutePath(), /* isProjectLock= */ true, /* isMergeSide= */ false)
         .read(BuildLockFile.PROJECT_LOCK_NAME, text);
   }
 
   /// Parses the build lock of a requirements file. Errors refer to it as `displayName`.
   public static MultiTargetLock read(String displayName, String text, Path folder) {
-    return new BuildLockReader(folder, /* isProjectLock= */ false, /* isMergeSide= */ false).read(displayName, text);
+    return new BuildLockReader(folder, /* isProjectLock= */ false, /* isMergeSide= */ false)
+        .read(displayName, text);
   }
 
   MultiTargetLock read(String displayName, String text) {
@@ -90,28 +92,36 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                 HermeticBuildRules::parse)
             : HermeticBuildRules.FIRST;
     if (hasTargets && !rules.hasLockTargets()) {
-      throw root.error("build-rules", "the first build rules have no lock in this format", RECREATE_HINT);
+      throw root.error(
+          "build-rules", "the first build rules have no lock in this format", RECREATE_HINT);
     }
-    LockTableSchema targetSchema = isProjectLock ? LockTableSchema.PROJECT_TARGET : LockTableSchema.TARGET;
+    LockTableSchema targetSchema =
+        isProjectLock ? LockTableSchema.PROJECT_TARGET : LockTableSchema.TARGET;
     if (hasTargets) {
-      LockTableSchema.rejectUnknownKeys(root, LockTableSchema.TOP, LockTableSchema.TOP_WITH_TARGETS);
+      LockTableSchema.rejectUnknownKeys(
+          root, LockTableSchema.TOP, LockTableSchema.TOP_WITH_TARGETS);
     } else {
-      LockTableSchema.rejectUnknownKeys(root, LockTableSchema.TOP, LockTableSchema.TOP_WITHOUT_TARGETS, targetSchema);
+      LockTableSchema.rejectUnknownKeys(
+          root, LockTableSchema.TOP, LockTableSchema.TOP_WITHOUT_TARGETS, targetSchema);
     }
     boolean fromSource =
         switch (root.string("build-deps")) {
           case "source" -> true;
           case "binary" -> false;
           default ->
-              throw root.error("build-deps", "'build-deps' is neither source nor binary", RECREATE_HINT);
+              throw root.error(
+                  "build-deps", "'build-deps' is neither source nor binary", RECREATE_HINT);
         };
     if (!hasTargets) {
       return new MultiTargetLock(List.of(readTarget(root, fromSource, rules)));
     }
     List<TomlTableReader> tables = root.tables("targets");
-    if (tables.isEmpty() || tables.size() > MultiTargetLock.MAX_PYTHONS * Platform.values().length) {
+    if (tables.isEmpty()
+        || tables.size() > MultiTargetLock.MAX_PYTHONS * Platform.values().length) {
       throw root.error(
-          "targets", "a lock is for 1 to " + MultiTargetLock.MAX_PYTHONS + " Pythons on each platform", RECREATE_HINT);
+          "targets",
+          "a lock is for 1 to " + MultiTargetLock.MAX_PYTHONS + " Pythons on each platform",
+          RECREATE_HINT);
     }
     Map<PythonTarget, BuildLock> targets = new LinkedHashMap<>();
     for (TomlTableReader table : tables) {
@@ -119,11 +129,15 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       BuildLock target = readTarget(table, fromSource, rules);
       if (!target
           .interpreter()
-          .isCompatibleWith(LockedInterpreter.hermetic(target.hermeticToolchain().orElseThrow().spec().target()))) {
-        throw table.error("interpreter", "the interpreter is not that of its toolchain", RECREATE_HINT);
+          .isCompatibleWith(
+              LockedInterpreter.hermetic(
+                  target.hermeticToolchain().orElseThrow().spec().target()))) {
+        throw table.error(
+            "interpreter", "the interpreter is not that of its toolchain", RECREATE_HINT);
       }
       if (targets.put(target.target(), target) != null) {
-        throw table.error("interpreter", "Python " + target.target() + " is there twice", RECREATE_HINT);
+        throw table.error(
+            "interpreter", "Python " + target.target() + " is there twice", RECREATE_HINT);
       }
     }
     return new MultiTargetLock(List.copyOf(targets.values()));
@@ -146,7 +160,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         throw table.error("name", requirement.release() + " is there twice", RECREATE_HINT);
       }
     }
-    for (TomlTableReader table : isProjectLock ? List.of(root.table("project")) : root.tables("packages")) {
+    for (TomlTableReader table :
+        isProjectLock ? List.of(root.table("project")) : root.tables("packages")) {
       LockedPackage entry =
           readPackage(
               table,
@@ -168,7 +183,10 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         if (!requirements.containsKey(release) && !isMergeSide) {
           throw table.error(
               "build-requirements",
-              entry.release().displayName() + " needs " + release + ", which the lock has no files of",
+              entry.release().displayName()
+                  + " needs "
+                  + release
+                  + ", which the lock has no files of",
               RECREATE_HINT);
         }
       }
@@ -223,11 +241,13 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
 
   private static Release readRelease(TomlTableReader table) {
     return new Release(
-        table.parseRequired("name", ProjectName::of), table.parseRequired("version", Version::parse));
+        table.parseRequired("name", ProjectName::of),
+        table.parseRequired("version", Version::parse));
   }
 
   /// Reads the build tools listed under a package, and merges their files into `requirements`.
-  private List<Release> readPackageTools(TomlTableReader entry, Map<Release, LockedRequirement> requirements) {
+  private List<Release> readPackageTools(
+      TomlTableReader entry, Map<Release, LockedRequirement> requirements) {
     List<Release> tools = new ArrayList<>();
     for (TomlTableReader table : entry.tables("build-requirements")) {
       LockedRequirement tool = readRequirement(table);
@@ -235,7 +255,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       if (existingTool.isSourceOnly() != tool.isSourceOnly()
           || !existingTool.binaryOrigin().equals(tool.binaryOrigin())
           || (tool.isSourceOnly() && !existingTool.equals(tool))) {
-        throw table.error("name", "another package has other files for " + tool.release(), RECREATE_HINT);
+        throw table.error(
+            "name", "another package has other files for " + tool.release(), RECREATE_HINT);
       }
       requirements.put(tool.release(), existingTool.merge(tool));
       tools.add(tool.release());
@@ -250,7 +271,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     Optional<DistributionFile> sdist =
         isProjectLock ? Optional.empty() : Optional.of(readSdist(table.table("sdist")));
     if (sdist.filter(file -> file.digest().isEmpty()).isPresent()) {
-      throw table.error("sdist", "the sdist of " + release + " has no size or no sha256", RECREATE_HINT);
+      throw table.error(
+          "sdist", "the sdist of " + release + " has no size or no sha256", RECREATE_HINT);
     }
     List<Requirement> _ = table.parseEach("requires", Requirement::parse);
     List<Requirement> _ = table.parseEach("dynamic-requires", Requirement::parse);
@@ -279,7 +301,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             table.parseEach("switches", PackagePins::requireValidSwitch),
             table.parseEach("wraps", WrapFile::parse));
     if (!pins.wraps().isEmpty()
-        && toolchain.map(sharedToolchain -> !sharedToolchain.spec().rules().pinsMesonWraps()).orElse(true)) {
+        && toolchain
+            .map(sharedToolchain -> !sharedToolchain.spec().rules().pinsMesonWraps())
+            .orElse(true)) {
       throw table.error("wraps", "this format has no 'wraps'", RECREATE_HINT);
     }
     if (pins.equals(PackagePins.NONE)) {
@@ -314,7 +338,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   private static Optional<ResolutionCutoff> readCutoff(TomlTableReader table) {
     return table
         .optionalInstant("as-of")
-        .map(instant -> new ResolutionCutoff(instant, table.parseRequired("as-of-reason", ResolutionCutoff.Reason::parse)));
+        .map(instant ->
+            new ResolutionCutoff(
+                instant, table.parseRequired("as-of-reason", ResolutionCutoff.Reason::parse)));
   }
 
   private LockedRequirement readRequirement(TomlTableReader table) {
@@ -328,7 +354,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
       throw table.error("wheels", readRelease(table) + " has no file", RECREATE_HINT);
     }
     return new LockedRequirement(
-        readRelease(table), files, table.parseOptional("binary", BuildLockReader::parseBinaryOrigin));
+        readRelease(table),
+        files,
+        table.parseOptional("binary", BuildLockReader::parseBinaryOrigin));
   }
 
   private static BuildToolWheel.Origin parseBinaryOrigin(String text) {
@@ -347,7 +375,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return readFileEntry(table, "an sdist", ArchiveExtensions::isSdist);
   }
 
-  private DistributionFile readFileEntry(TomlTableReader table, String kind, Predicate<String> isValidName) {
+  private DistributionFile readFileEntry(
+      TomlTableReader table, String kind, Predicate<String> isValidName) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.FILE);
     List<Hash> hashes = table.hashes();
     if (hashes.isEmpty()) {

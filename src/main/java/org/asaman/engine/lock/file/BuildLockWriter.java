@@ -64,7 +64,8 @@ public final class BuildLockWriter {
     return render(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, Optional.empty());
   }
 
-  private static String render(MultiTargetLock lock, PackageSelection selection, Optional<Path> folder) {
+  private static String render(
+      MultiTargetLock lock, PackageSelection selection, Optional<Path> folder) {
     return new BuildLockWriter(lock.first(), folder).renderHeader(selection)
         + lock.locks().stream()
             .map(target -> new BuildLockWriter(target, folder).renderTarget())
@@ -138,7 +139,10 @@ public final class BuildLockWriter {
       writeMultiline("build-requirements", entry.buildRequirements(), TomlLiterals::string);
     }
     writeMultilineIfAny("crates", entry.crates().crates(), TomlLiterals::string);
-    writeMultilineIfAny("cargo-locks", entry.crates().generatedLocks().entrySet(), BuildLockWriter::formatCargoLock);
+    writeMultilineIfAny(
+        "cargo-locks",
+        entry.crates().generatedLocks().entrySet(),
+        BuildLockWriter::formatCargoLock);
     writeMultilineIfAny("toolchain", entry.pins().packages(), TomlLiterals::string);
     writeArrayIfAny("switches", entry.pins().switches());
     writeMultilineIfAny("wraps", entry.pins().wraps(), TomlLiterals::string);
@@ -223,7 +227,8 @@ public final class BuildLockWriter {
     writeValue(key, TomlLiterals.multilineArray(values.stream().map(formatter).toList()));
   }
 
-  private <T> void writeMultilineIfAny(String key, Collection<T> values, Function<T, String> formatter) {
+  private <T> void writeMultilineIfAny(
+      String key, Collection<T> values, Function<T, String> formatter) {
     if (!values.isEmpty()) {
       writeMultiline(key, values, formatter);
     }

@@ -41,10 +41,12 @@ public final class BundledLibraries {
       // unknown.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)
-              .filter(files -> files.stream().allMatch(file -> BundledLibrary.fromPath(file).isEmpty()))
+              .filter(
+                  files -> files.stream().allMatch(file -> BundledLibrary.fromPath(file).isEmpty()))
               .isPresent()) {
         WheelName.tryParse(String.valueOf(wheel.getFileName()))
-            .ifPresent(name -> librariesByWheel.computeIfAbsent(name, _ -> new HashSet<>()).addAll(names));
+            .ifPresent(
+                name -> librariesByWheel.computeIfAbsent(name, _ -> new HashSet<>()).addAll(names));
       }
     }
     return librariesByWheel;

@@ -20,7 +20,8 @@ final class LockConflictResolver {
                 ours.locks().stream(),
                 theirs.locks().stream()
                     .filter(lock ->
-                        ours.first().rules().hasLockTargets() && ours.find(lock.target()).isEmpty()))
+                        ours.first().rules().hasLockTargets()
+                            && ours.find(lock.target()).isEmpty()))
             .map(lock ->
                 mergeTarget(
                     lock,
@@ -39,7 +40,8 @@ final class LockConflictResolver {
     tools
         .values()
         .removeIf(tool ->
-            tool.files().stream().anyMatch(file -> file.isWheel() && !file.belongsTo(tool.release())));
+            tool.files().stream()
+                .anyMatch(file -> file.isWheel() && !file.belongsTo(tool.release())));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>(theirs.packages());
     packages.putAll(ours.packages());
     // Drop packages that both sides changed, because their entries may mix lines from both.
@@ -53,7 +55,8 @@ final class LockConflictResolver {
     return new BuildLock(ours.interpreter(), ours.fromSource(), packages, tools)
         .withToolchain(ours.toolchain())
         .withPublishedWheels(
-            Stream.concat(ours.publishedWheels().stream(), theirs.publishedWheels().stream()).toList());
+            Stream.concat(ours.publishedWheels().stream(), theirs.publishedWheels().stream())
+                .toList());
   }
 
   private static Set<ProjectName> changedPackages(BuildLock side, BuildLock other) {

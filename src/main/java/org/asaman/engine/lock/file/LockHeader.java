@@ -47,7 +47,8 @@ public record LockHeader(
   }
 
   static LockHeader recover(PackageSelection selection, String text) {
-    TomlTableReader root = TomlTableReader.parseLeniently("", MergeConflict.splitSides(text).getFirst());
+    TomlTableReader root =
+        TomlTableReader.parseLeniently("", MergeConflict.splitSides(text).getFirst());
     try {
       List<TomlTableReader> targets = root.has("targets") ? root.tables("targets") : List.of(root);
       String rulesRevision = Long.toString(root.optionalNumber("build-rules").orElse(1));

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.PythonName;
@@ -33,7 +33,11 @@ public record LockOptions(
   /// The defaults of `asaman lock`.
   public static final LockOptions DEFAULT =
       new LockOptions(
-          List.of(), List.of(), /* hermetic= */ false, HermeticBuildRules.FIRST, /* fromSource= */ false);
+          List.of(),
+          List.of(),
+          /* hermetic= */ false,
+          HermeticBuildRules.FIRST,
+          /* fromSource= */ false);
 
   private static final Pattern TOOLCHAIN_SPEC_PATTERN =
       Pattern.compile("\\n\\h*+spec\\h*+=\\h*+[\"']([^\"'\\n]++)");
@@ -49,13 +53,21 @@ public record LockOptions(
   /// build tools.
   public static LockOptions newHermetic(List<String> pythons, List<Platform> platforms) {
     return new LockOptions(
-        pythons, platforms, /* hermetic= */ true, HermeticBuildRules.NEWEST, /* fromSource= */ false);
+        pythons,
+        platforms,
+        /* hermetic= */ true,
+        HermeticBuildRules.NEWEST,
+        /* fromSource= */ false);
   }
 
   public static LockOptions of(MultiTargetLock lock) {
     return new LockOptions(
         lock.locks().stream()
-            .map(target -> target.hermeticToolchain().map(toolchain -> toolchain.spec().python()).orElse(target.python()))
+            .map(target ->
+                target
+                    .hermeticToolchain()
+                    .map(toolchain -> toolchain.spec().python())
+                    .orElse(target.python()))
             .distinct()
             .toList(),
         lock.targets().stream().map(PythonTarget::platform).toList(),
@@ -109,7 +121,8 @@ public record LockOptions(
     return TOOLCHAIN_SPEC_PATTERN
         .matcher(ProjectFiles.readText(lock))
         .results()
-        .flatMap(match -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(match.group(1))).stream())
+        .flatMap(match ->
+            ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(match.group(1))).stream())
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)
         .toList();
@@ -139,7 +152,8 @@ public record LockOptions(
   /// Returns every combination of Python and platform, in build order.
   public List<PythonTarget> targets() {
     return platforms.stream()
-        .flatMap(platform -> minorVersions().stream().map(python -> new PythonTarget(python, platform)))
+        .flatMap(
+            platform -> minorVersions().stream().map(python -> new PythonTarget(python, platform)))
         .toList();
   }
 
@@ -149,7 +163,8 @@ public record LockOptions(
   public LockOptions withMinorVersions(List<String> versions) {
     return withPythons(
         Stream.concat(
-                pythons.stream().filter(version -> versions.contains(PythonName.of(version).minor())),
+                pythons.stream()
+                    .filter(version -> versions.contains(PythonName.of(version).minor())),
                 versions.stream()
                     .filter(version -> !minorVersions().contains(version))
                     .sorted(PythonName.OLDEST_FIRST))

@@ -34,6 +34,7 @@ enum LockTableSchema {
   /// Throws if the table has a key that none of the schemas allows.
   static void rejectUnknownKeys(TomlTableReader table, LockTableSchema... schemas) {
     table.rejectUnknownKeys(
-        Stream.of(schemas).map(schema -> schema.keys).collect(Collectors.joining(" ")), BuildLockReader.RECREATE_HINT);
+        Stream.of(schemas).map(schema -> schema.keys).collect(Collectors.joining(" ")),
+        BuildLockReader.RECREATE_HINT);
   }
 }

@@ -9,8 +9,8 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 
 /// The interpreter that a build lock was created for, described by environment marker values.
 ///
@@ -116,7 +116,8 @@ public record LockedInterpreter(
   /// Returns true if the wheel's ABI and platform tags match this interpreter. Ignores the Python
   /// tag.
   public boolean matchesAbiAndPlatform(WheelName wheel) {
-    return wheel.tags().stream().anyMatch(tag -> matchesIgnoringThreading(tag) && matchesThreading(tag));
+    return wheel.tags().stream()
+        .anyMatch(tag -> matchesIgnoringThreading(tag) && matchesThreading(tag));
   }
 
   /// Returns true if a tag's ABI and platform match either the standard or the free-threaded build

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -48,7 +48,8 @@ public record LockedRequirement(
   PinnedBuildRequirement toPin(Optional<Instant> cutoff) {
     // An all-zero hash ensures that no file from an index can replace the project's own tool.
     if (isFromProject()) {
-      return new PinnedBuildRequirement(release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));
+      return new PinnedBuildRequirement(
+          release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));
     }
     return new PinnedBuildRequirement(
         release.name(),

@@ -40,7 +40,8 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
               setting.toString());
       if (currentSettings.entries().contains(setting)) {
         store.putValue(key, key);
-      } else if (currentSettings.entries().stream().noneMatch(setting::hasSameName) && store.findValue(key).isEmpty()) {
+      } else if (currentSettings.entries().stream().noneMatch(setting::hasSameName)
+          && store.findValue(key).isEmpty()) {
         untrustedSettings.add(setting.toString());
       }
     }
@@ -63,7 +64,8 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
         currentSettings.filterByKind(
             InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
             InstallerSettings.Kind.NO_BINARY_PACKAGE);
-    return lockedSettings.additions().isEquivalentTo(currentSettings.additions()) && lockedSettings.containsAll(restrictions)
+    return lockedSettings.additions().isEquivalentTo(currentSettings.additions())
+            && lockedSettings.containsAll(restrictions)
         ? Optional.empty()
         : Optional.of(
             new Problem.StaleLock(
@@ -77,9 +79,15 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
   public static String describeChanges(List<String> lockedSettings, List<String> currentSettings) {
     List<String> changes =
         Stream.concat(
-                currentSettings.stream().filter(setting -> !lockedSettings.contains(setting)).map(setting -> "added " + setting),
-                lockedSettings.stream().filter(setting -> !currentSettings.contains(setting)).map(setting -> "removed " + setting))
+                currentSettings.stream()
+                    .filter(setting -> !lockedSettings.contains(setting))
+                    .map(setting -> "added " + setting),
+                lockedSettings.stream()
+                    .filter(setting -> !currentSettings.contains(setting))
+                    .map(setting -> "removed " + setting))
             .toList();
-    return changes.isEmpty() ? "in a different order" : ProblemFormatter.abbreviateList(changes, 10);
+    return changes.isEmpty()
+        ? "in a different order"
+        : ProblemFormatter.abbreviateList(changes, 10);
   }
 }

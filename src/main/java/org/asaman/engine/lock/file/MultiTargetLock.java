@@ -4,8 +4,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -57,8 +57,10 @@ public record MultiTargetLock(List<BuildLock> locks) {
   public BuildLock bestMatch(WheelName wheel, Optional<BuildRecord> record) {
     BuildLock matchByTags = bestMatch(wheel);
     return record
-        .flatMap(
-            buildRecord -> find(new PythonTarget(recordedPython(buildRecord.inputs()), matchByTags.target().platform())))
+        .flatMap(buildRecord ->
+            find(
+                new PythonTarget(
+                    recordedPython(buildRecord.inputs()), matchByTags.target().platform())))
         .filter(lock -> lock.interpreter().matchesAbiAndPlatform(wheel))
         .orElse(matchByTags);
   }
@@ -68,7 +70,8 @@ public record MultiTargetLock(List<BuildLock> locks) {
   private static String recordedPython(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()
-        .flatMap(toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())))
+        .flatMap(
+            toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())))
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)
         .orElseGet(() -> PythonName.of(inputs.python().version()).minor());

@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
-import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Selects the packages to use from the application's lock, and those to download instead of build.
@@ -22,9 +22,13 @@ import org.asaman.formats.requirements.RequirementLine;
 ///   setting
 /// @param stated the other options stated in the project's sync table, if it has one
 public record PackageSelection(
-    DependencySelection selection, Set<OnlyBinary> onlyBinary, LockAuthor author, Optional<Stated> stated) {
+    DependencySelection selection,
+    Set<OnlyBinary> onlyBinary,
+    LockAuthor author,
+    Optional<Stated> stated) {
   public static final PackageSelection DEFAULT =
-      new PackageSelection(DependencySelection.BUILD_DEFAULTS, Set.of(), LockAuthor.LOCK, Optional.empty());
+      new PackageSelection(
+          DependencySelection.BUILD_DEFAULTS, Set.of(), LockAuthor.LOCK, Optional.empty());
 
   private static final String ONLY_BINARY_PREFIX = "--only-binary=";
 
@@ -53,7 +57,8 @@ public record PackageSelection(
         table.onlyBinary(),
         LockAuthor.SYNC,
         Optional.of(
-            new Stated(LockOptions.of(table, settings), settings.forInput(table.input()).output())));
+            new Stated(
+                LockOptions.of(table, settings), settings.forInput(table.input()).output())));
   }
 
   /// Returns true if `asaman sync` manages the build lock.
@@ -68,7 +73,8 @@ public record PackageSelection(
   /// Parses the command-line options that [#options] returns.
   static PackageSelection parse(List<String> options, LockAuthor author) {
     return new PackageSelection(
-        DependencySelection.parse(options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
+        DependencySelection.parse(
+            options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
         options.stream()
             .filter(option -> option.startsWith(ONLY_BINARY_PREFIX))
             .map(option -> OnlyBinary.parse(option.substring(ONLY_BINARY_PREFIX.length())))
@@ -86,8 +92,10 @@ public record PackageSelection(
   }
 
   /// Returns true if `only-binary` applies to the requirement on this target.
-  public boolean usesPublishedWheel(RequirementLine requirement, Config config, PythonTarget target) {
-    return requirement.project()
+  public boolean usesPublishedWheel(
+      RequirementLine requirement, Config config, PythonTarget target) {
+    return requirement
+        .project()
         .filter(name ->
             config.onlyBinary().contains(name)
                 || onlyBinary.stream()
@@ -98,17 +106,21 @@ public record PackageSelection(
   /// Returns a copy with an `only-binary` entry for each requirement whose published wheel is
   /// pinned in `targets`. The entry is limited to a platform if another platform builds the
   /// package.
-  public PackageSelection withOnlyBinaryFrom(List<BuildLock> targets, List<RequirementLine> requirements) {
+  public PackageSelection withOnlyBinaryFrom(
+      List<BuildLock> targets, List<RequirementLine> requirements) {
     Set<OnlyBinary> names = new TreeSet<>(onlyBinary);
     for (RequirementLine requirement : requirements) {
       List<BuildLock> binaryTargets =
           targets.stream()
               .filter(lock ->
-                  lock.findPublishedWheel(requirement).isPresent() && !usesPublishedWheel(requirement, Config.NONE, lock.target()))
+                  lock.findPublishedWheel(requirement).isPresent()
+                      && !usesPublishedWheel(requirement, Config.NONE, lock.target()))
               .toList();
       boolean isBuiltOnOtherPlatform =
           targets.stream()
-              .filter(lock -> lock.requestedPackages().stream().anyMatch(entry -> entry.matchesName(requirement)))
+              .filter(lock ->
+                  lock.requestedPackages().stream()
+                      .anyMatch(entry -> entry.matchesName(requirement)))
               .anyMatch(lock ->
                   binaryTargets.stream()
                       .noneMatch(other -> other.target().platform() == lock.target().platform()));
@@ -116,7 +128,8 @@ public record PackageSelection(
           names.add(
               new OnlyBinary(
                   requirement.project().orElseThrow(),
-                  Optional.of(lock.target().platform().toString()).filter(_ -> isBuiltOnOtherPlatform))));
+                  Optional.of(lock.target().platform().toString())
+                      .filter(_ -> isBuiltOnOtherPlatform))));
     }
     return with(selection, names);
   }

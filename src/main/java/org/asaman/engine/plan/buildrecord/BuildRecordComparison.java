@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
@@ -78,9 +78,9 @@ public final class BuildRecordComparison {
         .lockedPins()
         .ifPresent(pins -> {
           compareBuildTools(pins.lock(), pins.entry());
-          compareLists(
-              "wrap", recorded.wraps().orElse(List.of()), pins.entry().pins().wrapLines());
-          compareToolchain(pins.lock().toolchain().map(toolchain -> toolchain.with(pins.entry().pins())));
+          compareLists("wrap", recorded.wraps().orElse(List.of()), pins.entry().pins().wrapLines());
+          compareToolchain(
+              pins.lock().toolchain().map(toolchain -> toolchain.with(pins.entry().pins())));
           pins.entry().source().ifPresent(_ -> compareLockEntry(pins.entry()));
         });
     compareSettings();
@@ -102,7 +102,10 @@ public final class BuildRecordComparison {
     boolean commitDiffers =
         line.target() instanceof RequirementTarget.Git git
             && !recorded.sdist().filename().endsWith(git.source().archiveSuffix());
-    if (expected.lockedPins().map(pins -> !pins.entry().satisfies(line)).orElse(hashDiffers || commitDiffers)) {
+    if (expected
+        .lockedPins()
+        .map(pins -> !pins.entry().satisfies(line))
+        .orElse(hashDiffers || commitDiffers)) {
       mismatches.add(new Mismatch("sdist", describeRecordedSdist(), "that of " + line.origin()));
     }
   }
@@ -134,7 +137,8 @@ public final class BuildRecordComparison {
         "crate",
         recorded.crates(),
         entry.crates().crates().stream().map(Object::toString).toList());
-    compareMaps("file", hashContents(recorded.cargoLocks()), hashContents(entry.crates().generatedLocks()));
+    compareMaps(
+        "file", hashContents(recorded.cargoLocks()), hashContents(entry.crates().generatedLocks()));
     compareLists(
         "setting",
         buildSystem.settings(),
@@ -185,9 +189,11 @@ public final class BuildRecordComparison {
 
   /// Returns true if the lock permits the recorded wheel of a build tool. For a tool that asaman
   /// builds itself, only the origin is checked, because no lock has that wheel's hash.
-  private static boolean matchesLock(BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
+  private static boolean matchesLock(
+      BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
     LockedRequirement lockedTool = lock.requirement(pin.release());
-    return (lockedTool.isFromProject() && !tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
+    return (lockedTool.isFromProject()
+            && !tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
         || (tool.from().equals(BuildToolWheel.Origin.SOURCE.toString())
             ? lockedTool.isSourceOnly() || (lock.fromSource() && !lockedTool.isBinaryAllowed())
             : lock.filesFor(pin).orElseThrow().stream()
@@ -238,13 +244,16 @@ public final class BuildRecordComparison {
         "setting",
         buildSystem.settings().stream()
             .filter(setting ->
-                InstallerSettings.Kind.fromLine(setting).map(InstallerSettings.Kind::addsBuildInput).orElse(true))
+                InstallerSettings.Kind.fromLine(setting)
+                    .map(InstallerSettings.Kind::addsBuildInput)
+                    .orElse(true))
             .toList(),
         config.lockLinesWith(expected.installerSettings().additions()));
     compareMaps(
         "config setting",
         buildSystem.configSettings(),
-        PackageConfig.mergeMaps(expected.installerSettings().configSettings(), config.configSettings()));
+        PackageConfig.mergeMaps(
+            expected.installerSettings().configSettings(), config.configSettings()));
     compare("allow-network", recorded.network(), config.allowsNetwork());
     if (expected.line().isPresent()) {
       compare(
@@ -313,7 +322,9 @@ public final class BuildRecordComparison {
                 "",
                 imageVariables,
                 recorded.pinnedToolchain().isPresent() && !isHermetic(recorded),
-                ExpectedBuildInputs.recordedToolchain(recorded).map(ToolchainSpec::environmentVariables).orElse(Map.of()))
+                ExpectedBuildInputs.recordedToolchain(recorded)
+                    .map(ToolchainSpec::environmentVariables)
+                    .orElse(Map.of()))
             .forBuild(
                 release,
                 GitSource.isCommitArchive(recorded.sdist().filename()),
@@ -337,7 +348,8 @@ public final class BuildRecordComparison {
     }
   }
 
-  private void compareMaps(String kind, Map<String, ?> recordedValues, Map<String, ?> expectedValues) {
+  private void compareMaps(
+      String kind, Map<String, ?> recordedValues, Map<String, ?> expectedValues) {
     SortedSet<String> names = new TreeSet<>(recordedValues.keySet());
     names.addAll(expectedValues.keySet());
     names.removeIf(name -> Objects.equals(recordedValues.get(name), expectedValues.get(name)));

@@ -5,12 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedSettingsCheck;
 import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
@@ -23,8 +23,8 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 
 /// The inputs that a wheel should have been built from, according to the user's locks and settings.
@@ -52,7 +52,8 @@ public record ExpectedBuildInputs(
             .toList();
     Optional<LockedPackage> entry =
         entries.stream()
-            .filter(candidate -> SpecifierSet.pinnedTo(candidate.release().version()).contains(wheel.version()))
+            .filter(candidate ->
+                SpecifierSet.pinnedTo(candidate.release().version()).contains(wheel.version()))
             .min(Comparator.comparing(candidate -> !candidate.release().equals(wheel.release())));
     Optional<RequirementLine> line =
         lines.stream()
@@ -66,8 +67,11 @@ public record ExpectedBuildInputs(
                     // version.
                     .orElseGet(() ->
                         requirement.project().equals(Optional.of(wheel.name()))
-                            && entries.stream().noneMatch(lockEntry -> lockEntry.satisfies(requirement))))
-            .min(Comparator.comparing(requirement -> entry.filter(lockEntry -> lockEntry.satisfies(requirement)).isEmpty()));
+                            && entries.stream()
+                                .noneMatch(lockEntry -> lockEntry.satisfies(requirement))))
+            .min(
+                Comparator.comparing(requirement ->
+                    entry.filter(lockEntry -> lockEntry.satisfies(requirement)).isEmpty()));
     PinFile pinFile = PinFile.strict(BuildLockFile.pathFor(file), PinFile.Kind.REQUIREMENTS_LOCK);
     return new ExpectedBuildInputs(
         wheel,
@@ -83,7 +87,8 @@ public record ExpectedBuildInputs(
   /// project in `folder`, that project's build lock pins its build tools.
   public static ExpectedBuildInputs forProjectFolder(
       Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
-    PinFile pinFile = PinFile.strict(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK);
+    PinFile pinFile =
+        PinFile.strict(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         folder.resolve("pyproject.toml"),
@@ -102,8 +107,10 @@ public record ExpectedBuildInputs(
   /// record.
   public static Comparator<ExpectedBuildInputs> bestMatchFirst(Optional<BuildRecord> record) {
     return Comparator.comparing((ExpectedBuildInputs inputs) -> inputs.lockedPins().isEmpty())
-        .thenComparing(
-            inputs -> record.map(buildRecord -> inputs.findMismatches(buildRecord.inputs()).size()).orElse(0));
+        .thenComparing(inputs ->
+            record
+                .map(buildRecord -> inputs.findMismatches(buildRecord.inputs()).size())
+                .orElse(0));
   }
 
   /// Returns the recorded inputs that differ from the expected ones, without building. An empty
@@ -161,7 +168,8 @@ public record ExpectedBuildInputs(
             ? userConfig
             : lockedPins
                 .map(pins -> pins.lock().defaults())
-                .orElseGet(() -> recordedToolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
+                .orElseGet(
+                    () -> recordedToolchain(recorded).orElse(ToolchainSpec.DEFAULT).defaults())
                 .mergeWithUserConfig(userConfig, installerSettings(), wheel.release());
     return lockedPins
         .filter(_ -> !isLocalProject())
@@ -177,16 +185,20 @@ public record ExpectedBuildInputs(
     // A malformed toolchain can be ignored here, because the rebuild rejects such a record.
     return recorded
         .pinnedToolchain()
-        .flatMap(toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())));
+        .flatMap(
+            toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())));
   }
 
   /// Returns the pip or uv settings. Locked settings take precedence over the current ones.
   InstallerSettings installerSettings() {
-    return lockedPins.map(pins -> pins.entry().installer()).orElseGet(() -> installer.forPackage(wheel.name()));
+    return lockedPins
+        .map(pins -> pins.entry().installer())
+        .orElseGet(() -> installer.forPackage(wheel.name()));
   }
 
   SortedMap<String, String> environmentVariables(BuildRecord.Inputs recorded) {
-    return PackageConfig.mergeMaps(installerSettings().variables(), effectiveConfig(recorded).environment());
+    return PackageConfig.mergeMaps(
+        installerSettings().variables(), effectiveConfig(recorded).environment());
   }
 
   /// Returns the environment variables that enable optional extension modules in a hermetic build,
@@ -205,7 +217,8 @@ public record ExpectedBuildInputs(
   }
 
   public Optional<Problem> findStaleSettings() {
-    return lockedPins.flatMap(
-        pins -> LockedSettingsCheck.findMismatch(pins.pinFile(), pins.entry(), installer.forPackage(wheel.name())));
+    return lockedPins.flatMap(pins ->
+        LockedSettingsCheck.findMismatch(
+            pins.pinFile(), pins.entry(), installer.forPackage(wheel.name())));
   }
 }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -23,7 +23,8 @@ public record RecordedWheelRebuild(
     BuildRequest request,
     List<RequirementsInput> inputs) {
   /// Groups rebuilds: wheels with equal keys can be rebuilt in the same run.
-  public record BatchKey(BuildRequest request, Path authoritativeFile, Optional<PinnedToolchain> toolchain) {}
+  public record BatchKey(
+      BuildRequest request, Path authoritativeFile, Optional<PinnedToolchain> toolchain) {}
 
   /// Creates a rebuild that uses the interpreter closest to the one that built the wheel.
   public static RecordedWheelRebuild of(
@@ -40,16 +41,18 @@ public record RecordedWheelRebuild(
             .orElse(recordedInputs.python().version());
     PythonName lockedPython = new PythonName(version, wheel.name().isFreeThreaded());
     Interpreter python = closestPython(pythons, lockedPython, recordedInputs.python().version());
-    return new RecordedWheelRebuild(wheel, expected, request.withPython(python.executable()), inputs);
+    return new RecordedWheelRebuild(
+        wheel, expected, request.withPython(python.executable()), inputs);
   }
 
   /// Returns the best match among `pythons`. Prefers the locked minor version, then the same
   /// free-threading mode, then the exact recorded version.
-  public static Interpreter closestPython(List<Interpreter> pythons, PythonName lockedPython, String recordedVersion) {
+  public static Interpreter closestPython(
+      List<Interpreter> pythons, PythonName lockedPython, String recordedVersion) {
     return Collections.min(
         pythons,
-        Comparator.comparing(
-                (Interpreter python) -> !python.minorVersion().equals(lockedPython.languageVersion()))
+        Comparator.comparing((Interpreter python) ->
+                !python.minorVersion().equals(lockedPython.languageVersion()))
             .thenComparing(python -> python.isFreeThreaded() != lockedPython.freeThreaded())
             .thenComparing(python -> !python.version().equals(recordedVersion)));
   }

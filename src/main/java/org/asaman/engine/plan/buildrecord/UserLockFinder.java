@@ -7,8 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetLock;
@@ -16,14 +15,15 @@ import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.plan.VerificationInterpreters;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.Config;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.buildrecord.BuildRecord;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
@@ -42,7 +42,8 @@ public final class UserLockFinder {
   /// An application's lock or requirements file, with its build lock for one Python.
   private record InputWithLock(RequirementsInput input, Optional<BuildLock> lock) {
     ExpectedBuildInputs expectedInputs(WheelName wheel) {
-      return ExpectedBuildInputs.forDependency(wheel, input.path(), input.lines(), lock, input.installer());
+      return ExpectedBuildInputs.forDependency(
+          wheel, input.path(), input.lines(), lock, input.installer());
     }
   }
 
@@ -56,10 +57,14 @@ public final class UserLockFinder {
 
     this.installerConfig =
         new Lazy<>(() ->
-            InstallerConfigReader.readForProject(Path.of(""), environment, pythons.getFirst().markers()));
+            InstallerConfigReader.readForProject(
+                Path.of(""), environment, pythons.getFirst().markers()));
     for (Path file :
-        request.requirements().isEmpty() ? findInputFiles(findProjectFolder()) : request.requirements()) {
-      List<BuildLock> targets = BuildLockFile.read(file).map(MultiTargetLock::locks).orElse(List.of());
+        request.requirements().isEmpty()
+            ? findInputFiles(findProjectFolder())
+            : request.requirements()) {
+      List<BuildLock> targets =
+          BuildLockFile.read(file).map(MultiTargetLock::locks).orElse(List.of());
       for (BuildLock lock : targets) {
         inputs.add(
             new InputWithLock(
@@ -69,7 +74,10 @@ public final class UserLockFinder {
       if (targets.isEmpty()) {
         inputs.add(
             new InputWithLock(
-                readRequirements(file, VerificationInterpreters.firstCompatible(List.of(file), pythons).markers(), environment),
+                readRequirements(
+                    file,
+                    VerificationInterpreters.firstCompatible(List.of(file), pythons).markers(),
+                    environment),
                 Optional.empty()));
       }
     }
@@ -88,16 +96,23 @@ public final class UserLockFinder {
   /// Returns true if `asaman build` has written to the folder, or would do so in this project.
   public static boolean isOutputFolder(Path folder) {
     Path projectFolder = findProjectFolder();
-    Optional<String> configuredOutput = FileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml")).option("--output");
+    Optional<String> configuredOutput =
+        FileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml")).option("--output");
     return hasBuildRecords(folder)
         || RealPath.of(folder)
-            .equals(RealPath.of(configuredOutput.map(Path::of).orElse(projectFolder.resolve(Config.NONE.output()))));
+            .equals(
+                RealPath.of(
+                    configuredOutput
+                        .map(Path::of)
+                        .orElse(projectFolder.resolve(Config.NONE.output()))));
   }
 
   /// Like [#isOutputFolder], but also requires build records or a build lock. Without either, the
   /// folder may just contain downloaded wheels.
   public static boolean containsBuiltWheels(Path folder) {
-    return hasBuildRecords(folder) || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty() && isOutputFolder(folder));
+    return hasBuildRecords(folder)
+        || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty()
+            && isOutputFolder(folder));
   }
 
   public static boolean hasBuildRecords(Path folder) {
@@ -117,8 +132,10 @@ public final class UserLockFinder {
   private RequirementsInput readRequirements(
       Path file, Map<String, String> markers, Map<String, String> environment) {
     InputFileCache allGroupsCache =
-        new InputFileCache(environment, DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras());
-    InputFileCache selectedGroupsCache = new InputFileCache(environment, request.packages().selection());
+        new InputFileCache(
+            environment, DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras());
+    InputFileCache selectedGroupsCache =
+        new InputFileCache(environment, request.packages().selection());
     return ExceptionTranslator.tryGet(() -> allGroupsCache.selectAllowingUnhashed(file, markers))
         .orElseGet(() -> selectedGroupsCache.selectAllowingUnhashed(file, markers));
   }
@@ -134,7 +151,9 @@ public final class UserLockFinder {
         .map(inputWithLock -> inputWithLock.expectedInputs(wheel))
         .filter(candidate -> candidate.line().isPresent())
         .min(ExpectedBuildInputs.bestMatchFirst(record))
-        .orElseGet(() -> ExpectedBuildInputs.forProjectFolder(Path.of(""), wheel, record, installerConfig.get()));
+        .orElseGet(() ->
+            ExpectedBuildInputs.forProjectFolder(
+                Path.of(""), wheel, record, installerConfig.get()));
   }
 
   public RecordedWheelRebuild planRebuild(WheelWithBuildRecord wheel) {
@@ -142,7 +161,8 @@ public final class UserLockFinder {
     return RecordedWheelRebuild.of(
         wheel,
         expected,
-        request.withRequirementsAndSettings(List.of(), wheel.rebuildSettings(request.settings(), expected)),
+        request.withRequirementsAndSettings(
+            List.of(), wheel.rebuildSettings(request.settings(), expected)),
         pythons,
         inputs.stream()
             .map(InputWithLock::input)

@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import org.asaman.engine.source.crates.Crate;
-import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.LockedCrates;
+import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -47,7 +47,8 @@ import org.asaman.formats.wheel.WheelName;
 /// A wheel and the build record next to it. The record is an unverified claim.
 ///
 /// @param explicitlyNamed true if the user passed the wheel itself, rather than its folder
-public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record, boolean explicitlyNamed) {
+public record WheelWithBuildRecord(
+    Path wheel, Digest digest, BuildRecord record, boolean explicitlyNamed) {
   public WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record) {
     this(wheel, digest, record, /* explicitlyNamed= */ false);
   }
@@ -107,11 +108,16 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
       PackagePlan _ =
           result.planRebuild(
               new ExpectedBuildInputs(
-                  result.name(), recordFile, Optional.empty(), Optional.empty(), InstallerConfig.NONE));
+                  result.name(),
+                  recordFile,
+                  Optional.empty(),
+                  Optional.empty(),
+                  InstallerConfig.NONE));
       return result;
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new AsamanException(
-          new Problem.BadFile(recordFile.toString(), "is not a build record", "build the wheel again"),
+          new Problem.BadFile(
+              recordFile.toString(), "is not a build record", "build the wheel again"),
           e);
     }
   }
@@ -147,7 +153,8 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
     }
     Path recordFile = Path.of(wheel + BuildRecord.SUFFIX);
     InstallerConfig installer = expected.installer();
-    Optional<PinSource.Locked> lockedPins = expected.lockedPins().filter(_ -> expected.line().isPresent());
+    Optional<PinSource.Locked> lockedPins =
+        expected.lockedPins().filter(_ -> expected.line().isPresent());
     RequirementLine line =
         expected
             .line()
@@ -160,8 +167,11 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
     Optional<DistributionFile> sdist =
         lockedPins
             .map(pins -> pins.entry().sdist())
-            .or(() -> Optional.of(recordedSdist()).filter(_ -> line.target() instanceof RequirementTarget.Named));
-    List<PinnedBuildRequirement> tools = inputs.buildRequirements().stream().map(WheelWithBuildRecord::toPin).toList();
+            .or(() ->
+                Optional.of(recordedSdist())
+                    .filter(_ -> line.target() instanceof RequirementTarget.Named));
+    List<PinnedBuildRequirement> tools =
+        inputs.buildRequirements().stream().map(WheelWithBuildRecord::toPin).toList();
     // A build record can only pin build tools that are wheels from the index. If any tool is not,
     // asaman resolves all of them, as in a normal build.
     boolean allToolsFromIndex =
@@ -205,7 +215,10 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
   /// Returns the run's settings, overridden with the options in the build record.
   public BuildSettings rebuildSettings(BuildSettings runSettings, ExpectedBuildInputs expected) {
     return runSettings.forRebuild(
-        wheel.resolveSibling(""), record.inputs().sourceDateEpoch(), buildDepsMode(expected), repairSettings());
+        wheel.resolveSibling(""),
+        record.inputs().sourceDateEpoch(),
+        buildDepsMode(expected),
+        repairSettings());
   }
 
   /// Returns the repair options that the builder passed explicitly. The automatic repair of a
@@ -216,9 +229,11 @@ public record WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record
         .repair()
         .map(repair ->
             new WheelRepairSettings(
-                repair.asked()
+                repair
+                    .asked()
                     .filter(tag ->
-                        !tag.equals(WheelRepairSettings.AUTO) || !BuildRecordComparison.isHermetic(record.inputs())),
+                        !tag.equals(WheelRepairSettings.AUTO)
+                            || !BuildRecordComparison.isHermetic(record.inputs())),
                 repair.strip()))
         .orElse(WheelRepairSettings.NONE);
   }

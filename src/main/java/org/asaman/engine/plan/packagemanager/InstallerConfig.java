@@ -53,11 +53,15 @@ public record InstallerConfig(
 
   public InstallerSettings forPackage(ProjectName name) {
     return new InstallerSettings(
-        Stream.concat(settingsByPackage.getOrDefault(name, List.of()).stream(), globalSettings.stream()).toList());
+        Stream.concat(
+                settingsByPackage.getOrDefault(name, List.of()).stream(), globalSettings.stream())
+            .toList());
   }
 
   public Optional<RequirementLine> findRequirement(ProjectName name) {
-    return requirements.stream().filter(requirement -> requirement.project().equals(Optional.of(name))).findFirst();
+    return requirements.stream()
+        .filter(requirement -> requirement.project().equals(Optional.of(name)))
+        .findFirst();
   }
 
   /// Returns true if a build tool must be built from its sdist, because `no-binary` lists it or the
@@ -92,7 +96,14 @@ public record InstallerConfig(
             mergedSources.putIfAbsent(
                 sources.parseValue(name, name, ProjectName::of),
                 new Place("its [tool.uv.sources]", Optional.empty())));
-    return new InstallerConfig(globalSettings, projectCutoffs, settingsByPackage, requirements, mergedSources, config, warnings);
+    return new InstallerConfig(
+        globalSettings,
+        projectCutoffs,
+        settingsByPackage,
+        requirements,
+        mergedSources,
+        config,
+        warnings);
   }
 
   /// Returns a copy that adds the non-index sources and the URL, git and path requirements of
@@ -101,7 +112,8 @@ public record InstallerConfig(
     SortedMap<ProjectName, Place> mergedSources = new TreeMap<>(other.nonIndexSources);
     mergedSources.putAll(nonIndexSources);
     Stream<RequirementLine> directRequirements =
-        other.requirements.stream().filter(requirement -> !(requirement.target() instanceof RequirementTarget.Named));
+        other.requirements.stream()
+            .filter(requirement -> !(requirement.target() instanceof RequirementTarget.Named));
     return new InstallerConfig(
         globalSettings,
         projectCutoffs,

@@ -13,32 +13,32 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PipSettings;
 import org.asaman.engine.plan.packagemanager.InstallerConfig.Place;
 import org.asaman.engine.plan.packagemanager.SettingsAdapter.BuildSettingsKind;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.formats.applock.DependencyFileReader;
+import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings.Constraint;
 import org.asaman.formats.config.InstallerSettings.Kind;
 import org.asaman.formats.config.InstallerSettings.Setting;
-import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.DependencySelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScript;
 import org.asaman.formats.project.LocalProjects;
-import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.RequirementsFileOptions;
+import org.asaman.formats.requirements.RequirementsOption;
+import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.snapshot.FileSnapshot;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -76,11 +76,14 @@ public final class InstallerConfigReader {
   /// Reads all installer settings. Call this method only once per reader.
   ///
   /// @param nonIndexPackages the packages that the input file takes from a URL, git or a path
-  public InstallerConfig read(Config config, List<OptionLine> options, Set<ProjectName> nonIndexPackages) {
+  public InstallerConfig read(
+      Config config, List<OptionLine> options, Set<ProjectName> nonIndexPackages) {
     SettingsAdapter adapter = PackageManagerSettings.adapter(PackageManager.of(input));
     Set<BuildSettingsKind> kinds = adapter.buildSettingsKinds();
     PipSettings pip = new PipSettings(Optional.empty(), settingsReader.environment());
-    Stream.of(settingsReader.environmentVariable("UV_BUILD_CONSTRAINT"), pip.installValue("build-constraint"))
+    Stream.of(
+            settingsReader.environmentVariable("UV_BUILD_CONSTRAINT"),
+            pip.installValue("build-constraint"))
         .flatMap(Optional::stream)
         .flatMap(paths -> Stream.of(paths.strip().split("\\s+")))
         .distinct()
@@ -96,7 +99,10 @@ public final class InstallerConfigReader {
     Optional<ProjectName> projectName = LocalProjects.readName(uvFiles.findProjectFolder());
     nonIndexPackages.forEach(name ->
         nonIndexSources.putIfAbsent(
-            name, new Place(input.toString(), projectName.filter(name::equals).map(_ -> uvFiles.findProjectFolder()))));
+            name,
+            new Place(
+                input.toString(),
+                projectName.filter(name::equals).map(_ -> uvFiles.findProjectFolder()))));
     // A package may come from an index on this platform even though it has a non-index source on
     // another.
     requirements.stream()
@@ -105,7 +111,13 @@ public final class InstallerConfigReader {
         .filter(nonIndexPackages::contains)
         .forEach(nonIndexSources.keySet()::remove);
     return new InstallerConfig(
-        globalSettings, projectCutoffs, settingsByPackage, requirements, nonIndexSources, config, unappliedSettings.warnings());
+        globalSettings,
+        projectCutoffs,
+        settingsByPackage,
+        requirements,
+        nonIndexSources,
+        config,
+        unappliedSettings.warnings());
   }
 
   /// Reads the installer settings for building a local project, and for any sdists that are built
@@ -133,14 +145,17 @@ public final class InstallerConfigReader {
     }
     List<Problem> problems = new ArrayList<>();
     RequirementsFile constraintsFile =
-        new RequirementsReader(settingsReader.environment(), Path.of("")).read(Path.of(file), problems);
+        new RequirementsReader(settingsReader.environment(), Path.of(""))
+            .read(Path.of(file), problems);
     AsamanException.throwIfAny(problems);
     for (RequirementLine line :
-        Stream.concat(constraintsFile.lines().stream(), constraintsFile.constraints().stream()).toList()) {
+        Stream.concat(constraintsFile.lines().stream(), constraintsFile.constraints().stream())
+            .toList()) {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)) {
         addConstraint(new Constraint(requirement, line.hashes()), file);
       } else {
-        line.project().ifPresent(name -> nonIndexSources.put(name, new Place(file, Optional.empty())));
+        line.project()
+            .ifPresent(name -> nonIndexSources.put(name, new Place(file, Optional.empty())));
       }
     }
   }
@@ -149,7 +164,8 @@ public final class InstallerConfigReader {
     if (constraint.requirement().url().isPresent()) {
       nonIndexSources.put(constraint.requirement().name(), new Place(location, Optional.empty()));
     } else {
-      addOrWarn(globalSettings, location, Kind.BUILD_CONSTRAINT_DEPENDENCIES, constraint.toString());
+      addOrWarn(
+          globalSettings, location, Kind.BUILD_CONSTRAINT_DEPENDENCIES, constraint.toString());
     }
   }
 
@@ -164,7 +180,8 @@ public final class InstallerConfigReader {
     pip.installValue("config-settings")
         .ifPresent(text ->
             Stream.of(text.split("\\s+"))
-                .forEach(pair -> addOrWarn(globalSettings, location, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
+                .forEach(pair ->
+                    addOrWarn(globalSettings, location, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
     pip.installValue("no-binary").ifPresent(names -> addNoBinary(names, location));
     Predicate<String> isNoBinary = RequirementsFileOptions.noBinary(options);
     RequirementsFileOptions.optionValues(options, RequirementsOption.NO_BINARY).stream()
@@ -178,8 +195,10 @@ public final class InstallerConfigReader {
     for (String name : names.strip().split("[,\\s]+")) {
       switch (name) {
         case ":all:" ->
-            unappliedSettings.warn(location, "no-binary to all build tools", "use --build-deps=source");
-        case ":none:" -> globalSettings.removeIf(setting -> setting.kind() == Kind.NO_BINARY_PACKAGE);
+            unappliedSettings.warn(
+                location, "no-binary to all build tools", "use --build-deps=source");
+        case ":none:" ->
+            globalSettings.removeIf(setting -> setting.kind() == Kind.NO_BINARY_PACKAGE);
         default -> addOrWarn(globalSettings, location, Kind.NO_BINARY_PACKAGE, name);
       }
     }
@@ -198,7 +217,8 @@ public final class InstallerConfigReader {
     Optional<TomlTableReader> script = readScriptSettings();
     TomlTableReader projectTable = uvFiles.readInheritedSettings();
     // Verification enforces the project's cutoff dates even if `UV_NO_CONFIG` hides them from uv.
-    uvTables(script, List.of(projectTable), includePipTables).forEach(file -> projectCutoffs.addAll(readCutoffs(file)));
+    uvTables(script, List.of(projectTable), includePipTables)
+        .forEach(file -> projectCutoffs.addAll(readCutoffs(file)));
     List<TomlTableReader> files = uvTables(script, uvFiles.readAll(projectTable), includePipTables);
     for (TomlTableReader file : files) {
       readUvTable(requireTrustedOwner(file));
@@ -214,14 +234,17 @@ public final class InstallerConfigReader {
     unappliedSettings.checkUv(files, settingsReader);
     // uv reads build constraints from pyproject.toml even if there is a uv.toml next to it.
     TomlTableReader project =
-        requireTrustedOwner(script.orElseGet(() -> ManagerSettingsReader.readToolTable(uvFiles.workspaceProjects().getFirst(), "uv")));
+        requireTrustedOwner(
+            script.orElseGet(() ->
+                ManagerSettingsReader.readToolTable(uvFiles.workspaceProjects().getFirst(), "uv")));
     if (files.stream().noneMatch(file -> file.file().equals(project.file()))) {
       readUvConstraints(project);
     }
   }
 
   /// Returns uv's configuration tables, from highest to lowest priority.
-  private static List<TomlTableReader> uvTables(Optional<TomlTableReader> script, List<TomlTableReader> files, boolean includePipTables) {
+  private static List<TomlTableReader> uvTables(
+      Optional<TomlTableReader> script, List<TomlTableReader> files, boolean includePipTables) {
     List<TomlTableReader> tables = new ArrayList<>(script.stream().toList());
     for (TomlTableReader file : files) {
       file.optionalTable("pip").filter(_ -> includePipTables).ifPresent(tables::add);
@@ -241,13 +264,16 @@ public final class InstallerConfigReader {
     List<Path> projects = uvFiles.workspaceProjects();
     readScriptSettings()
         .map(Stream::of)
-        .orElseGet(() -> projects.stream().map(folder -> ManagerSettingsReader.readToolTable(folder, "uv")))
+        .orElseGet(() ->
+            projects.stream().map(folder -> ManagerSettingsReader.readToolTable(folder, "uv")))
         .map(this::requireTrustedOwner)
         .forEach(this::readSources);
     for (Path member : projects) {
       LocalProjects.readName(member)
-          .filter(name -> !member.equals(uvFiles.findProjectFolder()) || nonIndexSources.containsKey(name))
-          .ifPresent(name -> nonIndexSources.put(name, new Place("the workspace", Optional.of(member))));
+          .filter(name ->
+              !member.equals(uvFiles.findProjectFolder()) || nonIndexSources.containsKey(name))
+          .ifPresent(
+              name -> nonIndexSources.put(name, new Place("the workspace", Optional.of(member))));
     }
   }
 
@@ -283,7 +309,9 @@ public final class InstallerConfigReader {
     readPerPackageSettings(
         file,
         Kind.EXTRA_BUILD_DEPENDENCIES,
-        (table, name) -> table.mapStringsAndTables(name, text -> text, entry -> resolveMatchRuntime(entry, name)));
+        (table, name) ->
+            table.mapStringsAndTables(
+                name, text -> text, entry -> resolveMatchRuntime(entry, name)));
     if (!file.isBoolean("no-binary")) {
       Stream.of("no-binary", "no-binary-package")
           .flatMap(key -> file.strings(key).stream())
@@ -295,12 +323,15 @@ public final class InstallerConfigReader {
 
   private void readConfigSettings(TomlTableReader file) {
     toKeyValuePairs(file.tableOrEmpty("config-settings"))
-        .forEach(pair -> addOrWarn(globalSettings, file.file(), Kind.CONFIG_SETTINGS_PACKAGE, pair));
-    readPerPackageSettings(file, Kind.CONFIG_SETTINGS_PACKAGE, (table, name) -> toKeyValuePairs(table.table(name)));
+        .forEach(
+            pair -> addOrWarn(globalSettings, file.file(), Kind.CONFIG_SETTINGS_PACKAGE, pair));
+    readPerPackageSettings(
+        file, Kind.CONFIG_SETTINGS_PACKAGE, (table, name) -> toKeyValuePairs(table.table(name)));
   }
 
   private void readVariables(TomlTableReader file) {
-    readPerPackageSettings(file, Kind.EXTRA_BUILD_VARIABLES, (table, name) -> toKeyValuePairs(table.table(name)));
+    readPerPackageSettings(
+        file, Kind.EXTRA_BUILD_VARIABLES, (table, name) -> toKeyValuePairs(table.table(name)));
   }
 
   private void readUvConstraints(TomlTableReader file) {
@@ -329,13 +360,18 @@ public final class InstallerConfigReader {
         .toList();
   }
 
-  private void readPerPackageSettings(TomlTableReader file, Kind kind, BiFunction<TomlTableReader, String, List<String>> valueReader) {
+  private void readPerPackageSettings(
+      TomlTableReader file,
+      Kind kind,
+      BiFunction<TomlTableReader, String, List<String>> valueReader) {
     TomlTableReader table = file.tableOrEmpty(kind.toString());
     for (String name : table.keys()) {
       List<Setting> packageSettings =
           settingsByPackage.computeIfAbsent(
               table.parseValue(name, name, ProjectName::of), _ -> new ArrayList<>());
-      valueReader.apply(table, name).forEach(value -> addOrWarn(packageSettings, file.file(), kind, value));
+      valueReader
+          .apply(table, name)
+          .forEach(value -> addOrWarn(packageSettings, file.file(), kind, value));
     }
   }
 
@@ -350,7 +386,10 @@ public final class InstallerConfigReader {
     Path lock = PackageManager.UV.lockIn(uvFiles.workspaceProjects().getFirst());
     List<RequirementLine> runtimeRequirements =
         isProjectBuild && FileSnapshot.isRegularFile(lock)
-            ? new DependencyFileReader(settingsReader.environment(), settingsReader::markerEnvironment, DependencySelection.BUILD_DEFAULTS)
+            ? new DependencyFileReader(
+                    settingsReader.environment(),
+                    settingsReader::markerEnvironment,
+                    DependencySelection.BUILD_DEFAULTS)
                 .read(lock, new ArrayList<>())
                 .lines()
             : requirements;
@@ -389,7 +428,8 @@ public final class InstallerConfigReader {
                       "path", path -> Path.of(source.file()).resolveSibling(path).normalize())
                   .filter(FileSnapshot::isDirectory);
           nonIndexSources.put(
-              sources.parseValue(name, name, ProjectName::of), new Place("[tool.uv.sources]", folder));
+              sources.parseValue(name, name, ProjectName::of),
+              new Place("[tool.uv.sources]", folder));
         }
       }
     }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.InlineScript;
@@ -39,7 +39,8 @@ public final class PackageManagerSettings {
     Path file = input.toAbsolutePath().normalize();
     ManagerSettingsReader settings = ManagerSettingsReader.forInputFile(file, environment, markers);
     Optional<TomlTableReader> script =
-        InlineScript.readForLock(file).map(inlineScript -> inlineScript.metadata().tableAt("tool.uv"));
+        InlineScript.readForLock(file)
+            .map(inlineScript -> inlineScript.metadata().tableAt("tool.uv"));
     if (script.isPresent()) {
       return UvIndexes.forSync(settings, script).read();
     }

@@ -1,9 +1,5 @@
 package org.asaman.engine.plan.packagemanager;
 
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexAuthPolicy;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +9,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.engine.index.settings.IndexAuthPolicy;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads PDM's package indexes from `[[tool.pdm.source]]`. Missing values come from `pdm.toml` and
@@ -23,14 +23,16 @@ public record PdmIndexes(ManagerSettingsReader settings) {
 
   public List<ConfiguredIndex> read() {
     LinkedHashMap<String, List<TomlTableReader>> tablesByName = new LinkedHashMap<>();
-    for (TomlTableReader source : ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tables("source")) {
+    for (TomlTableReader source :
+        ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tables("source")) {
       tablesByName.put(source.string("name"), new ArrayList<>(List.of(source)));
     }
     Optional<Path> userConfigFile =
         settings
             .environmentVariable("PDM_CONFIG_FILE")
             .map(Path::of)
-            .or(() -> settings.userConfigFolder("pdm").map(folder -> folder.resolve("config.toml")));
+            .or(() ->
+                settings.userConfigFolder("pdm").map(folder -> folder.resolve("config.toml")));
     List<TomlTableReader> configTables =
         Stream.concat(Stream.of(settings.folder().resolve("pdm.toml")), userConfigFile.stream())
             .flatMap(file -> ManagerSettingsReader.readTomlIfExists(file).stream())
@@ -61,7 +63,8 @@ public record PdmIndexes(ManagerSettingsReader settings) {
         .toList();
   }
 
-  private ConfiguredIndex parseIndex(String name, List<TomlTableReader> tables, List<TomlTableReader> configTables) {
+  private ConfiguredIndex parseIndex(
+      String name, List<TomlTableReader> tables, List<TomlTableReader> configTables) {
     boolean isDefault = name.equals(DEFAULT_SOURCE_NAME);
     Function<String, Optional<String>> lookup =
         key ->
@@ -76,7 +79,8 @@ public record PdmIndexes(ManagerSettingsReader settings) {
         lookup
             .apply("url")
             .map(url ->
-                settings.expandVariables(url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
+                settings.expandVariables(
+                    url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
             .map(url ->
                 ManagerSettingsReader.parseIndexUrl(
                         url,

@@ -3,8 +3,8 @@ package org.asaman.engine.plan.packagemanager;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -12,7 +12,8 @@ import org.asaman.formats.toml.TomlTableReader;
 final class PdmSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(
+      ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return new PdmIndexes(settings).read();
   }
 
@@ -23,7 +24,8 @@ final class PdmSettingsAdapter implements SettingsAdapter {
 
   @Override
   public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
-    TomlTableReader resolution = ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tableAt("resolution");
+    TomlTableReader resolution =
+        ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tableAt("resolution");
     unappliedSettings.warnIfSet(resolution, "exclude-newer", UnappliedSettings.EXCLUDE_NEWER_HINT);
     unappliedSettings.warnIfSet(resolution, "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
   }

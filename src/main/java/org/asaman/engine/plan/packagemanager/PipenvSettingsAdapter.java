@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.snapshot.FileSnapshot;
 
@@ -13,7 +13,8 @@ import org.asaman.formats.snapshot.FileSnapshot;
 final class PipenvSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(
+      ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return new PipenvIndexes(settings, publicIndex).read();
   }
 
@@ -30,7 +31,8 @@ final class PipenvSettingsAdapter implements SettingsAdapter {
   @Override
   public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
     ManagerSettingsReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
-        .ifPresent(
-            file -> unappliedSettings.warnIfSet(file.tableAt("pipenv"), "cool-down-period", UnappliedSettings.EXCLUDE_NEWER_HINT));
+        .ifPresent(file ->
+            unappliedSettings.warnIfSet(
+                file.tableAt("pipenv"), "cool-down-period", UnappliedSettings.EXCLUDE_NEWER_HINT));
   }
 }

@@ -1,15 +1,15 @@
 package org.asaman.engine.plan.packagemanager;
 
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads Poetry's package indexes (`[[tool.poetry.source]]`) and their credentials.
@@ -23,7 +23,9 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
         new ArrayList<>(
             List.of(poetry.tableOrEmpty("dependencies"), poetry.tableOrEmpty("dev-dependencies")));
     TomlTableReader namedGroups = poetry.tableOrEmpty("group");
-    namedGroups.keys().forEach(name -> groups.add(namedGroups.table(name).tableOrEmpty("dependencies")));
+    namedGroups
+        .keys()
+        .forEach(name -> groups.add(namedGroups.table(name).tableOrEmpty("dependencies")));
     List<ConfiguredIndex> sources = new ArrayList<>();
     for (TomlTableReader entry :
         poetry.tables("source").stream()
@@ -41,7 +43,8 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
               .optionalString("url")
               .map(url ->
                   ManagerSettingsReader.parseIndexUrl(url, settings.folder(), entry.file())
-                      .withCredentials(findCredential(name, "username"), findCredential(name, "password")));
+                      .withCredentials(
+                          findCredential(name, "username"), findCredential(name, "password")));
       sources.add(new ConfiguredIndex(name, index, role));
     }
     if (sources.stream()
@@ -49,7 +52,8 @@ public record PoetryIndexes(ManagerSettingsReader settings) {
       sources.addFirst(ConfiguredIndex.FALLBACK);
     }
     return sources.stream()
-        .map(source -> source.withPinnedPackages(settings.findPinnedPackages(groups, "source", source.name())))
+        .map(source ->
+            source.withPinnedPackages(settings.findPinnedPackages(groups, "source", source.name())))
         .toList();
   }
 

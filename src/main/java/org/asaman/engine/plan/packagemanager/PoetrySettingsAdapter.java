@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.snapshot.TrackedEnvironment;
 
@@ -13,7 +13,8 @@ import org.asaman.formats.snapshot.TrackedEnvironment;
 final class PoetrySettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(
+      ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return new PoetryIndexes(settings).read();
   }
 
@@ -25,21 +26,30 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
   @Override
   public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
     unappliedSettings.warnIfSet(
-        ManagerSettingsReader.readToolTable(settings.folder(), "poetry"), "build-constraints", UnappliedSettings.BUILD_REQUIRES_HINT);
+        ManagerSettingsReader.readToolTable(settings.folder(), "poetry"),
+        "build-constraints",
+        UnappliedSettings.BUILD_REQUIRES_HINT);
     TrackedEnvironment.of(settings.environment())
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
         .keySet()
-        .forEach(
-            name -> unappliedSettings.warn("the environment", name, "use the settings of [tool.asaman]"));
+        .forEach(name ->
+            unappliedSettings.warn("the environment", name, "use the settings of [tool.asaman]"));
     Stream.concat(
             Stream.of(settings.folder().resolve("poetry.toml")),
-            settings.userConfigFolder("pypoetry").map(folder -> folder.resolve("config.toml")).stream())
+            settings
+                .userConfigFolder("pypoetry")
+                .map(folder -> folder.resolve("config.toml"))
+                .stream())
         .flatMap(path -> ManagerSettingsReader.readTomlIfExists(path).stream())
         .forEach(file -> {
           unappliedSettings.warnIfSet(
-              file.tableAt("installer"), "build-config-settings", "use config-settings of the package");
-          unappliedSettings.warnIfSet(file.tableAt("installer"), "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
-          unappliedSettings.warnIfSet(file.tableAt("solver"), "min-release-age", UnappliedSettings.EXCLUDE_NEWER_HINT);
+              file.tableAt("installer"),
+              "build-config-settings",
+              "use config-settings of the package");
+          unappliedSettings.warnIfSet(
+              file.tableAt("installer"), "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
+          unappliedSettings.warnIfSet(
+              file.tableAt("solver"), "min-release-age", UnappliedSettings.EXCLUDE_NEWER_HINT);
         });
   }
 }

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.RequirementsFileOptions;
 
 /// Reads a package manager's settings for indexes and builds. [PackageManagerSettings] selects the
 /// adapter.
@@ -38,7 +38,8 @@ interface SettingsAdapter {
   }
 
   /// Adds a warning for each build setting of this package manager that asaman does not apply.
-  default void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {}
+  default void reportUnapplied(
+      ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {}
 
   /// Returns a predicate for the packages that this package manager builds from source. See
   /// [PackageManagerSettings#noBinary].

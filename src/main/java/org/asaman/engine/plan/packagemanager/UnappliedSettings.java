@@ -4,18 +4,19 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.PipSettings;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.requirements.RequirementsOption;
-import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Collects warnings about settings that affect a package manager's own builds, but that asaman
 /// ignores.
 public final class UnappliedSettings {
   static final String BUILD_REQUIRES_HINT = "list what a build needs in extra-build-requires";
-  static final String ONLY_BINARY_HINT = "to take a published wheel, use asaman's --only-binary NAME";
+  static final String ONLY_BINARY_HINT =
+      "to take a published wheel, use asaman's --only-binary NAME";
   static final String EXCLUDE_NEWER_HINT = "use --exclude-newer DATE";
 
   /// A configuration key that asaman ignores, with a hint on what to use instead.
@@ -28,14 +29,17 @@ public final class UnappliedSettings {
           new UnsupportedKey("no-build", ONLY_BINARY_HINT),
           new UnsupportedKey("no-build-package", ONLY_BINARY_HINT),
           new UnsupportedKey("only-binary", ONLY_BINARY_HINT),
-          new UnsupportedKey("require-build-hashes", "asaman lock pins every build tool by its hash"),
+          new UnsupportedKey(
+              "require-build-hashes", "asaman lock pins every build tool by its hash"),
           new UnsupportedKey("no-sources", "remove the source"),
           new UnsupportedKey("no-sources-package", "remove the source"),
           new UnsupportedKey("dependency-metadata", "build tools keep their own metadata"),
           new UnsupportedKey("find-links", "use asaman's --find-links"));
 
   private static final List<UnsupportedKey> UNSUPPORTED_PIP_KEYS =
-      List.of(new UnsupportedKey("no-build-isolation", BUILD_REQUIRES_HINT), new UnsupportedKey("only-binary", ONLY_BINARY_HINT));
+      List.of(
+          new UnsupportedKey("no-build-isolation", BUILD_REQUIRES_HINT),
+          new UnsupportedKey("only-binary", ONLY_BINARY_HINT));
 
   private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -56,7 +60,9 @@ public final class UnappliedSettings {
     }
     Stream.concat(
             UNSUPPORTED_UV_KEYS.stream(),
-            Stream.of(new UnsupportedKey("no-binary", "to build all build tools, use --build-deps=source")))
+            Stream.of(
+                new UnsupportedKey(
+                    "no-binary", "to build all build tools, use --build-deps=source")))
         .filter(key ->
             settings
                 .environmentVariable("UV_" + key.name())
@@ -69,14 +75,17 @@ public final class UnappliedSettings {
     UNSUPPORTED_PIP_KEYS.stream()
         .filter(key -> pip.installValue(key.name()).isPresent())
         .forEach(key -> warn("pip's configuration", key.name(), key.hint()));
-    if (pip.installValue("constraint").isPresent() && pip.installValue("build-constraint").isEmpty()) {
+    if (pip.installValue("constraint").isPresent()
+        && pip.installValue("build-constraint").isEmpty()) {
       warn(
           "pip's configuration",
           "constraint (PIP_CONSTRAINT)",
           "to limit build tools, set PIP_BUILD_CONSTRAINT");
     }
     options.stream()
-        .filter(line -> !RequirementsFileOptions.optionValues(List.of(line), RequirementsOption.ONLY_BINARY).isEmpty())
+        .filter(line ->
+            !RequirementsFileOptions.optionValues(List.of(line), RequirementsOption.ONLY_BINARY)
+                .isEmpty())
         .forEach(line -> warn(line.origin().toString(), "this --only-binary", ONLY_BINARY_HINT));
   }
 

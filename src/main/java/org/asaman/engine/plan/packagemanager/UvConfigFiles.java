@@ -1,7 +1,5 @@
 package org.asaman.engine.plan.packagemanager;
 
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
@@ -23,9 +23,14 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   public List<TomlTableReader> readAll(TomlTableReader projectSettings) {
     Optional<Path> explicitFile = settings.environmentVariable("UV_CONFIG_FILE").map(Path::of);
     if (explicitFile.filter(Files::notExists).isPresent()) {
-      throw AsamanException.badFile(explicitFile.orElseThrow(), "not found", "correct UV_CONFIG_FILE");
+      throw AsamanException.badFile(
+          explicitFile.orElseThrow(), "not found", "correct UV_CONFIG_FILE");
     }
-    if (explicitFile.isPresent() || settings.environmentVariable("UV_NO_CONFIG").filter(UvConfigFiles::isTruthy).isPresent()) {
+    if (explicitFile.isPresent()
+        || settings
+            .environmentVariable("UV_NO_CONFIG")
+            .filter(UvConfigFiles::isTruthy)
+            .isPresent()) {
       return explicitFile.flatMap(ManagerSettingsReader::readTomlIfExists).stream().toList();
     }
     List<TomlTableReader> files = new ArrayList<>(List.of(projectSettings));
@@ -34,11 +39,20 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
         .flatMap(home -> ManagerSettingsReader.readTomlIfExists(home.resolve("uv/uv.toml")))
         .ifPresent(files::add);
     (OperatingSystem.isWindows()
-            ? settings.environmentVariable("SYSTEMDRIVE").map(drive -> drive + "\\ProgramData").stream()
+            ? settings
+                .environmentVariable("SYSTEMDRIVE")
+                .map(drive -> drive + "\\ProgramData")
+                .stream()
             : Stream.of(
-                (settings.environmentVariable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc").split(":")))
-        .filter(_ -> settings.environmentVariable("UV_NO_SYSTEM_CONFIG").filter(UvConfigFiles::isTruthy).isEmpty())
-        .flatMap(folder -> ManagerSettingsReader.readTomlIfExists(Path.of(folder, "uv/uv.toml")).stream())
+                (settings.environmentVariable("XDG_CONFIG_DIRS").orElse("/etc/xdg") + ":/etc")
+                    .split(":")))
+        .filter(_ ->
+            settings
+                .environmentVariable("UV_NO_SYSTEM_CONFIG")
+                .filter(UvConfigFiles::isTruthy)
+                .isEmpty())
+        .flatMap(folder ->
+            ManagerSettingsReader.readTomlIfExists(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
         .ifPresent(files::add);
     return files;
@@ -96,7 +110,9 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
 
   private static List<Path> findMembers(Path root) {
     List<Path> excludedFolders = expandWorkspaceGlobs(root, "exclude");
-    return expandWorkspaceGlobs(root, "members").stream().filter(folder -> !excludedFolders.contains(folder)).toList();
+    return expandWorkspaceGlobs(root, "members").stream()
+        .filter(folder -> !excludedFolders.contains(folder))
+        .toList();
   }
 
   private static List<Path> expandWorkspaceGlobs(Path root, String key) {

@@ -1,9 +1,5 @@
 package org.asaman.engine.plan.packagemanager;
 
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexAuthPolicy;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,7 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.engine.index.settings.IndexAuthPolicy;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads uv's package indexes. In order of precedence, they come from environment variables and
@@ -20,9 +20,11 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// @param includePipTables whether to also read the `[pip]` tables, which configure `uv pip`
 /// @param script the inline `[tool.uv]` table, if the lock belongs to a script
-public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables, Optional<TomlTableReader> script) {
+public record UvIndexes(
+    ManagerSettingsReader settings, boolean includePipTables, Optional<TomlTableReader> script) {
   /// Returns a reader for the indexes that `uv sync` uses for a project or script.
-  public static UvIndexes forSync(ManagerSettingsReader settings, Optional<TomlTableReader> script) {
+  public static UvIndexes forSync(
+      ManagerSettingsReader settings, Optional<TomlTableReader> script) {
     return new UvIndexes(settings, /* includePipTables= */ false, script);
   }
 
@@ -49,8 +51,11 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
         script
             .map(List::of)
             .orElseGet(() ->
-                uvFiles.workspaceProjects().stream().map(folder -> ManagerSettingsReader.readToolTable(folder, "uv")).toList());
-    projects.forEach(project -> readFromTable(project).forEach(index -> candidates.add(index.credentialsOnly())));
+                uvFiles.workspaceProjects().stream()
+                    .map(folder -> ManagerSettingsReader.readToolTable(folder, "uv"))
+                    .toList());
+    projects.forEach(project ->
+        readFromTable(project).forEach(index -> candidates.add(index.credentialsOnly())));
     List<TomlTableReader> sourceTables =
         projects.stream().flatMap(project -> project.optionalTable("sources").stream()).toList();
     Set<String> seenNames = new HashSet<>();
@@ -86,7 +91,8 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
           int separator = entry.matches("[\\w.-]+=.*") ? entry.indexOf('=') : -1;
           return createIndex(
               entry.substring(0, Math.max(0, separator)),
-              ManagerSettingsReader.parseIndexUrl(entry.substring(separator + 1), Path.of(""), name),
+              ManagerSettingsReader.parseIndexUrl(
+                  entry.substring(separator + 1), Path.of(""), name),
               role);
         })
         .toList();
@@ -94,7 +100,9 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
 
   private List<ConfiguredIndex> readFromTable(TomlTableReader table) {
     Function<String, IndexUrl> parseUrl =
-        url -> ManagerSettingsReader.parseIndexUrl(url, Path.of(table.file()).resolveSibling(""), table.file());
+        url ->
+            ManagerSettingsReader.parseIndexUrl(
+                url, Path.of(table.file()).resolveSibling(""), table.file());
     List<ConfiguredIndex> indexes = new ArrayList<>();
     for (TomlTableReader entry : table.tables("index")) {
       Role role =
@@ -106,7 +114,8 @@ public record UvIndexes(ManagerSettingsReader settings, boolean includePipTables
           ManagerSettingsReader.parseIndexUrl(
               entry.string("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
       indexes.add(
-          createIndex(entry.optionalString("name").orElse(""), index, role).withAuthPolicy(IndexAuthPolicy.parse(entry)));
+          createIndex(entry.optionalString("name").orElse(""), index, role)
+              .withAuthPolicy(IndexAuthPolicy.parse(entry)));
     }
     table
         .strings("extra-index-url")

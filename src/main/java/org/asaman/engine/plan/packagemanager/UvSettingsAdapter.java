@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -17,7 +17,8 @@ import org.asaman.formats.toml.TomlTableReader;
 final class UvSettingsAdapter implements SettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredIndex> readIndexes(
+      ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexes.forSync(settings, Optional.empty()).read();
   }
 
@@ -28,12 +29,16 @@ final class UvSettingsAdapter implements SettingsAdapter {
 
   @Override
   public Predicate<ProjectName> noBinary(RequirementsFile file) {
-    TomlTableReader uvSettings = new UvConfigFiles(ManagerSettingsReader.forInputFile(file.path(), Map.of(), Map.of())).readProjectSettings();
+    TomlTableReader uvSettings =
+        new UvConfigFiles(ManagerSettingsReader.forInputFile(file.path(), Map.of(), Map.of()))
+            .readProjectSettings();
     List<ProjectName> noBinaryPackages = uvSettings.parseEach("no-binary-package", ProjectName::of);
     List<ProjectName> noBuildPackages = uvSettings.parseEach("no-build-package", ProjectName::of);
     // In uv, an explicit `no-binary = false` also disables `no-binary-package`.
     return name ->
         !noBuildPackages.contains(name)
-            && (uvSettings.has("no-binary") ? uvSettings.isTrue("no-binary") : noBinaryPackages.contains(name));
+            && (uvSettings.has("no-binary")
+                ? uvSettings.isTrue("no-binary")
+                : noBinaryPackages.contains(name));
   }
 }

@@ -29,7 +29,8 @@ public sealed interface ProgressEvent {
   /// The progress of a running build, as parsed from its log.
   ///
   /// @param totalSteps empty if the log does not state the number of steps
-  record BuildProgress(String subject, int completedSteps, OptionalInt totalSteps) implements ProgressEvent {}
+  record BuildProgress(String subject, int completedSteps, OptionalInt totalSteps)
+      implements ProgressEvent {}
 
   /// The estimated duration of a starting build, taken from the previous build of the same package.
   record DurationEstimate(String subject, Duration duration) implements ProgressEvent {}

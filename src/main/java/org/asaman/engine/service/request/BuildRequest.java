@@ -47,7 +47,9 @@ public record BuildRequest(
   /// Returns a copy that resolves build requirements as of `cutoff`, unless this request already
   /// has a cutoff date.
   public BuildRequest withDefaultCutoff(ResolutionCutoff cutoff) {
-    return settings.asOf().isPresent() ? this : withRequirementsAndSettings(requirements, settings.withCutoff(cutoff));
+    return settings.asOf().isPresent()
+        ? this
+        : withRequirementsAndSettings(requirements, settings.withCutoff(cutoff));
   }
 
   /// Returns a request to build a requirements file with default options, like `asaman -r FILE -o
@@ -69,7 +71,8 @@ public record BuildRequest(
         PackageSelection.DEFAULT);
   }
 
-  public BuildRequest withRequirementsAndSettings(List<Path> requirementsFiles, BuildSettings newSettings) {
+  public BuildRequest withRequirementsAndSettings(
+      List<Path> requirementsFiles, BuildSettings newSettings) {
     return copyWith(requirementsFiles, sources, projects, newSettings, pythons);
   }
 
@@ -92,7 +95,10 @@ public record BuildRequest(
   /// hermetic lock.
   public BuildRequest withTargets(List<PythonTarget> targets) {
     List<Platform> platforms = targets.stream().map(PythonTarget::platform).distinct().toList();
-    return withRequirementsAndSettings(requirements, settings.withCutoffAndToolchain(settings.asOf(), settings.toolchain().withPlatforms(platforms)))
+    return withRequirementsAndSettings(
+            requirements,
+            settings.withCutoffAndToolchain(
+                settings.asOf(), settings.toolchain().withPlatforms(platforms)))
         .withPythons(targets.stream().map(PythonTarget::python).distinct().toList());
   }
 
@@ -123,10 +129,25 @@ public record BuildRequest(
   }
 
   private BuildRequest copyWith(
-      List<Path> requirementsFiles, List<Path> sdists, List<Path> projectFolders, BuildSettings newSettings, List<String> pythonNames) {
+      List<Path> requirementsFiles,
+      List<Path> sdists,
+      List<Path> projectFolders,
+      BuildSettings newSettings,
+      List<String> pythonNames) {
     return new BuildRequest(
-        requirementsFiles, sdists, projectFolders, noHash, lockedBy, bundle, newSettings, pythonNames, sandbox, root, index,
-        servers, packages);
+        requirementsFiles,
+        sdists,
+        projectFolders,
+        noHash,
+        lockedBy,
+        bundle,
+        newSettings,
+        pythonNames,
+        sandbox,
+        root,
+        index,
+        servers,
+        packages);
   }
 
   /// Describes the offline bundle for messages, such as `in bundle.tar`. Returns empty if the run

@@ -62,9 +62,20 @@ public record BuildSettings(
 
   /// Returns a copy for rebuilding a wheel in `folder` with the epoch, `--build-deps` mode and
   /// repair options of its original build.
-  public BuildSettings forRebuild(Path folder, long newEpoch, BuildDepsMode newBuildDeps, WheelRepairSettings newRepair) {
+  public BuildSettings forRebuild(
+      Path folder, long newEpoch, BuildDepsMode newBuildDeps, WheelRepairSettings newRepair) {
     return new BuildSettings(
-        newEpoch, folder, jobs, asOf, timeout, raw, isolation, newBuildDeps, layout, newRepair, toolchain);
+        newEpoch,
+        folder,
+        jobs,
+        asOf,
+        timeout,
+        raw,
+        isolation,
+        newBuildDeps,
+        layout,
+        newRepair,
+        toolchain);
   }
 
   /// Returns a copy that takes `source-date-epoch` and the wheel repair options from a project's
@@ -75,7 +86,9 @@ public record BuildSettings(
         readEpoch(config).orElse(DEFAULT_EPOCH),
         buildDeps,
         new WheelRepairSettings(
-            config.option("--repair").map(_ -> config.option("--plat").orElse(WheelRepairSettings.AUTO)),
+            config
+                .option("--repair")
+                .map(_ -> config.option("--plat").orElse(WheelRepairSettings.AUTO)),
             config.option("--strip").isPresent()));
   }
 
@@ -102,9 +115,20 @@ public record BuildSettings(
     return withCutoffAndToolchain(Optional.of(cutoff), toolchain);
   }
 
-  BuildSettings withCutoffAndToolchain(Optional<ResolutionCutoff> cutoff, ToolchainOptions newToolchain) {
+  BuildSettings withCutoffAndToolchain(
+      Optional<ResolutionCutoff> cutoff, ToolchainOptions newToolchain) {
     return new BuildSettings(
-        epoch, output, jobs, cutoff, timeout, raw, isolation, buildDeps, layout, repair, newToolchain);
+        epoch,
+        output,
+        jobs,
+        cutoff,
+        timeout,
+        raw,
+        isolation,
+        buildDeps,
+        layout,
+        repair,
+        newToolchain);
   }
 
   /// Returns a copy with a different `SOURCE_DATE_EPOCH`.

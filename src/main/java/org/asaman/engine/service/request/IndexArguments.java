@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.RequirementsFile;
 
@@ -41,7 +41,8 @@ public record IndexArguments(
 
   /// Returns the index options for finding sdists. If several files set `--index-url`, the last one
   /// wins, as in pip.
-  public IndexOptions forSdists(List<RequirementsFile> files, List<ConfiguredIndex> configuredIndexes) {
+  public IndexOptions forSdists(
+      List<RequirementsFile> files, List<ConfiguredIndex> configuredIndexes) {
     return new IndexOptions(
         index
             .or(() ->
@@ -69,12 +70,18 @@ public record IndexArguments(
         sdistOptions.trustedHosts(),
         sdistOptions.noIndex(),
         sdistOptions.findLinks(),
-        buildRequirements.isPresent() ? credentialsOnly(sdistOptions.configuredIndexes()) : sdistOptions.configuredIndexes());
+        buildRequirements.isPresent()
+            ? credentialsOnly(sdistOptions.configuredIndexes())
+            : sdistOptions.configuredIndexes());
   }
 
   private static List<String> mergeWithFiles(
-      List<String> commandLineValues, List<RequirementsFile> files, Function<RequirementsFile, List<String>> fileValues) {
-    return Stream.concat(commandLineValues.stream(), files.stream().flatMap(file -> fileValues.apply(file).stream()))
+      List<String> commandLineValues,
+      List<RequirementsFile> files,
+      Function<RequirementsFile, List<String>> fileValues) {
+    return Stream.concat(
+            commandLineValues.stream(),
+            files.stream().flatMap(file -> fileValues.apply(file).stream()))
         .distinct()
         .toList();
   }

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
+import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BundledLibraries;
 import org.asaman.engine.lock.file.MultiTargetLock;
-import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.requirements.ProjectName;
 
 /// The options for creating or updating a build lock. Anything that they do not specify is kept
@@ -67,8 +67,8 @@ public record LockUpdateOptions(
             lock.toolchain()
                 .filter(toolchain ->
                     upgrades.stream()
-                        .noneMatch(
-                            name -> toolchain.spec().isSharedProgram(name) && !lock.hasProject(name))));
+                        .noneMatch(name ->
+                            toolchain.spec().isSharedProgram(name) && !lock.hasProject(name))));
   }
 
   /// Returns a warning for each `--upgrade` name that has no effect, either because it is not in
@@ -95,7 +95,9 @@ public record LockUpdateOptions(
             .map(sharedToolchain ->
                 sharedToolchain.spec().isSharedProgram(name)
                     || lock.packages().values().stream()
-                        .anyMatch(new CondaUpgradeScope(Set.of(name), bundledLibraries, sharedToolchain)::mayChange))
+                        .anyMatch(
+                            new CondaUpgradeScope(Set.of(name), bundledLibraries, sharedToolchain)
+                                ::mayChange))
             .orElseGet(() -> lock.hasCondaPackage(name));
   }
 }

@@ -12,9 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.execution.remote.RemoteAddress;
+import org.asaman.engine.execution.remote.RemoteConnectionOptions;
+import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.RemoteConfig;
@@ -63,9 +63,11 @@ public record RemoteServerOptions(
   /// @param executes true if the server executes builds, and false if it is only a cache
   /// @param origin describes where the server was configured, for messages; empty for the command
   ///   line
-  public record Server(RemoteConnectionOptions connection, boolean executes, int jobs, String origin) {}
+  public record Server(
+      RemoteConnectionOptions connection, boolean executes, int jobs, String origin) {}
 
-  public Optional<Server> selectServer(BuildRequest request, TargetSystem system, List<Config> projectConfigs) {
+  public Optional<Server> selectServer(
+      BuildRequest request, TargetSystem system, List<Config> projectConfigs) {
     List<Server> servers = resolveServers(projectConfigs);
     throwUsageIf(
         servers.size() > 1,
@@ -101,13 +103,16 @@ public record RemoteServerOptions(
     if (!urls.isEmpty()) {
       requireSingleServerForCredentials(urls);
       return urls.stream()
-          .map(url -> createServer(url, /* executes= */ cache.isEmpty(), environment, /* origin= */ ""))
+          .map(url ->
+              createServer(url, /* executes= */ cache.isEmpty(), environment, /* origin= */ ""))
           .toList();
     }
     Set<RemoteConfig> configs =
         environment.address().or(environment::cache).isPresent()
             ? Set.of(environment)
-            : projectConfigs.stream().flatMap(projectConfig -> projectConfig.remote().stream()).collect(Collectors.toSet());
+            : projectConfigs.stream()
+                .flatMap(projectConfig -> projectConfig.remote().stream())
+                .collect(Collectors.toSet());
     throwUsageIf(
         configs.size() > 1,
         "two settings files name a server",
@@ -174,13 +179,12 @@ public record RemoteServerOptions(
         "name one server at a time");
   }
 
-  private Server createServer(String url, boolean executes, RemoteConfig baseConfig, String origin) {
+  private Server createServer(
+      String url, boolean executes, RemoteConfig baseConfig, String origin) {
     SortedMap<String, String> headers = new TreeMap<>();
     SortedMap<String, String> properties = new TreeMap<>();
     for (RemoteConfig config : List.of(baseConfig, options)) {
-      config
-          .headers()
-          .forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
+      config.headers().forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
       properties.putAll(config.properties());
     }
     headers.forEach(RemoteServerOptions::requireValidHeader);
@@ -194,12 +198,17 @@ public record RemoteServerOptions(
     Optional<Path> caCertificates = options.authorities().or(baseConfig::authorities);
     Optional<Path> clientCertificate = options.certificate().or(baseConfig::certificate);
     Optional<Path> clientKey = options.key().or(baseConfig::key);
-    Stream.of(caCertificates, clientCertificate, clientKey).flatMap(Optional::stream).forEach(RemoteServerOptions::requireReadable);
+    Stream.of(caCertificates, clientCertificate, clientKey)
+        .flatMap(Optional::stream)
+        .forEach(RemoteServerOptions::requireReadable);
     throwUsageIf(
-        clientKey.isPresent() && clientCertificate.isEmpty(), "--remote-key is without --remote-cert", "name both");
+        clientKey.isPresent() && clientCertificate.isEmpty(),
+        "--remote-key is without --remote-cert",
+        "name both");
     // The error message omits the URL, because it may contain credentials.
     RemoteAddress address =
-        ExceptionTranslator.parseArgument(() -> RemoteAddress.parse(url), "the address of the server ", "");
+        ExceptionTranslator.parseArgument(
+            () -> RemoteAddress.parse(url), "the address of the server ", "");
     throwUsageIf(
         !address.tls() && (caCertificates.isPresent() || clientCertificate.isPresent()),
         address + " is not encrypted, and certificates are given",
@@ -210,7 +219,8 @@ public record RemoteServerOptions(
         "--remote-jobs " + jobs + " is not between 1 and " + MAX_JOBS,
         "");
     return new Server(
-        new RemoteConnectionOptions(address, headers, caCertificates, clientCertificate, clientKey, properties),
+        new RemoteConnectionOptions(
+            address, headers, caCertificates, clientCertificate, clientKey, properties),
         executes,
         (int) jobs,
         origin);

@@ -23,9 +23,14 @@ import org.asaman.formats.project.FolderListing;
 /// @param versionFromGit true if git determines the project's version. `.egg-info` folders are then
 ///   excluded, because they may hold a stale version.
 record CheckoutFileSelector(
-    CheckoutSnapshot snapshot, Path project, Path outputFolder, boolean versionFromGit, Consumer<ProgressEvent> listener) {
+    CheckoutSnapshot snapshot,
+    Path project,
+    Path outputFolder,
+    boolean versionFromGit,
+    Consumer<ProgressEvent> listener) {
 
-  private static final Pattern BUILD_OUTPUT_PATTERN = Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
+  private static final Pattern BUILD_OUTPUT_PATTERN =
+      Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
 
   /// Adds the tracked files and the git history of a work tree and its submodules. Returns that
   /// work tree, followed by those of the submodules.
@@ -73,7 +78,8 @@ record CheckoutFileSelector(
     // macOS ignores case and Unicode normalization in file names, so a folder's name can differ
     // from the tracked name without git reporting a change.
     if (!realPath.equals(folder)
-        && FileNameNormalizer.fold(realPath.toString()).equals(FileNameNormalizer.fold(folder.toString()))) {
+        && FileNameNormalizer.fold(realPath.toString())
+            .equals(FileNameNormalizer.fold(folder.toString()))) {
       AsamanException spellingError =
           AsamanException.badFile(
               realPath,
@@ -103,28 +109,32 @@ record CheckoutFileSelector(
             || paths.stream()
                 .anyMatch(path -> path.toString().endsWith(".whl" + BuildRecord.SUFFIX));
     for (Path path : paths) {
-      if (snapshot.isTooLarge() || (path.endsWith(".git") && snapshot.contains(path.resolve("HEAD")))) {
+      if (snapshot.isTooLarge()
+          || (path.endsWith(".git") && snapshot.contains(path.resolve("HEAD")))) {
         continue;
       }
       if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
         if (!isGenerated(path) && checkReadable(path)) {
           addFolder(path);
         }
-      } else if (!hasBuildOutputs || !BUILD_OUTPUT_PATTERN.matcher(String.valueOf(path.getFileName())).matches()) {
+      } else if (!hasBuildOutputs
+          || !BUILD_OUTPUT_PATTERN.matcher(String.valueOf(path.getFileName())).matches()) {
         addFileOrSymlink(path);
       }
     }
   }
 
   private boolean isGenerated(Path folder) {
-    return GeneratedDirectories.isGenerated(folder) || (versionFromGit && folder.toString().endsWith(".egg-info"));
+    return GeneratedDirectories.isGenerated(folder)
+        || (versionFromGit && folder.toString().endsWith(".egg-info"));
   }
 
   private boolean checkReadable(Path path) {
     boolean readable = Files.isReadable(path);
     if (!readable && Files.exists(path)) {
       listener.accept(
-          new ProgressEvent.Warning(snapshot.relativePath(path) + " cannot be read, so the build does not see it"));
+          new ProgressEvent.Warning(
+              snapshot.relativePath(path) + " cannot be read, so the build does not see it"));
     }
     return readable;
   }
@@ -156,9 +166,12 @@ record CheckoutFileSelector(
       snapshot.addSymlink(
           link,
           target.isAbsolute()
-              ? link.resolveSibling("").relativize(realPath).resolve(Files.isDirectory(realPath) ? "." : "")
+              ? link.resolveSibling("")
+                  .relativize(realPath)
+                  .resolve(Files.isDirectory(realPath) ? "." : "")
               : target);
-      if (!realPath.startsWith(project) && !("/" + snapshot.relativePath(realPath)).contains("/.")) {
+      if (!realPath.startsWith(project)
+          && !("/" + snapshot.relativePath(realPath)).contains("/.")) {
         snapshot.addFile(realPath, realPath);
       }
     } else if (isSharedDocument(realPath)) {

@@ -9,9 +9,9 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.requirements.PortablePath;
 
@@ -102,7 +102,8 @@ final class CheckoutSnapshot {
           file.getKey(),
           new SourceTree.Entry.File(
               store.putFile(file.getValue()),
-              executables.contains(file.getKey()) || FilePermissions.isExecutable(file.getValue())));
+              executables.contains(file.getKey())
+                  || FilePermissions.isExecutable(file.getValue())));
     }
     return new SourceTree(entries);
   }

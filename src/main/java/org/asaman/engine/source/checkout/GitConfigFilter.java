@@ -22,7 +22,9 @@ final class GitConfigFilter {
       if (line.startsWith("[")) {
         section = keyAndValue[0].substring(1).replaceFirst("].*", "").replace(' ', '.');
       } else if (keyAndValue.length == 2 && section.length() < 100) {
-        settings.put((section + "." + keyAndValue[0].strip()).toLowerCase(Locale.ROOT), keyAndValue[1].strip());
+        settings.put(
+            (section + "." + keyAndValue[0].strip()).toLowerCase(Locale.ROOT),
+            keyAndValue[1].strip());
       }
     }
     return settings;

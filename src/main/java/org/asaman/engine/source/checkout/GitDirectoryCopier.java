@@ -30,13 +30,15 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
   private static final Pattern OBJECT_FOLDERS =
       Pattern.compile("objects/(\\w\\w|pack|info/commit-graphs?)|lfs/objects");
 
-  private static final Pattern CREDENTIALS_PATTERN = Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
+  private static final Pattern CREDENTIALS_PATTERN =
+      Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
 
   /// Returns true if `folder` is a git directory that must be filtered by [#copy]. A repository
   /// that is not named `.git` may be test data, so it is filtered only if it may contain
   /// credentials.
   static boolean needsFiltering(Path folder) throws IOException {
-    return folder.endsWith(".git") || (isGitDirectory(folder) && mayContainCredentials(folder, folder));
+    return folder.endsWith(".git")
+        || (isGitDirectory(folder) && mayContainCredentials(folder, folder));
   }
 
   /// Searches the files that [#copy] would omit for credentials. A file that is too large to search
@@ -58,7 +60,8 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
       return false;
     }
     return !ALLOWED_FILES.matcher(relativePath).matches()
-        && (Files.size(path) >= SandboxGitDirectory.MAX_TEXT_BYTES || CREDENTIALS_PATTERN.matcher(SandboxGitDirectory.readTextOrEmpty(path)).find());
+        && (Files.size(path) >= SandboxGitDirectory.MAX_TEXT_BYTES
+            || CREDENTIALS_PATTERN.matcher(SandboxGitDirectory.readTextOrEmpty(path)).find());
   }
 
   private static List<Path> listReadable(Path folder) throws IOException {
@@ -86,7 +89,8 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
     snapshot.addFolder(gitDirectory.resolve("refs"));
     snapshot.addFolder(gitDirectory.resolve("objects"));
     snapshot.addText(
-        gitDirectory.resolve("config"), GitConfigFilter.renderAllowed(GitConfigFilter.parse(readConfig(gitDirectory))));
+        gitDirectory.resolve("config"),
+        GitConfigFilter.renderAllowed(GitConfigFilter.parse(readConfig(gitDirectory))));
     copyAllowedFiles(gitDirectory, gitDirectory);
   }
 

@@ -18,10 +18,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.engine.source.git.GitRunner;
-import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
 
@@ -50,7 +50,8 @@ record GitWorkTree(
         .findFirst();
   }
 
-  static GitWorkTree open(Path root, Map<String, String> environment, OperatingSystem operatingSystem) {
+  static GitWorkTree open(
+      Path root, Map<String, String> environment, OperatingSystem operatingSystem) {
     GitRunner git = new GitRunner(root, environment, Duration.ofMinutes(2), 256L << 20);
     if (!git.run("rev-parse", "--show-cdup").isEmpty()) {
       throw AsamanException.badFile(root.resolve(".git"), "is not a repository", "");
@@ -121,22 +122,26 @@ record GitWorkTree(
     Optional<WindowsCheckoutNormalizer> normalizer = createWindowsNormalizer();
     for (String path : paths) {
       Entry entry = headEntries.get(path);
-      if (entry == null || !indexEntries.containsKey(path) || !matchesCommit(path, entry, normalizer)) {
+      if (entry == null
+          || !indexEntries.containsKey(path)
+          || !matchesCommit(path, entry, normalizer)) {
         changedPaths.add(path);
       }
     }
     return changedPaths;
   }
 
-  private boolean matchesCommit(String path, Entry entry, Optional<WindowsCheckoutNormalizer> normalizer)
-      throws IOException {
+  private boolean matchesCommit(
+      String path, Entry entry, Optional<WindowsCheckoutNormalizer> normalizer) throws IOException {
     Path file = root().resolve(path);
     if (entry.isSubmodule()) {
       return Files.exists(file.resolve(".git"))
           && openSubmodule(file).head().equals(Optional.of(entry.id()));
     }
     if (Files.isSymbolicLink(file)) {
-      return matchesBlob(entry, CheckoutSnapshot.formatSymlinkTarget(Files.readSymbolicLink(file)).getBytes(UTF_8));
+      return matchesBlob(
+          entry,
+          CheckoutSnapshot.formatSymlinkTarget(Files.readSymbolicLink(file)).getBytes(UTF_8));
     }
     String mode =
         normalizer.isPresent()

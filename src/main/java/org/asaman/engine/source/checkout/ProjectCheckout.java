@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PortablePath;
@@ -30,7 +30,8 @@ public final class ProjectCheckout {
   private final SourceTree files;
   private final List<GitWorkTree> workTrees;
 
-  private ProjectCheckout(CheckoutSnapshot snapshot, Path project, List<GitWorkTree> workTrees) throws IOException {
+  private ProjectCheckout(CheckoutSnapshot snapshot, Path project, List<GitWorkTree> workTrees)
+      throws IOException {
     this.root = snapshot.root();
     this.subdirectory = project.equals(root) ? "" : snapshot.relativePath(project);
     this.files = snapshot.readIntoCache();
@@ -62,13 +63,15 @@ public final class ProjectCheckout {
       Path project = folder.toRealPath();
       Optional<Path> root = GitWorkTree.findRoot(project);
       Optional<GitWorkTree> workTree =
-          root.flatMap(gitRoot -> openWorkTree(gitRoot, project, environment, listener, operatingSystem));
+          root.flatMap(
+              gitRoot -> openWorkTree(gitRoot, project, environment, listener, operatingSystem));
       boolean versionFromGit =
           workTree.isPresent() || (root.isPresent() && !Files.exists(project.resolve("PKG-INFO")));
       for (Scope scope :
           workTree.isPresent() ? List.of(Scope.values()) : List.of(Scope.PROJECT_FOLDER_ONLY)) {
         boolean withGit = scope != Scope.PROJECT_FOLDER_ONLY;
-        CheckoutSnapshot snapshot = new CheckoutSnapshot(withGit ? root.orElseThrow() : project, store);
+        CheckoutSnapshot snapshot =
+            new CheckoutSnapshot(withGit ? root.orElseThrow() : project, store);
         Set<ProgressEvent> events = new LinkedHashSet<>();
         CheckoutFileSelector selector =
             new CheckoutFileSelector(
@@ -113,7 +116,8 @@ public final class ProjectCheckout {
       ProgressListener listener,
       OperatingSystem operatingSystem) {
     try {
-      return Optional.of(GitWorkTree.open(root, environment, operatingSystem)).filter(workTree -> workTree.owns(project));
+      return Optional.of(GitWorkTree.open(root, environment, operatingSystem))
+          .filter(workTree -> workTree.owns(project));
     } catch (AsamanException e) {
       listener.warn(
           "the build sees only the project's own folder: " + ProblemFormatter.oneLine(e.problem()));
@@ -140,10 +144,12 @@ public final class ProjectCheckout {
     List<String> changedPaths = new ArrayList<>();
     try {
       for (GitWorkTree workTree : workTrees) {
-        workTree.findChangedPaths()
+        workTree
+            .findChangedPaths()
             .forEach(path ->
                 changedPaths.add(
-                    PortablePath.relativize(root.resolve(subdirectory), workTree.root().resolve(path))));
+                    PortablePath.relativize(
+                        root.resolve(subdirectory), workTree.root().resolve(path))));
       }
     } catch (IOException e) {
       throw AsamanException.unreadable(root, e);
@@ -154,8 +160,11 @@ public final class ProjectCheckout {
   /// Returns the files and links in `sdist` that were copied from untracked files of the project.
   public List<String> findUntrackedFiles(SdistListing sdist) {
     Set<Path> trackedPaths = new HashSet<>();
-    workTrees.forEach(
-        workTree -> workTree.indexEntries().keySet().forEach(path -> trackedPaths.add(workTree.root().resolve(path))));
+    workTrees.forEach(workTree ->
+        workTree
+            .indexEntries()
+            .keySet()
+            .forEach(path -> trackedPaths.add(workTree.root().resolve(path))));
     SourceTree projectFiles = files.subtree(subdirectory);
     Stream<String> copiedPaths =
         sdist.files().entrySet().stream()

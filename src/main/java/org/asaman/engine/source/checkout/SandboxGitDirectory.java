@@ -34,7 +34,9 @@ record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, bool
         detached && workTree.head().isPresent()
             ? Optional.empty()
             : git.runOptional("symbolic-ref", "--quiet", "HEAD");
-    snapshot.addText(snapshotPath("HEAD"), branch.map(name -> "ref: " + name).or(workTree::head).orElse("") + "\n");
+    snapshot.addText(
+        snapshotPath("HEAD"),
+        branch.map(name -> "ref: " + name).or(workTree::head).orElse("") + "\n");
     snapshot.addText(
         snapshotPath("packed-refs"),
         git.run("for-each-ref", "--format=%(objectname) %(refname)")
@@ -42,8 +44,8 @@ record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, bool
             .map(line -> line + "\n")
             .collect(Collectors.joining()));
     // Some build scripts read the branch's loose ref file directly, without running git.
-    branch.ifPresent(
-        name -> workTree.head().ifPresent(commit -> snapshot.addText(snapshotPath(name), commit + "\n")));
+    branch.ifPresent(name ->
+        workTree.head().ifPresent(commit -> snapshot.addText(snapshotPath(name), commit + "\n")));
     snapshot.addText(snapshotPath("config"), renderConfig());
     Path excludesFile = findGlobalExcludesFile();
     snapshot.addText(
@@ -52,14 +54,19 @@ record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, bool
             + "\n"
             + readTextOrEmpty(resolveGitPath("info/exclude")));
     if (normalizer.isPresent()) {
-      snapshot.addBytes(snapshotPath("index"), normalizer.get().createIndex(snapshot.store()), /* executable= */ false);
+      snapshot.addBytes(
+          snapshotPath("index"),
+          normalizer.get().createIndex(snapshot.store()),
+          /* executable= */ false);
     } else {
       snapshot.addFile(snapshotPath("index"), resolveGitPath("index"));
     }
     snapshot.addFile(snapshotPath("shallow"), resolveGitPath("shallow"));
     String sharedIndex = git.run("rev-parse", "--shared-index-path");
     if (!sharedIndex.isEmpty()) {
-      snapshot.addFile(snapshotPath(String.valueOf(Path.of(sharedIndex).getFileName())), workTree.root().resolve(sharedIndex));
+      snapshot.addFile(
+          snapshotPath(String.valueOf(Path.of(sharedIndex).getFileName())),
+          workTree.root().resolve(sharedIndex));
     }
     addObjects(resolveGitPath("objects"), MAX_ALTERNATES);
   }
@@ -74,7 +81,10 @@ record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, bool
 
   private String renderConfig() {
     Map<String, String> settings = new LinkedHashMap<>();
-    workTree.git().runOptional("config", "--get-regexp", GitConfigFilter.ALLOWED_KEYS_REGEX).stream()
+    workTree
+        .git()
+        .runOptional("config", "--get-regexp", GitConfigFilter.ALLOWED_KEYS_REGEX)
+        .stream()
         .flatMap(String::lines)
         .map(line -> line.split(" ", 2))
         .filter(keyAndValue -> keyAndValue.length == 2)
@@ -89,7 +99,9 @@ record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, bool
     Optional<Path> home = workTree.operatingSystem().home(environment);
     Optional<String> configuredPath =
         home.isPresent()
-            ? workTree.git().runOptional("config", "--global", "--path", "--get", "core.excludesFile")
+            ? workTree
+                .git()
+                .runOptional("config", "--global", "--path", "--get", "core.excludesFile")
             : Optional.empty();
     return configuredPath
         .map(Path::of)

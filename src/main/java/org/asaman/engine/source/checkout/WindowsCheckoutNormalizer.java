@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.GitRunner;
-import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.source.git.GitRunner;
 
 /// Makes a Windows checkout look like a Linux checkout to the build, by restoring LF line endings,
 /// executable bits and symlinks.
@@ -46,11 +46,13 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
 
   /// Returns true if git converted the file to CRLF, and it matches `entry` when converted back.
   boolean matchesAfterNormalizing(String path, GitWorkTree.Entry entry) throws IOException {
-    return isConverted(path) && GitWorkTree.matchesBlob(entry, readWithLfEndings(workTree.root().resolve(path)));
+    return isConverted(path)
+        && GitWorkTree.matchesBlob(entry, readWithLfEndings(workTree.root().resolve(path)));
   }
 
   private boolean isConverted(String path) throws IOException {
-    return convertedPaths.contains(path) && Files.size(workTree.root().resolve(path)) < MAX_TEXT_BYTES;
+    return convertedPaths.contains(path)
+        && Files.size(workTree.root().resolve(path)) < MAX_TEXT_BYTES;
   }
 
   static byte[] readWithLfEndings(Path file) throws IOException {
@@ -61,7 +63,9 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
   /// as modified if its size has changed, or if it is a symlink that was replaced by a copy.
   byte[] createIndex(CacheStore store) throws IOException {
     try (ScratchFolder folder = store.createScratchFolder("index")) {
-      GitRunner git = new GitRunner(folder.path(), workTree.git().environment(), workTree.git().timeout(), 1 << 20);
+      GitRunner git =
+          new GitRunner(
+              folder.path(), workTree.git().environment(), workTree.git().timeout(), 1 << 20);
       var _ =
           git.run(
               "init",
@@ -70,7 +74,8 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
               "--object-format=" + workTree.git().run("rev-parse", "--show-object-format"));
       StringBuilder indexInfo = new StringBuilder();
       StringBuilder symlinkPaths = new StringBuilder();
-      workTree.indexEntries()
+      workTree
+          .indexEntries()
           .forEach((path, entry) -> {
             indexInfo.append(entry.mode() + " " + entry.id() + "\t" + path + "\0");
             symlinkPaths.append(entry.mode().equals(SYMLINK_MODE) ? path + "\0" : "");
@@ -83,7 +88,8 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
           "--force-write-index",
           "-z",
           "--index-info");
-      git.runStreaming(symlinkPaths.toString(), _ -> {}, "update-index", "--assume-unchanged", "-z", "--stdin");
+      git.runStreaming(
+          symlinkPaths.toString(), _ -> {}, "update-index", "--assume-unchanged", "-z", "--stdin");
       return Files.readAllBytes(folder.resolve(".git/index"));
     }
   }

@@ -3,8 +3,8 @@ package org.asaman.engine.source.crates;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
-import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Generates the Cargo `config.toml` that a build gets in a parent directory of its source. The
 /// file points Cargo to the vendored crates and adds rustc flags.

@@ -36,6 +36,7 @@ final class CargoFileReader {
   }
 
   private AsamanException tooLarge(String path, String message) {
-    return AsamanException.badArchive(displayName, path, message + "; tell the maintainers of the package");
+    return AsamanException.badArchive(
+        displayName, path, message + "; tell the maintainers of the package");
   }
 }

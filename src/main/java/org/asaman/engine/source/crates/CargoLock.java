@@ -32,11 +32,14 @@ final class CargoLock {
         ? List.of()
         : TomlTableReader.parse(displayName, text, HINT).tables("package").stream()
             .filter(entry -> entry.optionalString("source").orElse("").startsWith("git+"))
-            .map(entry -> entry.parseRequired("source", source -> GitCrate.parse(entry.string("name"), source)))
+            .map(entry ->
+                entry.parseRequired(
+                    "source", source -> GitCrate.parse(entry.string("name"), source)))
             .toList();
   }
 
-  private static Crate parseCrate(TomlTableReader entry, String source, Optional<TomlTableReader> metadata) {
+  private static Crate parseCrate(
+      TomlTableReader entry, String source, Optional<TomlTableReader> metadata) {
     String name = entry.string("name");
     String version = entry.string("version");
 

@@ -15,14 +15,14 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.toolchain.python.PythonLibraryPath;
+import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
+import org.asaman.engine.toolchain.python.PythonLibraryPath;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -72,7 +72,8 @@ record CrateFetcher(
       CrateVersionConstraints constraints)
       throws InterruptedException {
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
-    inputRoot.addDirectory(WORK_DIRECTORY + "/input", new SanitizedCargoWorkspace(store).create(subject, sourceTree));
+    inputRoot.addDirectory(
+        WORK_DIRECTORY + "/input", new SanitizedCargoWorkspace(store).create(subject, sourceTree));
     String script = Resource.text("engine/crates/fetch.py");
     inputRoot.addFile(WORK_DIRECTORY + "/fetch.py", store.putText(script));
     byte[] request =
@@ -94,7 +95,8 @@ record CrateFetcher(
     rustToolchain.ifPresent(toolchain -> {
       toolchain.addTo(inputRoot, WORK_DIRECTORY);
       executor.registerInput(toolchain); // Let all actions share one copy of the toolchain on disk.
-      variables.put("PATH", InstalledToolchain.pathEntry(WORK_DIRECTORY) + ":" + variables.get("PATH"));
+      variables.put(
+          "PATH", InstalledToolchain.pathEntry(WORK_DIRECTORY) + ":" + variables.get("PATH"));
     });
     certificates
         .get()
@@ -103,7 +105,9 @@ record CrateFetcher(
           inputRoot.addFile(WORK_DIRECTORY + "/certificates.pem", store.putFile(realPath(file)));
           variables.put("CARGO_HTTP_CAINFO", "/" + WORK_DIRECTORY + "/certificates.pem");
         });
-    ActionCommand command = new ActionCommand(List.of(python, "fetch.py"), variables, WORK_DIRECTORY, List.of(OUTPUT_DIRECTORY));
+    ActionCommand command =
+        new ActionCommand(
+            List.of(python, "fetch.py"), variables, WORK_DIRECTORY, List.of(OUTPUT_DIRECTORY));
     ActionResult result =
         executor.execute(
             new Action(
@@ -113,7 +117,11 @@ record CrateFetcher(
                 ExecutionProperties.DEFAULT.with(ExecutionProperties.NETWORK, "host"),
                 TIMEOUT),
             JSON.writeValueAsString(
-                Map.of("environment", proxyVariables(), "configuration", readRegistryConfig().orElse(""))));
+                Map.of(
+                    "environment",
+                    proxyVariables(),
+                    "configuration",
+                    readRegistryConfig().orElse(""))));
     if (result.exitCode() != 0) {
       throw fetchError(subject, store.readText(result.log()));
     }
@@ -142,7 +150,8 @@ record CrateFetcher(
         .filter(file -> file.isAbsolute() && Files.isReadable(file))
         .findFirst()
         .map(file ->
-            TomlTableReader.read(file, MAX_CONFIG_BYTES, "correct it").toToml(REGISTRY_TABLES, SECRET_KEYS));
+            TomlTableReader.read(file, MAX_CONFIG_BYTES, "correct it")
+                .toToml(REGISTRY_TABLES, SECRET_KEYS));
   }
 
   /// Returns the digest of the named output file of [#fetch], if it exists.
@@ -169,7 +178,8 @@ record CrateFetcher(
   }
 
   private static AsamanException fetchError(String subject, String log) {
-    List<String> lines = log.lines().map(String::stripTrailing).filter(line -> !line.isEmpty()).toList();
+    List<String> lines =
+        log.lines().map(String::stripTrailing).filter(line -> !line.isEmpty()).toList();
     List<String> logTail = lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size());
     return new AsamanException(
         new Problem.BuildFailed(subject, "could not fetch its crates", logTail, "", hintFor(log)));

@@ -14,17 +14,17 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.PythonLibraryPath;
+import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
+import org.asaman.engine.toolchain.python.PythonLibraryPath;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -71,15 +71,20 @@ public record CrateVendorer(
   public VendoredCrates vendor(Request request) throws InterruptedException {
     validateGeneratedLocks(request);
     CargoFileReader fileReader = new CargoFileReader(store, request.displayName());
-    CargoConfiguration configuration = new CargoConfiguration(readConfigurations(request, fileReader));
+    CargoConfiguration configuration =
+        new CargoConfiguration(readConfigurations(request, fileReader));
     SortedMap<String, Digest> generatedLocks = new TreeMap<>();
     TreeSet<Crate> crates = new TreeSet<>();
     List<GitCrate> gitCrates = new ArrayList<>();
     if (!configuration.hasVendoredCrates()) {
       SortedMap<String, Digest> locks = new TreeMap<>();
-      request.cargoFiles().locks().forEach(path -> locks.put(path, sourceFileDigest(request, path)));
+      request
+          .cargoFiles()
+          .locks()
+          .forEach(path -> locks.put(path, sourceFileDigest(request, path)));
       if (locks.isEmpty()) {
-        generatedLocks.putAll(request.generatedLocks().isEmpty() ? generateLocks(request) : request.generatedLocks());
+        generatedLocks.putAll(
+            request.generatedLocks().isEmpty() ? generateLocks(request) : request.generatedLocks());
         locks.putAll(generatedLocks);
       }
       locks.forEach((path, content) -> {
@@ -105,7 +110,8 @@ public record CrateVendorer(
       vendorTree.addDirectory(crate.folderName(), unpack(crate, archive));
     }
     String gitReplacements =
-        new GitCrateVendorer(store, environment, offlineLocation).addTo(vendorTree, gitCrates, request.displayName());
+        new GitCrateVendorer(store, environment, offlineLocation)
+            .addTo(vendorTree, gitCrates, request.displayName());
     return new VendoredCrates(
         List.copyOf(crates),
         !gitCrates.isEmpty(),
@@ -119,9 +125,12 @@ public record CrateVendorer(
   /// no lock. This keeps a build lock from replacing other source files.
   private static void validateGeneratedLocks(Request request) {
     Set<String> allowedPaths =
-        request.cargoFiles().manifests().stream().map(CrateVendorer::lockPathFor).collect(Collectors.toSet());
+        request.cargoFiles().manifests().stream()
+            .map(CrateVendorer::lockPathFor)
+            .collect(Collectors.toSet());
     boolean valid =
-        request.cargoFiles().locks().isEmpty() && allowedPaths.containsAll(request.generatedLocks().keySet());
+        request.cargoFiles().locks().isEmpty()
+            && allowedPaths.containsAll(request.generatedLocks().keySet());
     if (!request.generatedLocks().isEmpty() && !valid) {
       throw AsamanException.badFile(
           request.displayName(),
@@ -187,7 +196,8 @@ public record CrateVendorer(
           cargoResult = Optional.of(runCargo(request, request.sourceTree(), manifests, manifests));
         }
         lock = CrateFetcher.findOutput(cargoResult.get(), i + ".lock");
-        store.putValue(key, lock.orElseThrow(() -> vendoringError(request, "Cargo made no " + path)));
+        store.putValue(
+            key, lock.orElseThrow(() -> vendoringError(request, "Cargo made no " + path)));
       }
       locks.put(path, lock.get());
     }
@@ -215,14 +225,17 @@ public record CrateVendorer(
     }
   }
 
-  private void fetch(Request request, Collection<String> lockPaths, SortedMap<String, Digest> generatedLocks)
+  private void fetch(
+      Request request, Collection<String> lockPaths, SortedMap<String, Digest> generatedLocks)
       throws InterruptedException {
     Digest sourceTree = request.sourceTree();
     for (var lock : generatedLocks.entrySet()) {
       sourceTree = new MerkleTreeStore(store).withFile(sourceTree, lock.getKey(), lock.getValue());
     }
     List<String> manifests =
-        lockPaths.stream().map(lockPath -> lockPath.replaceAll("Cargo\\.lock$", "Cargo.toml")).toList();
+        lockPaths.stream()
+            .map(lockPath -> lockPath.replaceAll("Cargo\\.lock$", "Cargo.toml"))
+            .toList();
     ActionResult _ = runCargo(request, sourceTree, manifests, List.of());
   }
 
@@ -235,19 +248,27 @@ public record CrateVendorer(
     }
     ActionResult result =
         newFetcher()
-            .fetch(executor.get(), request.subject(), sourceTree, manifests, manifestsToLock, request.constraints());
+            .fetch(
+                executor.get(),
+                request.subject(),
+                sourceTree,
+                manifests,
+                manifestsToLock,
+                request.constraints());
     result.outputs().stream()
         .filter(output -> output.path().endsWith(".crate"))
         .forEach(output -> {
           store.indexBySha256(output.digest());
           store.putValue(
-              downloadKey(output.path().replaceFirst(".*/", ""), output.digest().hash()), output.digest());
+              downloadKey(output.path().replaceFirst(".*/", ""), output.digest().hash()),
+              output.digest());
         });
     return result;
   }
 
   private CrateFetcher newFetcher() {
-    return new CrateFetcher(store, python, libraryPath, environment, certificates, rustToolchain.get());
+    return new CrateFetcher(
+        store, python, libraryPath, environment, certificates, rustToolchain.get());
   }
 
   private AsamanException vendoringError(Request request, String message) {

@@ -11,7 +11,8 @@ import java.util.Optional;
 /// @param asOf the cutoff date for all other crates, applied if the registry provides publication
 ///   times
 public record CrateVersionConstraints(List<String> versions, Optional<Instant> asOf) {
-  public static final CrateVersionConstraints NEWEST = new CrateVersionConstraints(List.of(), Optional.empty());
+  public static final CrateVersionConstraints NEWEST =
+      new CrateVersionConstraints(List.of(), Optional.empty());
 
   /// Returns these constraints as part of a cache key. The result is empty for [#NEWEST].
   String cacheKey() {

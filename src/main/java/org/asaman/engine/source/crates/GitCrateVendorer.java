@@ -9,22 +9,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.CommitCheckout;
 import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.sdist.CommitArchive;
 import org.asaman.engine.source.sdist.SdistReader;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.toml.TomlLiterals;
+import org.asaman.formats.toml.TomlTableReader;
 
 /// Vendors crates from git repositories, so that Cargo can build them offline.
 ///
@@ -34,7 +34,8 @@ import org.asaman.formats.toml.TomlLiterals;
 ///
 /// @param offlineLocation present in offline mode, where it tells error messages where the files
 ///   were expected
-record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optional<String> offlineLocation) {
+record GitCrateVendorer(
+    CacheStore store, Map<String, String> environment, Optional<String> offlineLocation) {
   private static final int MAX_COMMITS = 50;
   private static final String MANIFEST = "Cargo.toml";
 
@@ -75,7 +76,8 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
     try {
       commitTree = fetchCommit(firstCrate);
     } catch (AsamanException e) {
-      throw new AsamanException(new Problem.BuildDependencyFailed("the crate " + firstCrate.name(), e.problem()), e);
+      throw new AsamanException(
+          new Problem.BuildDependencyFailed("the crate " + firstCrate.name(), e.problem()), e);
     }
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     CargoFileReader fileReader = new CargoFileReader(store, firstCrate.remote().toString());
@@ -87,7 +89,8 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
             .filter(file -> ("/" + file).endsWith("/" + MANIFEST))
             .sorted(Comparator.comparingInt(String::length))
             .toList()) {
-      String name = parseCrateName(fileReader.read(path, treeStore.findFile(commitTree, path).orElseThrow()));
+      String name =
+          parseCrateName(fileReader.read(path, treeStore.findFile(commitTree, path).orElseThrow()));
       if (missingNames.remove(name)) {
         String folder = path.substring(0, path.length() - MANIFEST.length());
         overlay.addSymlink(".asaman/" + name, ("../" + folder).replaceFirst("/$", ""));
@@ -116,7 +119,8 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
 
   private Digest fetchCommit(GitCrate crate) {
     Digest key = Digest.ofUtf8("git crates 1\n" + crate.commit());
-    Optional<Digest> cachedTree = store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
+    Optional<Digest> cachedTree =
+        store.findDigest(key).filter(folder -> MerkleTreeBuilder.isFullyCached(folder, store));
     if (cachedTree.isPresent()) {
       return cachedTree.get();
     }
@@ -138,7 +142,8 @@ record GitCrateVendorer(CacheStore store, Map<String, String> environment, Optio
                   })
               .archive();
       Digest commitTree =
-          SourceFetcher.storeTree(SdistReader.readCrate(crate.remote().toString(), archive, store), store);
+          SourceFetcher.storeTree(
+              SdistReader.readCrate(crate.remote().toString(), archive, store), store);
       store.putValue(key, commitTree);
       return commitTree;
     }

@@ -50,7 +50,8 @@ record SanitizedCargoWorkspace(CacheStore store) {
 
   Digest create(String displayName, Digest sourceTree) {
     CargoFileReader fileReader = new CargoFileReader(store, displayName);
-    return new MerkleTreeStore(store).transformFiles(sourceTree, (path, content) -> sanitizeFile(path, content, fileReader));
+    return new MerkleTreeStore(store)
+        .transformFiles(sourceTree, (path, content) -> sanitizeFile(path, content, fileReader));
   }
 
   private Optional<Digest> sanitizeFile(String path, Digest content, CargoFileReader fileReader) {
@@ -75,7 +76,8 @@ record SanitizedCargoWorkspace(CacheStore store) {
     try {
       return fileName.equals("Cargo.lock")
           ? sanitizeLock(text)
-          : TomlTableReader.parse(path, text, "").toToml((keys, table) -> isAllowedKey(keys, table, depth));
+          : TomlTableReader.parse(path, text, "")
+              .toToml((keys, table) -> isAllowedKey(keys, table, depth));
     } catch (AsamanException e) {
       return "not taken: " + e.getMessage() + "\n";
     }
@@ -90,13 +92,17 @@ record SanitizedCargoWorkspace(CacheStore store) {
             .replaceAll("(?m)^source = \"git\\+.*", "# from git")
             .replaceAll(" \\(git\\+[^\\s\"()]+\\)", "");
     boolean hasNoOtherUrls =
-        SOURCE_URL_PATTERN.splitAsStream(strippedText).noneMatch(part -> part.contains(":") || part.contains("\\"));
+        SOURCE_URL_PATTERN
+            .splitAsStream(strippedText)
+            .noneMatch(part -> part.contains(":") || part.contains("\\"));
     boolean usesDefaultRegistry =
         SOURCE_URL_PATTERN
             .matcher(strippedText)
             .results()
             .allMatch(match -> Digest.ofUtf8(match.group()).hash().equals(DEFAULT_SOURCE_SHA256));
-    return hasNoOtherUrls && usesDefaultRegistry ? strippedText : "not taken: it names another registry than Cargo's own\n";
+    return hasNoOtherUrls && usesDefaultRegistry
+        ? strippedText
+        : "not taken: it names another registry than Cargo's own\n";
   }
 
   /// Returns true if the manifest key at `keyPath` is safe to copy.
@@ -126,7 +132,8 @@ record SanitizedCargoWorkspace(CacheStore store) {
     if (keyPath.get(dependencyKeyIndex).equals("path")) {
       requireInsideSource("path", table, depth);
     }
-    return ALLOWED_DEPENDENCY_KEYS.contains(keyPath.get(dependencyKeyIndex)) && !usesGitOrOtherRegistry(table);
+    return ALLOWED_DEPENDENCY_KEYS.contains(keyPath.get(dependencyKeyIndex))
+        && !usesGitOrOtherRegistry(table);
   }
 
   /// Throws if a path under `key` escapes the source tree. Cargo could find unsanitized manifests

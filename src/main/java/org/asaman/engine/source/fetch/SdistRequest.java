@@ -30,7 +30,8 @@ public sealed interface SdistRequest {
   /// Requests the sdist for an entry in a requirements file.
   ///
   /// @param lockedSdist the exact file, if a lock pins one
-  record FromRequirement(RequirementLine line, Config config, Optional<DistributionFile> lockedSdist)
+  record FromRequirement(
+      RequirementLine line, Config config, Optional<DistributionFile> lockedSdist)
       implements SdistRequest {
     @Override
     public String subject() {

@@ -3,20 +3,20 @@ package org.asaman.engine.source.fetch;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.execution.action.MerkleDirectory;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.LazyInputDirectory;
+import org.asaman.engine.execution.action.MerkleDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.source.sdist.CargoFilePaths;
-import org.asaman.engine.source.sdist.SourceTarball;
 import org.asaman.engine.source.sdist.PkgInfo;
 import org.asaman.engine.source.sdist.SdistReader;
+import org.asaman.engine.source.sdist.SourceTarball;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTreeEditor;
-import org.asaman.engine.host.cache.JsonCache;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageConfig.ExtraSource;
 import org.asaman.formats.config.PackageConfig.Patch;
@@ -38,7 +38,8 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
   /// @param settingsFile the file that `config` came from, for error messages
   SdistMetadata loadMetadata(SdistFile sdist, PackageConfig config, String settingsFile) {
     return JsonCache.find(store, metadataKey(sdist, config), SdistMetadata.class)
-        .filter(metadata -> metadata.cargo().isEmpty() || MerkleTreeBuilder.isFullyCached(metadata.tree(), store))
+        .filter(metadata ->
+            metadata.cargo().isEmpty() || MerkleTreeBuilder.isFullyCached(metadata.tree(), store))
         .filter(metadata -> config.changesSource() || hasMetadataFiles(metadata.tree()))
         .or(() -> config.changesSource() ? Optional.empty() : repackAsTarball(sdist))
         .orElseGet(() -> unpack(sdist, config, settingsFile));
@@ -97,12 +98,16 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
   private static Digest metadataKey(SdistFile sdist, PackageConfig config) {
     return Digest.ofUtf8(
         config.changesSource()
-            ? "changed source 5\n" + sdist.digest() + "\n" + String.join("\n", config.sourceLockLines())
+            ? "changed source 5\n"
+                + sdist.digest()
+                + "\n"
+                + String.join("\n", config.sourceLockLines())
             : "source 6\n" + sdist.digest());
   }
 
   private SdistMetadata unpack(SdistFile sdist, PackageConfig config, String settingsFile) {
-    SourceTreeEditor editor = new SourceTreeEditor(readTree(sdist.fileName(), sdist.digest()), store);
+    SourceTreeEditor editor =
+        new SourceTreeEditor(readTree(sdist.fileName(), sdist.digest()), store);
     config.sources().forEach(source -> addExtraSource(editor, source, sdist, settingsFile));
     config.patches().forEach(patch -> applyPatch(editor, patch, sdist, settingsFile));
     SourceTree tree = editor.build();
@@ -122,11 +127,13 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
     return metadata;
   }
 
-  private void addExtraSource(SourceTreeEditor editor, ExtraSource source, SdistFile sdist, String settingsFile) {
+  private void addExtraSource(
+      SourceTreeEditor editor, ExtraSource source, SdistFile sdist, String settingsFile) {
     Digest digest = extraSourceFetcher.apply(source);
     try {
       if (source.unpack()) {
-        editor.addTree(source.destination(), readTree(SourceFetcher.safeFileName(source.url()), digest));
+        editor.addTree(
+            source.destination(), readTree(SourceFetcher.safeFileName(source.url()), digest));
       } else {
         editor.addFile(source.destination(), digest);
       }
@@ -135,7 +142,8 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
     }
   }
 
-  private void applyPatch(SourceTreeEditor editor, Patch patch, SdistFile sdist, String settingsFile) {
+  private void applyPatch(
+      SourceTreeEditor editor, Patch patch, SdistFile sdist, String settingsFile) {
     try {
       byte[] bytes = Patch.read(patch.file());
       if (!Digest.of(bytes).equals(patch.digest())) {
@@ -153,7 +161,9 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
       String settingsFile, String description, SdistFile sdist, IllegalArgumentException cause) {
     return new AsamanException(
         new Problem.BadFile(
-            settingsFile, description + " does not fit " + sdist.fileName() + ": " + cause.getMessage(), ""),
+            settingsFile,
+            description + " does not fit " + sdist.fileName() + ": " + cause.getMessage(),
+            ""),
         cause);
   }
 

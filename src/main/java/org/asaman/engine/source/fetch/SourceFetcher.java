@@ -10,20 +10,20 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.source.fetch.SourcePackage.Kind;
-import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
+import org.asaman.engine.source.fetch.SourcePackage.Kind;
+import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
-import org.asaman.engine.host.cache.JsonCache;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
@@ -39,8 +39,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Fetches sdists from an index, a URL or a local path into the cache, verifies their hashes and
@@ -78,8 +78,10 @@ public record SourceFetcher(
             line.target() instanceof RequirementTarget.Named(Requirement requirement)
                 ? requirement.specifier().pinnedVersion()
                 : Optional.empty();
-        SdistFile file = lockedSdist.isPresent() ? fetchLocked(line, lockedSdist.get()) : fetchRequirement(line);
-        yield readPackage(Kind.ARCHIVE, file, line.target().name(), pinnedVersion, config, Optional.of(line))
+        SdistFile file =
+            lockedSdist.isPresent() ? fetchLocked(line, lockedSdist.get()) : fetchRequirement(line);
+        yield readPackage(
+                Kind.ARCHIVE, file, line.target().name(), pinnedVersion, config, Optional.of(line))
             .withUploadTimeFrom(line.files());
       }
       case SdistRequest.BuildTool(
@@ -91,7 +93,8 @@ public record SourceFetcher(
         SdistFile file =
             lockedSdist.isPresent()
                 ? fetchLocked(lockedSdist.get(), hashes, name)
-                : fetchFromIndex(release.name(), SpecifierSet.parse("==" + release.version()), hashes);
+                : fetchFromIndex(
+                    release.name(), SpecifierSet.parse("==" + release.version()), hashes);
         yield readPackage(
             Kind.ARCHIVE, file, name, Optional.of(release.version()), config, Optional.empty());
       }
@@ -103,7 +106,8 @@ public record SourceFetcher(
     return readArchive(Kind.ARCHIVE, importLocalFile(archive, List.of()), release, config);
   }
 
-  public SourcePackage readArchive(Kind kind, SdistFile file, Release release, PackageConfig config) {
+  public SourcePackage readArchive(
+      Kind kind, SdistFile file, Release release, PackageConfig config) {
     return createPackage(kind, release, file, unpacker().loadMetadata(file, config, ""), config);
   }
 
@@ -182,7 +186,9 @@ public record SourceFetcher(
     return source
         .sdist()
         .uploadTime()
-        .or(() -> findCachedSdist(source.sdist().digest().hash()).flatMap(entry -> entry.file().uploadTime()))
+        .or(() ->
+            findCachedSdist(source.sdist().digest().hash())
+                .flatMap(entry -> entry.file().uploadTime()))
         .or(() -> queryUploadTime(source));
   }
 
@@ -222,7 +228,8 @@ public record SourceFetcher(
               line.target().toString(),
               "in this file",
               "it lists only wheels; "
-                  + SdistFinder.onlyBinaryHint(line.project().map(ProjectName::value).orElse("NAME"))
+                  + SdistFinder.onlyBinaryHint(
+                      line.project().map(ProjectName::value).orElse("NAME"))
                   + ", or lock an sdist if there is one"
                   + (line.origin().file().endsWith(".toml")
                       ? " (pip lock needs --no-binary :all:)"
@@ -240,7 +247,8 @@ public record SourceFetcher(
       case RequirementTarget.ArchivePath path -> importLocalFile(path.path(), line.hashes());
       case RequirementTarget.Url url -> {
         DistributionFile file = DistributionFile.of(url.uri());
-        yield SdistFile.of(safeFileName(url.uri()), index.download(file, line.hashes(), store), file);
+        yield SdistFile.of(
+            safeFileName(url.uri()), index.download(file, line.hashes(), store), file);
       }
     };
   }
@@ -257,7 +265,8 @@ public record SourceFetcher(
   ///
   /// @param expectedHashes the requirement's hashes, which are checked in addition to the locked
   ///   hash
-  private SdistFile fetchLocked(DistributionFile file, List<Hash> expectedHashes, Optional<ProjectName> name) {
+  private SdistFile fetchLocked(
+      DistributionFile file, List<Hash> expectedHashes, Optional<ProjectName> name) {
     Digest digest =
         file.digest()
             .filter(store::has)
@@ -272,7 +281,8 @@ public record SourceFetcher(
   private SdistFile fetchFromIndex(ProjectName name, SpecifierSet versions, List<Hash> hashes) {
     SdistFinder finder = new SdistFinder(index);
     Optional<Version> pinnedVersion = versions.pinnedVersion();
-    return pinnedVersion.flatMap(version ->
+    return pinnedVersion
+        .flatMap(version ->
             hashes.stream()
                 .flatMap(hash -> findCachedSdist(hash.hex()).stream())
                 .filter(entry -> entry.release().equals(new Release(name, version).toString()))
@@ -283,10 +293,13 @@ public record SourceFetcher(
           List<SdistCandidate> candidates =
               pinnedVersion.isPresent()
                   ? finder.findPinned(name, pinnedVersion.get(), hashes)
-                  : List.of(finder.selectBest(name, versions, prereleases.apply(name), pythonVersion, hashes));
+                  : List.of(
+                      finder.selectBest(
+                          name, versions, prereleases.apply(name), pythonVersion, hashes));
           SdistFinder.FetchedSdist download = finder.fetch(candidates, hashes, store);
           SdistCandidate sdist = download.sdist();
-          SdistFile file = SdistFile.of(sdist.normalizedFileName(), download.digest(), sdist.file());
+          SdistFile file =
+              SdistFile.of(sdist.normalizedFileName(), download.digest(), sdist.file());
           cacheSdist(new Release(name, sdist.version()), file);
           return file;
         });
@@ -320,7 +333,10 @@ public record SourceFetcher(
             .orElse(file.fileName());
     Release release = identifyRelease(file, parseFileName(fileName), metadata, name, version);
     PackageConfig packageConfig = config.forDependency(release, line);
-    SdistMetadata patchedMetadata = packageConfig.changesSource() ? unpacker().loadMetadata(file, packageConfig, config.file()) : metadata;
+    SdistMetadata patchedMetadata =
+        packageConfig.changesSource()
+            ? unpacker().loadMetadata(file, packageConfig, config.file())
+            : metadata;
     return createPackage(kind, release, file, patchedMetadata, packageConfig);
   }
 
@@ -331,7 +347,11 @@ public record SourceFetcher(
   }
 
   private static SourcePackage createPackage(
-      Kind kind, Release release, SdistFile file, SdistMetadata metadata, PackageConfig packageConfig) {
+      Kind kind,
+      Release release,
+      SdistFile file,
+      SdistMetadata metadata,
+      PackageConfig packageConfig) {
     return new SourcePackage(
         release.name(),
         release.version(),
@@ -358,7 +378,9 @@ public record SourceFetcher(
     Release release =
         metadata
             .release()
-            .or(() -> name.flatMap(projectName -> version.map(requestedVersion -> new Release(projectName, requestedVersion))))
+            .or(() ->
+                name.flatMap(projectName ->
+                    version.map(requestedVersion -> new Release(projectName, requestedVersion))))
             .or(() -> fileNameReleases.stream().findFirst())
             .orElseThrow(() ->
                 invalidSdist(
@@ -370,8 +392,11 @@ public record SourceFetcher(
             .map(SpecifierSet::pinnedTo)
             .orElse(SpecifierSet.ANY)
             .contains(release.version())) {
-      String requestedRelease = name.map(Object::toString).orElse("") + version.map(requestedVersion -> " " + requestedVersion).orElse("");
-      throw invalidSdist(file, "PKG-INFO", "says it is " + release.displayName() + ", not " + requestedRelease);
+      String requestedRelease =
+          name.map(Object::toString).orElse("")
+              + version.map(requestedVersion -> " " + requestedVersion).orElse("");
+      throw invalidSdist(
+          file, "PKG-INFO", "says it is " + release.displayName() + ", not " + requestedRelease);
     }
     if (!fileNameReleases.isEmpty() && !fileNameReleases.contains(release)) {
       throw invalidSdist(

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.PinnedFileCheck;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTextReader;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
@@ -180,7 +180,8 @@ public record SourcePackage(
   /// large sdist with native code.
   public boolean isLikelySlowToBuild() {
     return pins.packages().stream()
-        .anyMatch(condaPackage -> condaPackage.name().equals("rust") || sdist.digest().size() > LARGE_SDIST_BYTES);
+        .anyMatch(condaPackage ->
+            condaPackage.name().equals("rust") || sdist.digest().size() > LARGE_SDIST_BYTES);
   }
 
   /// Returns true if the build will probably run one compiler process per CPU.
@@ -188,7 +189,8 @@ public record SourcePackage(
     return sdist.digest().size() > LARGE_SDIST_BYTES
         || !cargo.manifests().isEmpty()
         || buildSystem.requires().stream()
-            .anyMatch(requirement -> requirement.matches("(?is)(meson|ninja|cmake|scikit[-_]build).*"));
+            .anyMatch(
+                requirement -> requirement.matches("(?is)(meson|ninja|cmake|scikit[-_]build).*"));
   }
 
   /// Returns true if the build requirements that the backend requests apply, which they do unless
@@ -236,7 +238,10 @@ public record SourcePackage(
           .listFiles(tree, config.directory())
           .forEach(path ->
               reader.readFile(
-                  path, () -> store.verifiedPath(treeStore.findFile(tree, resolveProjectPath(path)).orElseThrow())));
+                  path,
+                  () ->
+                      store.verifiedPath(
+                          treeStore.findFile(tree, resolveProjectPath(path)).orElseThrow())));
     } else {
       reader.readArchive(sdist.fileName(), sdist.digest(), store);
     }

@@ -71,7 +71,9 @@ public record AmbiguousRevisionCheck(String name) {
     if (hashes.isEmpty() && name.matches(COMMIT_HASH_REGEX)) {
       commitsByMeaning.put("a commit that this clone lacks", Optional.empty());
     }
-    return Set.copyOf(commitsByMeaning.values()).size() > 1 ? List.copyOf(commitsByMeaning.keySet()) : List.of();
+    return Set.copyOf(commitsByMeaning.values()).size() > 1
+        ? List.copyOf(commitsByMeaning.keySet())
+        : List.of();
   }
 
   /// Returns the full ref that the name implies, even if it does not exist. For example,

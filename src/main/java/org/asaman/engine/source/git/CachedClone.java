@@ -31,7 +31,8 @@ public final class CachedClone implements AutoCloseable {
 
   /// Populated lazily, because only the length of an object id reveals whether the repository uses
   /// SHA-1 or SHA-256.
-  private final Map<GitObjectFormat, CommitHistory> historiesByFormat = new EnumMap<>(GitObjectFormat.class);
+  private final Map<GitObjectFormat, CommitHistory> historiesByFormat =
+      new EnumMap<>(GitObjectFormat.class);
 
   private final Map<GitRemote, CachedClone> submodules = new HashMap<>();
   private final LinkedHashMap<String, Map<String, Entry>> treeCache =
@@ -133,7 +134,10 @@ public final class CachedClone implements AutoCloseable {
   /// Visits the commits of `branches`, newest first. The visitor receives each commit and a branch
   /// that contains it.
   public void walkHistory(
-      List<Ref> branches, Optional<Instant> before, int maxCommits, BiConsumer<GitCommit, Ref> visitor) {
+      List<Ref> branches,
+      Optional<Instant> before,
+      int maxCommits,
+      BiConsumer<GitCommit, Ref> visitor) {
     if (!branches.isEmpty()) {
       historyFor(branches.getFirst().commit()).walk(branches, before, maxCommits, visitor);
     }
@@ -212,7 +216,8 @@ public final class CachedClone implements AutoCloseable {
 
   /// Returns the clone of a submodule's repository. Closing this clone also closes the submodule's.
   CachedClone openSubmodule(GitRemote submoduleRemote) {
-    return submodules.computeIfAbsent(submoduleRemote, _ -> new CachedClone(cache, submoduleRemote, /* isSubmodule= */ true));
+    return submodules.computeIfAbsent(
+        submoduleRemote, _ -> new CachedClone(cache, submoduleRemote, /* isSubmodule= */ true));
   }
 
   GitCommit fetchPinnedCommit(String id) {

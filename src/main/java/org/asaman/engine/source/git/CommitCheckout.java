@@ -110,7 +110,10 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
       }
       CachedClone submoduleClone = files.cloneContaining(submodule.path());
       CommitCheckout checkout =
-          new CommitCheckout(submoduleClone, submoduleClone.fetchPinnedCommit(submodule.commit()), target.resolve(submodule.path()));
+          new CommitCheckout(
+              submoduleClone,
+              submoduleClone.fetchPinnedCommit(submodule.commit()),
+              target.resolve(submodule.path()));
       if (Files.isDirectory(checkout.target, LinkOption.NOFOLLOW_LINKS)) {
         checkout.writeGitFolder();
         checkout.writeHistory(Set.of(submodule.commit()), List.of());
@@ -134,24 +137,25 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
     writeGitFile("refs/locked", commit.id() + "\n");
     // Override the user's git config where it would change the bytes of the index file.
     new GitRunner(target, repository.cache().environment(), repository.cache().timeout(), 1 << 20)
-            .withConfig(
-                List.of(
-                    "index.skipHash=false",
-                    "index.threads=1",
-                    "core.untrackedCache=false",
-                    "core.splitIndex=false",
-                    "core.ignoreStat=false"),
-                repository.cache().environment())
-            .runStreaming(
-                indexInfo.toString(),
-                _ -> {},
-                "update-index",
-                "--index-version=2",
-                "-z",
-                "--index-info");
+        .withConfig(
+            List.of(
+                "index.skipHash=false",
+                "index.threads=1",
+                "core.untrackedCache=false",
+                "core.splitIndex=false",
+                "core.ignoreStat=false"),
+            repository.cache().environment())
+        .runStreaming(
+            indexInfo.toString(),
+            _ -> {},
+            "update-index",
+            "--index-version=2",
+            "-z",
+            "--index-info");
   }
 
-  private void writeTree(String treeId, String pathPrefix, StringBuilder indexInfo) throws IOException {
+  private void writeTree(String treeId, String pathPrefix, StringBuilder indexInfo)
+      throws IOException {
     writeLooseObject(treeId, "tree");
     for (CommitTree.Entry entry : repository.readTree(treeId).values()) {
       if (entry.mode() == CommitTree.Mode.FOLDER) {
@@ -205,7 +209,8 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
                     .limitError("has a file of more than " + (MAX_FILE_BYTES >> 20) + " MiB"));
     byte[] header = (type + " " + content.length + "\0").getBytes(UTF_8);
     try (OutputStream out =
-        Files.newOutputStream(prepareGitFile("objects/" + id.substring(0, 2) + "/" + id.substring(2)))) {
+        Files.newOutputStream(
+            prepareGitFile("objects/" + id.substring(0, 2) + "/" + id.substring(2)))) {
       ZlibWriter.write(
           ByteBuffer.allocate(header.length + content.length).put(header).put(content).array(),
           out);

@@ -12,11 +12,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.asaman.engine.source.git.CommitTree.Entry;
-import org.asaman.engine.source.git.CommitTree.Mode;
-import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.source.git.CommitTree.Entry;
+import org.asaman.engine.source.git.CommitTree.Mode;
 import org.asaman.formats.problem.AsamanException;
 
 /// Writes a commit's files to a folder exactly as git stores them, without applying
@@ -31,7 +31,8 @@ final class CommitExporter {
   private final List<Entry> batch = new ArrayList<>();
   private long bytesWritten;
 
-  CommitExporter(CommitTree tree, Function<Entry, CachedClone> cloneForEntry, Path target, long maxBytes) {
+  CommitExporter(
+      CommitTree tree, Function<Entry, CachedClone> cloneForEntry, Path target, long maxBytes) {
     this.tree = tree;
     this.cloneForEntry = cloneForEntry;
     this.target = target;
@@ -89,7 +90,9 @@ final class CommitExporter {
       return;
     }
     try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
-      if (!cloneForEntry.apply(entry).copyObject(entry.id(), "blob", maxBytes - bytesWritten, out)) {
+      if (!cloneForEntry
+          .apply(entry)
+          .copyObject(entry.id(), "blob", maxBytes - bytesWritten, out)) {
         throw tooLargeError(entry);
       }
     }
@@ -98,6 +101,9 @@ final class CommitExporter {
   }
 
   private AsamanException tooLargeError(Entry entry) {
-    return cloneForEntry.apply(entry).remote().limitError("is too large to export, at " + entry.path());
+    return cloneForEntry
+        .apply(entry)
+        .remote()
+        .limitError("is too large to export, at " + entry.path());
   }
 }

@@ -23,8 +23,10 @@ import org.asaman.engine.source.git.GitRefs.Ref;
 /// A partial history can prove that one commit is an ancestor of another, but cannot disprove it.
 /// So the full history is fetched before a negative result is returned.
 record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectReader) {
-  private static final Pattern TREE_PATTERN = Pattern.compile("tree (" + GitObjectFormat.OBJECT_ID_REGEX + ")\n");
-  private static final Pattern COMMIT_TIME_PATTERN = Pattern.compile("\ncommitter [^\n]*> (\\d{1,11}) ");
+  private static final Pattern TREE_PATTERN =
+      Pattern.compile("tree (" + GitObjectFormat.OBJECT_ID_REGEX + ")\n");
+  private static final Pattern COMMIT_TIME_PATTERN =
+      Pattern.compile("\ncommitter [^\n]*> (\\d{1,11}) ");
 
   Optional<GitCommit> findCommit(String id) {
     String rawCommit = readRawCommit(id);
@@ -35,7 +37,8 @@ record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectRe
             new GitCommit(
                 id,
                 treeMatcher.group(1),
-                Instant.ofEpochSecond(timeMatcher.find() ? Long.parseLong(timeMatcher.group(1)) : 0)))
+                Instant.ofEpochSecond(
+                    timeMatcher.find() ? Long.parseLong(timeMatcher.group(1)) : 0)))
         : Optional.empty();
   }
 
@@ -92,21 +95,27 @@ record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectRe
   }
 
   private boolean isAncestorLocally(String commit, String tip) {
-    return commit.equals(tip) || git.runOptional("merge-base", "--is-ancestor", commit, tip).isPresent();
+    return commit.equals(tip)
+        || git.runOptional("merge-base", "--is-ancestor", commit, tip).isPresent();
   }
 
   void walk(
-      List<Ref> branches, Optional<Instant> before, int maxCommits, BiConsumer<GitCommit, Ref> visitor) {
+      List<Ref> branches,
+      Optional<Instant> before,
+      int maxCommits,
+      BiConsumer<GitCommit, Ref> visitor) {
     Map<String, Ref> tips = new LinkedHashMap<>();
     branches.forEach(branch -> tips.putIfAbsent(branch.commit(), branch));
     ensureFullHistory(tips.keySet());
-    List<String> options = new ArrayList<>(List.of("--format=%H %T %S %ct", "--max-count=" + maxCommits));
+    List<String> options =
+        new ArrayList<>(List.of("--format=%H %T %S %ct", "--max-count=" + maxCommits));
     before.ifPresent(cutoff -> options.add("--min-age=" + cutoff.getEpochSecond()));
     runLog(
         tips.keySet(),
         line -> {
           String[] fields = line.split(" ", -1);
-          long epochSeconds = fields[3].isEmpty() || fields[3].length() > 11 ? 0 : Long.parseLong(fields[3]);
+          long epochSeconds =
+              fields[3].isEmpty() || fields[3].length() > 11 ? 0 : Long.parseLong(fields[3]);
           visitor.accept(
               new GitCommit(fields[0], fields[1], Instant.ofEpochSecond(epochSeconds)),
               Objects.requireNonNull(tips.get(fields[2])));
@@ -118,6 +127,7 @@ record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectRe
     List<String> command =
         new ArrayList<>(List.of("log", "--stdin", "--no-show-signature", "--encoding=UTF-8"));
     command.addAll(List.of(options));
-    git.forEachOutputLine(String.join("\n", tips) + "\n", lineConsumer, command.toArray(String[]::new));
+    git.forEachOutputLine(
+        String.join("\n", tips) + "\n", lineConsumer, command.toArray(String[]::new));
   }
 }

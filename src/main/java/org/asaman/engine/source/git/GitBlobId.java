@@ -23,7 +23,8 @@ public final class GitBlobId {
   ///
   /// @param sampleId any object id from the same repository; its length selects SHA-1 or SHA-256
   public static String compute(String sampleId, long size, InputStream content) throws IOException {
-    MessageDigest digest = Digest.newMessageDigest(GitObjectFormat.fromObjectId(sampleId).algorithm());
+    MessageDigest digest =
+        Digest.newMessageDigest(GitObjectFormat.fromObjectId(sampleId).algorithm());
     digest.update(("blob " + size + "\0").getBytes(UTF_8));
     content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
     return HexFormat.of().formatHex(digest.digest());

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -27,7 +27,8 @@ public record GitCache(
     GitRemoteState remoteState) {
   private static final String CACHE_SECTION = "git";
 
-  public GitCache(CacheStore store, Map<String, String> environment, GitHostAllowlist allowedHosts) {
+  public GitCache(
+      CacheStore store, Map<String, String> environment, GitHostAllowlist allowedHosts) {
     this(
         store,
         environment,
@@ -47,7 +48,8 @@ public record GitCache(
   GitRunner runnerForClone(GitRemote remote, boolean isSubmodule, GitObjectFormat format) {
     String kind =
         (isSubmodule ? "shallow" : "history") + (format == GitObjectFormat.SHA1 ? "" : "-sha256");
-    String cacheKey = Digest.ofUtf8(kind + " " + remote.fromUser() + " " + remote.canonicalUrl()).hash();
+    String cacheKey =
+        Digest.ofUtf8(kind + " " + remote.fromUser() + " " + remote.canonicalUrl()).hash();
     Map<String, String> gitEnvironment = new HashMap<>(environment);
     // If the clone is corrupt, git must not fall back to a repository that encloses the cache.
     gitEnvironment.put("GIT_CEILING_DIRECTORIES", store.root().toAbsolutePath().toString());

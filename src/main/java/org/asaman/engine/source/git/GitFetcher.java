@@ -19,11 +19,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.concurrent.KeyedLocks;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.files.FileLocks;
+import org.asaman.engine.host.files.RecursiveDeleter;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 
 /// Fetches git objects into a cached clone. Fetches into the same clone are serialized across
@@ -123,7 +123,11 @@ final class GitFetcher {
                   depth == 0
                       ? runGitFetch(remoteGit, ids, "noop", "--filter=blob:none")
                       : runGitFetch(
-                          remoteGit, toRefspecs(ids), "noop", "--filter=blob:none", "--depth=" + depth)));
+                          remoteGit,
+                          toRefspecs(ids),
+                          "noop",
+                          "--filter=blob:none",
+                          "--depth=" + depth)));
     }
   }
 
@@ -145,12 +149,14 @@ final class GitFetcher {
       ChildProcess.ProcessResult indexResult =
           remoteGit
               .withConfig(List.of("pack.writeReverseIndex=false"), remoteGit.environment())
-              .runAllowingFailure(remote, "", "index-pack", "-o", tempIndex, packBasePath + ".pack");
+              .runAllowingFailure(
+                  remote, "", "index-pack", "-o", tempIndex, packBasePath + ".pack");
       if (indexResult.exitCode() != 0) {
         return Optional.of(indexResult);
       }
       Files.move(folder.resolve(tempIndex), folder.resolve(packBasePath + ".idx"));
-      return Optional.of(depth == 0 ? indexResult : recordFetchedCommits(remoteGit, ids, response.get().stdout()));
+      return Optional.of(
+          depth == 0 ? indexResult : recordFetchedCommits(remoteGit, ids, response.get().stdout()));
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, "");
     }
@@ -158,8 +164,8 @@ final class GitFetcher {
 
   /// Writes the response's shallow boundary to `.git/shallow`. Then creates refs for the fetched
   /// commits, if their history is complete up to that boundary.
-  private ChildProcess.ProcessResult recordFetchedCommits(GitRunner remoteGit, Collection<String> ids, String response)
-      throws IOException {
+  private ChildProcess.ProcessResult recordFetchedCommits(
+      GitRunner remoteGit, Collection<String> ids, String response) throws IOException {
     List<String> shallowCommits =
         response
             .lines()
@@ -167,7 +173,8 @@ final class GitFetcher {
             .map(line -> line.substring("shallow ".length()) + "\n")
             .toList();
     if (!shallowCommits.isEmpty()) {
-      Path tempFile = Files.writeString(folder.resolve(".git/shallow.lock"), String.join("", shallowCommits));
+      Path tempFile =
+          Files.writeString(folder.resolve(".git/shallow.lock"), String.join("", shallowCommits));
       Files.move(tempFile, tempFile.resolveSibling("shallow"), StandardCopyOption.ATOMIC_MOVE);
     }
     String refUpdates =
@@ -183,17 +190,23 @@ final class GitFetcher {
             "--stdin",
             "--no-show-signature",
             "--format=");
-    return logResult.exitCode() == 0 ? remoteGit.runAllowingFailure(remote, refUpdates, "update-ref", "--stdin") : logResult;
+    return logResult.exitCode() == 0
+        ? remoteGit.runAllowingFailure(remote, refUpdates, "update-ref", "--stdin")
+        : logResult;
   }
 
   private void fetch(Collection<String> refspecs, String negotiationAlgorithm, String... options) {
     if (!refspecs.isEmpty()) {
-      executeWithSizeLimit(remoteGit -> runGitFetch(remoteGit, refspecs, negotiationAlgorithm, options));
+      executeWithSizeLimit(
+          remoteGit -> runGitFetch(remoteGit, refspecs, negotiationAlgorithm, options));
     }
   }
 
   private ChildProcess.ProcessResult runGitFetch(
-      GitRunner remoteGit, Collection<String> refspecs, String negotiationAlgorithm, String... options) {
+      GitRunner remoteGit,
+      Collection<String> refspecs,
+      String negotiationAlgorithm,
+      String... options) {
     List<String> config =
         List.of(
             "fetch.negotiationAlgorithm=" + negotiationAlgorithm,
@@ -217,7 +230,8 @@ final class GitFetcher {
     command.add(GitRemoteClient.REMOTE_NAME);
     return remoteGit
         .withConfig(config, remoteGit.environment())
-        .runAllowingFailure(remote, String.join("\n", refspecs) + "\n", command.toArray(String[]::new));
+        .runAllowingFailure(
+            remote, String.join("\n", refspecs) + "\n", command.toArray(String[]::new));
   }
 
   private void executeWithSizeLimit(Function<GitRunner, ChildProcess.ProcessResult> request) {
@@ -225,7 +239,8 @@ final class GitFetcher {
       if (!isTooLarge()) {
         var _ =
             client.execute(
-                new GitRunner(folder, git.environment(), git.timeout(), 1 << 20, List.of(), this::isTooLarge),
+                new GitRunner(
+                    folder, git.environment(), git.timeout(), 1 << 20, List.of(), this::isTooLarge),
                 request);
       }
     } catch (AsamanException e) {

@@ -34,7 +34,8 @@ public record GitHostAllowlist(Collection<String> extraHosts, boolean allowParen
 
   private static final Set<String> NESTED_GROUP_HOSTS =
       Set.of("gitlab.com", "salsa.debian.org", "gitlab.gnome.org", "gitlab.freedesktop.org");
-  private static final Set<String> RESERVED_OWNER_NAMES = Set.of("sponsors", "orgs", "users", "groups");
+  private static final Set<String> RESERVED_OWNER_NAMES =
+      Set.of("sponsors", "orgs", "users", "groups");
   private static final Set<String> WEB_PAGE_SEGMENTS =
       Set.of("-", "tree", "blob", "src", "issues", "releases", "tags", "wiki", "wikis", "archive");
   private static final Pattern URL_PATTERN =
@@ -54,13 +55,16 @@ public record GitHostAllowlist(Collection<String> extraHosts, boolean allowParen
     }
     String host =
         Objects.requireNonNullElse(matcher.group(1), matcher.group(2)).toLowerCase(Locale.ROOT);
-    boolean isDefaultHost = OWNER_AND_NAME_HOSTS.contains(host) || NESTED_GROUP_HOSTS.contains(host);
+    boolean isDefaultHost =
+        OWNER_AND_NAME_HOSTS.contains(host) || NESTED_GROUP_HOSTS.contains(host);
     if (!isDefaultHost && extraHosts.stream().noneMatch(host::equalsIgnoreCase)) {
       return Optional.empty();
     }
     List<String> segments = new ArrayList<>();
     for (String segment : matcher.group(3).split("/", -1)) {
-      if (segment.isEmpty() || (segments.size() >= 2 && (OWNER_AND_NAME_HOSTS.contains(host) || WEB_PAGE_SEGMENTS.contains(segment)))) {
+      if (segment.isEmpty()
+          || (segments.size() >= 2
+              && (OWNER_AND_NAME_HOSTS.contains(host) || WEB_PAGE_SEGMENTS.contains(segment)))) {
         break;
       }
       segments.add(segment);

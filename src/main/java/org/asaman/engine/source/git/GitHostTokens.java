@@ -45,21 +45,26 @@ final class GitHostTokens {
   /// environment, because other users can read a process's arguments.
   void addBasicAuth(Map<String, String> environment, String server) {
     String encodedCredentials =
-        Base64.getEncoder().encodeToString(credentialsByServer.getOrDefault(server, "").getBytes(UTF_8));
+        Base64.getEncoder()
+            .encodeToString(credentialsByServer.getOrDefault(server, "").getBytes(UTF_8));
     addAuthorizationHeader(environment, server, "Basic " + encodedCredentials);
   }
 
   /// Configures git to send the token for `server` to that server's REST API at `apiUrl`.
   void addBearerAuth(Map<String, String> environment, String server, String apiUrl) {
     addAuthorizationHeader(
-        environment, apiUrl, "Bearer " + credentialsByServer.getOrDefault(server, "").replaceFirst("^[^:]*:", ""));
+        environment,
+        apiUrl,
+        "Bearer " + credentialsByServer.getOrDefault(server, "").replaceFirst("^[^:]*:", ""));
   }
 
-  private static void addAuthorizationHeader(Map<String, String> environment, String url, String authorization) {
+  private static void addAuthorizationHeader(
+      Map<String, String> environment, String url, String authorization) {
     addGitConfig(environment, "http." + url + ".extraHeader", "Authorization: " + authorization);
     // Disable Trace2, which could leak the token by logging config values and environment
     // variables.
-    for (String traceVariable : new String[] {"GIT_TRACE2", "GIT_TRACE2_EVENT", "GIT_TRACE2_PERF"}) {
+    for (String traceVariable :
+        new String[] {"GIT_TRACE2", "GIT_TRACE2_EVENT", "GIT_TRACE2_PERF"}) {
       environment.put(traceVariable, "0");
     }
   }

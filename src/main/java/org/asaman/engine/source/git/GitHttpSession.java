@@ -18,9 +18,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.host.process.ShutdownHook;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,8 @@ final class GitHttpSession implements AutoCloseable {
     Process process = git.processBuilder("remote-https", GitRemoteClient.REMOTE_NAME).start();
     helper = process;
     stdout = process.getInputStream();
-    stderr = ChildProcess.runInBackground(() -> ChildProcess.readTruncated(process.getErrorStream()));
+    stderr =
+        ChildProcess.runInBackground(() -> ChildProcess.readTruncated(process.getErrorStream()));
     shutdownHook = new ShutdownHook(() -> ChildProcess.killTree(process));
   }
 
@@ -93,7 +94,8 @@ final class GitHttpSession implements AutoCloseable {
                 : Optional.empty());
   }
 
-  private Optional<ChildProcess.ProcessResult> runWithTimeout(Duration timeout, Callable<Optional<String>> request) {
+  private Optional<ChildProcess.ProcessResult> runWithTimeout(
+      Duration timeout, Callable<Optional<String>> request) {
     try {
       return ChildProcess.runInBackground(request)
           .get(timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -127,8 +129,8 @@ final class GitHttpSession implements AutoCloseable {
 
   /// Sends a protocol v2 command and returns the text lines of the response. Packfile data is
   /// written to `pack`.
-  private String sendCommand(String command, List<String> arguments, OutputStream pack, long maxBytes)
-      throws IOException {
+  private String sendCommand(
+      String command, List<String> arguments, OutputStream pack, long maxBytes) throws IOException {
     StringBuilder request = new StringBuilder(encodePacket("command=" + command));
     capabilities.stream()
         .filter(line -> line.matches("object-format=sha(1|256)"))
@@ -179,7 +181,9 @@ final class GitHttpSession implements AutoCloseable {
       send("stateless-connect git-upload-pack\n");
       // The helper replies with an empty line if it has connected, and otherwise with "fallback".
       if (readExactly(1)[0] == '\n') {
-        for (int length = readPacketLength(); length != 0 && capabilities.size() < 1000; length = readPacketLength()) {
+        for (int length = readPacketLength();
+            length != 0 && capabilities.size() < 1000;
+            length = readPacketLength()) {
           capabilities.add(decodeLine(readPayload(length)));
         }
       }

@@ -8,8 +8,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.CancellationException;
 import org.apache.commons.io.IOUtils;
-import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 

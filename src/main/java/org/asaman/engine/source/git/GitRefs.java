@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 /// @param mainBranches the branches with a conventional name such as `main` or `master`, or the
 ///   repository's only branch
 public record GitRefs(List<Ref> branches, List<Ref> mainBranches, List<Ref> tags) {
-  private static final List<String> MAIN_BRANCH_NAMES = List.of("main", "master", "trunk", "develop");
+  private static final List<String> MAIN_BRANCH_NAMES =
+      List.of("main", "master", "trunk", "develop");
   private static final Pattern REF_LINE_PATTERN =
       Pattern.compile("(" + GitObjectFormat.OBJECT_ID_REGEX + ")\t([^\\s^]+)(\\^\\{})?");
 
@@ -70,13 +71,15 @@ public record GitRefs(List<Ref> branches, List<Ref> mainBranches, List<Ref> tags
       detachedHead.ifPresent(branches::add);
       detachedHead.filter(_ -> mainBranches.isEmpty()).ifPresent(mainBranches::add);
     }
-    return new GitRefs(List.copyOf(branches), List.copyOf(mainBranches), refsUnder(refsByName, "refs/tags/"));
+    return new GitRefs(
+        List.copyOf(branches), List.copyOf(mainBranches), refsUnder(refsByName, "refs/tags/"));
   }
 
   private static boolean isPullRequest(Ref head, Map<String, Ref> refsByName) {
     return refsByName.values().stream()
         .anyMatch(ref ->
-            ref.commit().equals(head.commit()) && PULL_REQUEST_PATTERN.matcher(ref.name()).matches());
+            ref.commit().equals(head.commit())
+                && PULL_REQUEST_PATTERN.matcher(ref.name()).matches());
   }
 
   private static List<Ref> refsUnder(Map<String, Ref> refsByName, String prefix) {

@@ -46,6 +46,7 @@ public record GitRemote(String url, boolean fromUser) {
   }
 
   public boolean isLimitError(Problem problem) {
-    return problem instanceof Problem.BadArchive badArchive && badArchive.archive().equals(toString());
+    return problem instanceof Problem.BadArchive badArchive
+        && badArchive.archive().equals(toString());
   }
 }

@@ -14,10 +14,10 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.source.git.GitServerResponse.Kind;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.source.git.GitServerResponse.Kind;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -140,12 +140,16 @@ final class GitRemoteClient implements AutoCloseable {
   }
 
   private String applyInsteadOf(String url) {
-    return metadataGit.withConfig(remoteConfig(url), metadataGit.environment()).run("ls-remote", "--get-url", REMOTE_NAME);
+    return metadataGit
+        .withConfig(remoteConfig(url), metadataGit.environment())
+        .run("ls-remote", "--get-url", REMOTE_NAME);
   }
 
   /// Returns the remote's server as `https://host/`, without credentials.
   private String serverUrl() {
-    return effectiveUrl().replaceFirst("(://)(?:[^/]*@)?([^/]*/).*", "$1$2").toLowerCase(Locale.ROOT);
+    return effectiveUrl()
+        .replaceFirst("(://)(?:[^/]*@)?([^/]*/).*", "$1$2")
+        .toLowerCase(Locale.ROOT);
   }
 
   /// Runs `request`, handling retries and redirects, and returns its output. The request receives a
@@ -161,7 +165,9 @@ final class GitRemoteClient implements AutoCloseable {
         var _ = probeVisibility();
       }
       boolean withToken = hasToken() && (allowPrivate || isKnownPublic());
-      GitServerResponse response = new GitServerResponse(request.apply(prepare(git, remoteUrl, withToken, remote.fromUser())));
+      GitServerResponse response =
+          new GitServerResponse(
+              request.apply(prepare(git, remoteUrl, withToken, remote.fromUser())));
       switch (response.kind()) {
         case DONE -> {
           if (!remote.fromUser()) {
@@ -184,7 +190,8 @@ final class GitRemoteClient implements AutoCloseable {
           tokenForbidden = true;
         }
         case BUSY -> {
-          if (!TRANSIENT_ERROR_BACKOFF.awaitRetry(errorRetries++, MAX_RETRIES, response.retryAfter())) {
+          if (!TRANSIENT_ERROR_BACKOFF.awaitRetry(
+              errorRetries++, MAX_RETRIES, response.retryAfter())) {
             throw toException(response);
           }
         }
@@ -202,7 +209,8 @@ final class GitRemoteClient implements AutoCloseable {
       return false;
     }
     Kind visibility = probeVisibility();
-    if (visibility == Kind.NOT_FOUND || (unauthorized && !isKnownPublic() && visibility != Kind.THROTTLED)) {
+    if (visibility == Kind.NOT_FOUND
+        || (unauthorized && !isKnownPublic() && visibility != Kind.THROTTLED)) {
       throw AsamanException.badFile(
           remote,
           tokenForbidden ? "refuses the token (status 403)" : "does not exist, or needs a login",
@@ -217,16 +225,19 @@ final class GitRemoteClient implements AutoCloseable {
     String host = serverUrl().replaceAll(".*://|/", "");
     if (withToken && response.kind() == Kind.UNAUTHORIZED) {
       throw rateLimiter.giveUp(
-          AsamanException.badFile(host, "refuses the token", "check " + GitHostTokens.ENVIRONMENT_VARIABLE));
+          AsamanException.badFile(
+              host, "refuses the token", "check " + GitHostTokens.ENVIRONMENT_VARIABLE));
     }
-    if (previousPauses == MAX_RETRIES || !rateLimiter.tryPause(previousPauses, response.retryAfter())) {
+    if (previousPauses == MAX_RETRIES
+        || !rateLimiter.tryPause(previousPauses, response.retryAfter())) {
       throw rateLimiter.giveUp(
           AsamanException.badFile(
               host,
               "is limiting git requests from this machine",
               remoteState.tokens.hasToken(serverUrl())
                   ? "try again later; what was fetched is kept"
-                  : "set %s to %s=TOKEN, or try again later".formatted(GitHostTokens.ENVIRONMENT_VARIABLE, host)));
+                  : "set %s to %s=TOKEN, or try again later"
+                      .formatted(GitHostTokens.ENVIRONMENT_VARIABLE, host)));
     }
   }
 
@@ -257,17 +268,21 @@ final class GitRemoteClient implements AutoCloseable {
   /// result is unknown. A mirror's token is only sent to an API on that mirror.
   private Optional<Boolean> fetchPrivateFlag() {
     String apiUrl = applyInsteadOf(GITHUB_API_URL);
-    Matcher repositoryMatcher = Pattern.compile("/([\\w-]+/[\\w.-]+?)(\\.git)?/?$").matcher(effectiveUrl());
-    if (!repositoryMatcher.find() || !apiUrl.startsWith(serverUrl().equals(GITHUB_URL) ? GITHUB_API_URL : serverUrl())) {
+    Matcher repositoryMatcher =
+        Pattern.compile("/([\\w-]+/[\\w.-]+?)(\\.git)?/?$").matcher(effectiveUrl());
+    if (!repositoryMatcher.find()
+        || !apiUrl.startsWith(serverUrl().equals(GITHUB_URL) ? GITHUB_API_URL : serverUrl())) {
       return Optional.empty();
     }
     GitRunner anonymousGit = prepareAnonymous(apiUrl);
     Map<String, String> environment = new HashMap<>(anonymousGit.environment());
     remoteState.tokens.addBearerAuth(environment, serverUrl(), apiUrl);
-    GitRunner git = anonymousGit.withConfig(List.of("http." + apiUrl + ".followRedirects=false"), environment);
+    GitRunner git =
+        anonymousGit.withConfig(List.of("http." + apiUrl + ".followRedirects=false"), environment);
     try (ScratchFolder folder = cache.store().createScratchFolder("api")) {
       Path file = folder.resolve("first");
-      GitServerResponse response = download(git, apiUrl + "repos/" + repositoryMatcher.group(1), file);
+      GitServerResponse response =
+          download(git, apiUrl + "repos/" + repositoryMatcher.group(1), file);
       Optional<String> redirectUrl =
           response
               .header("location")
@@ -322,7 +337,8 @@ final class GitRemoteClient implements AutoCloseable {
   }
 
   private static boolean isRenameRedirect(GitServerResponse response) {
-    return response.header("location")
+    return response
+        .header("location")
         .filter(url -> url.matches("[^?]*" + PROBE_PAGE_PATH + "(\\?.*)?"))
         .isPresent();
   }
@@ -331,7 +347,8 @@ final class GitRemoteClient implements AutoCloseable {
   /// apply. The trailing `?` turns the `/info/refs` that git appends into a query string.
   private GitServerResponse fetchProbePage(String repositoryUrl) {
     return new GitServerResponse(
-        prepareAnonymous(repositoryUrl + PROBE_PAGE_PATH + "?").runAllowingFailure(remote, "", "ls-remote", REMOTE_NAME));
+        prepareAnonymous(repositoryUrl + PROBE_PAGE_PATH + "?")
+            .runAllowingFailure(remote, "", "ls-remote", REMOTE_NAME));
   }
 
   /// Follows a redirect to an allowed host or within the same server, which may be the user's
@@ -353,7 +370,8 @@ final class GitRemoteClient implements AutoCloseable {
     if (target.startsWith(server)) {
       // Keep the URL's credentials. The identity `insteadOf` rule below stops git from rewriting
       // the URL a second time.
-      remoteUrl = effectiveUrl().replaceFirst("(://[^/]*/).*", "$1") + target.substring(server.length());
+      remoteUrl =
+          effectiveUrl().replaceFirst("(://[^/]*/).*", "$1") + target.substring(server.length());
     } else if (cache
         .allowedHosts()
         .toRepositoryUrl(target)
@@ -379,7 +397,8 @@ final class GitRemoteClient implements AutoCloseable {
 
   /// Waits for the server's rate limiter, and then returns a runner that is configured for a
   /// request to `url`.
-  private GitRunner prepare(GitRunner git, String url, boolean withToken, boolean withCredentialHelpers) {
+  private GitRunner prepare(
+      GitRunner git, String url, boolean withToken, boolean withCredentialHelpers) {
     remoteState.rateLimiter(serverUrl()).await();
     List<String> config = remoteConfig(url);
     if (!withCredentialHelpers || withToken) {

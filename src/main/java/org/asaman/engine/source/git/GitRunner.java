@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.IOConsumer;
 import org.apache.commons.io.input.ProxyInputStream;
-import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.ShutdownHook;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -44,7 +44,8 @@ public record GitRunner(
     long maxOutputBytes,
     List<String> config,
     BooleanSupplier sizeLimitExceeded) {
-  public GitRunner(Path folder, Map<String, String> environment, Duration timeout, long maxOutputBytes) {
+  public GitRunner(
+      Path folder, Map<String, String> environment, Duration timeout, long maxOutputBytes) {
     this(folder, environment, timeout, maxOutputBytes, List.of(), () -> false);
   }
 
@@ -145,7 +146,8 @@ public record GitRunner(
   }
 
   /// Runs a git command and streams its stdout to `outputConsumer`. Throws if the command fails.
-  public void runStreaming(String input, IOConsumer<InputStream> outputConsumer, String... arguments) {
+  public void runStreaming(
+      String input, IOConsumer<InputStream> outputConsumer, String... arguments) {
     var _ =
         requireSuccess(
             execute(
@@ -195,7 +197,11 @@ public record GitRunner(
     // Disable hooks by pointing core.hooksPath at a regular file, which cannot contain any.
     List<String> command =
         new ArrayList<>(
-            List.of(executable.toString(), "--no-replace-objects", "-c", "core.hooksPath=" + executable));
+            List.of(
+                executable.toString(),
+                "--no-replace-objects",
+                "-c",
+                "core.hooksPath=" + executable));
     BASE_CONFIG.forEach(setting -> command.addAll(List.of("-c", setting)));
     config.forEach(setting -> command.addAll(List.of("-c", setting)));
     command.addAll(List.of(arguments));
@@ -217,7 +223,9 @@ public record GitRunner(
         };
     try (ShutdownHook _ = new ShutdownHook(interruptAndWait)) {
       return createProcess(input, arguments)
-          .run(output -> reader.read(new SizeLimitedInputStream(output, maxOutputBytes)), this::exceedsLimits);
+          .run(
+              output -> reader.read(new SizeLimitedInputStream(output, maxOutputBytes)),
+              this::exceedsLimits);
     } catch (IOException | TimeoutException e) {
       throw new AsamanException(toProblem(subject, String.valueOf(e.getMessage())), e);
     } finally {

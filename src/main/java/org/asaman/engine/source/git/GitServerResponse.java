@@ -64,9 +64,7 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
   }
 
   private boolean hasErrorMatching(String regex) {
-    return Pattern.compile("(?m)^(fatal|error): .*(" + regex + ")")
-        .matcher(result.stderr())
-        .find();
+    return Pattern.compile("(?m)^(fatal|error): .*(" + regex + ")").matcher(result.stderr()).find();
   }
 
   /// Returns true if the header trace shows HTTP 404. For a plain file download, git's error

@@ -136,20 +136,27 @@ final class LazyCommitTree implements CommitTree {
     }
     Entry gitmodules = repository.readTree(parent.treeId()).get(".gitmodules");
     String path =
-        parent.path().isEmpty() ? gitlink.path() : gitlink.path().substring(parent.path().length() + 1);
-    String url = gitmodules == null ? "" : repository.readSubmoduleUrls(gitmodules.id()).getOrDefault(path, "");
+        parent.path().isEmpty()
+            ? gitlink.path()
+            : gitlink.path().substring(parent.path().length() + 1);
+    String url =
+        gitmodules == null
+            ? ""
+            : repository.readSubmoduleUrls(gitmodules.id()).getOrDefault(path, "");
     if (url.isEmpty()) {
       throw repository.error("names no address for the submodule " + path);
     }
     CachedClone submoduleClone =
         repository.openSubmodule(
-            repository.cache()
+            repository
+                .cache()
                 .allowedHosts()
                 .resolveSubmodule(repository.remote(), url)
                 .orElseThrow(() ->
                     AsamanException.badFile(
                         GitRemote.fromPackage(url), "is not on a known code host", "")));
-    return new RepositoryRoot(submoduleClone, gitlink.path(), submoduleClone.fetchPinnedCommit(gitlink.id()).treeId());
+    return new RepositoryRoot(
+        submoduleClone, gitlink.path(), submoduleClone.fetchPinnedCommit(gitlink.id()).treeId());
   }
 
   @Override
@@ -213,7 +220,8 @@ final class LazyCommitTree implements CommitTree {
     blobs.stream()
         .filter(Entry::isBlob)
         .collect(
-            Collectors.groupingBy(this::cloneContaining, Collectors.mapping(Entry::id, Collectors.toSet())))
+            Collectors.groupingBy(
+                this::cloneContaining, Collectors.mapping(Entry::id, Collectors.toSet())))
         .forEach(CachedClone::fetchObjects);
   }
 
@@ -224,12 +232,14 @@ final class LazyCommitTree implements CommitTree {
 
   @Override
   public void export(Path target) {
-    new CommitExporter(this, this::cloneContaining, target, root.repository().cache().maxBytes()).export();
+    new CommitExporter(this, this::cloneContaining, target, root.repository().cache().maxBytes())
+        .export();
   }
 
   @Override
   public boolean checkOut(Path target, List<String> tags) throws IOException {
     new CommitCheckout(root.repository(), commit, target).writeAvailable(this, tags);
-    return visitedSubmodules().stream().allMatch(submodule -> submodule.unavailableReason().isEmpty());
+    return visitedSubmodules().stream()
+        .allMatch(submodule -> submodule.unavailableReason().isEmpty());
   }
 }

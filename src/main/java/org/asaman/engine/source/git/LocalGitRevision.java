@@ -24,35 +24,46 @@ import org.asaman.formats.requirements.PortablePath;
 public record LocalGitRevision(GitRunner git, String commit) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long MAX_OUTPUT_BYTES = 256L << 20;
-  private static final Pattern OBJECT_HEADER_PATTERN = Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
+  private static final Pattern OBJECT_HEADER_PATTERN =
+      Pattern.compile("(?:\\p{XDigit}+ )?([a-z]+) (\\d+)");
 
   /// Returns the merge base of `revision` and `HEAD`, or of both sides of `A...B`. Falls back to
   /// the revision itself if no merge base is found, as in a shallow clone.
-  public static LocalGitRevision findMergeBase(Path folder, String revision, Map<String, String> environment) {
+  public static LocalGitRevision findMergeBase(
+      Path folder, String revision, Map<String, String> environment) {
     LocalGitRevision base = resolve(folder, revision, environment);
     GitRunner git = base.git();
     String[] sides = revision.split("\\.\\.\\.", 2);
     Optional<String> headCommit =
         sides.length == 1 || sides[1].isEmpty()
             ? resolveCommit(git, "HEAD")
-            : Optional.of(resolveCommit(git, sides[1]).orElseThrow(() -> unknownRevisionError(git, sides[1])));
+            : Optional.of(
+                resolveCommit(git, sides[1])
+                    .orElseThrow(() -> unknownRevisionError(git, sides[1])));
     return new LocalGitRevision(
         git,
-        headCommit.flatMap(head -> git.runOptional("merge-base", base.commit(), head)).orElse(base.commit()));
+        headCommit
+            .flatMap(head -> git.runOptional("merge-base", base.commit(), head))
+            .orElse(base.commit()));
   }
 
   /// Resolves `revision` to a commit. For `A...B`, resolves `A`.
-  public static LocalGitRevision resolve(Path folder, String revision, Map<String, String> environment) {
+  public static LocalGitRevision resolve(
+      Path folder, String revision, Map<String, String> environment) {
     // Get the root as a relative path. On a Windows drive that maps to a folder or network share,
     // git's absolute path would differ from Java's.
     Path root =
         RealPath.of(folder)
             .resolve(
-                new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES).run("rev-parse", "--show-cdup"))
+                new GitRunner(folder, environment, TIMEOUT, MAX_OUTPUT_BYTES)
+                    .run("rev-parse", "--show-cdup"))
             .normalize();
     GitRunner git = new GitRunner(root, environment, TIMEOUT, MAX_OUTPUT_BYTES);
     String baseRevision = revision.split("\\.\\.\\.", 2)[0];
-    return new LocalGitRevision(git, resolveCommit(git, baseRevision).orElseThrow(() -> unknownRevisionError(git, baseRevision)));
+    return new LocalGitRevision(
+        git,
+        resolveCommit(git, baseRevision)
+            .orElseThrow(() -> unknownRevisionError(git, baseRevision)));
   }
 
   /// Returns true if the file at a relative path may come from the repository. Only the first path
@@ -69,7 +80,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
   }
 
   static Optional<String> resolveCommit(GitRunner git, String revision) {
-    return git.runOptional("rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}")
+    return git.runOptional(
+            "rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}")
         .filter(commit -> commit.matches("\\p{XDigit}+"));
   }
 
@@ -130,7 +142,11 @@ public record LocalGitRevision(GitRunner git, String commit) {
             .distinct()
             .filter(file ->
                 file.startsWith(targetRoot)
-                    && targetRoot.relativize(file).toString().chars().noneMatch(Character::isISOControl))
+                    && targetRoot
+                        .relativize(file)
+                        .toString()
+                        .chars()
+                        .noneMatch(Character::isISOControl))
             .toList();
     if (filesToCopy.isEmpty()) {
       return;
@@ -153,7 +169,9 @@ public record LocalGitRevision(GitRunner git, String commit) {
 
   private static void extractNextObject(InputStream output, Path file) throws IOException {
     StringBuilder line = new StringBuilder();
-    for (int nextByte = output.read(); nextByte >= 0 && nextByte != '\n'; nextByte = output.read()) {
+    for (int nextByte = output.read();
+        nextByte >= 0 && nextByte != '\n';
+        nextByte = output.read()) {
       line.append((char) nextByte);
     }
     Matcher header = OBJECT_HEADER_PATTERN.matcher(line);

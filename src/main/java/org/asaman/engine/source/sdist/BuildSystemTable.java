@@ -64,7 +64,8 @@ public record BuildSystemTable(
 
   /// Reads the build system of a project in a local checkout. Errors refer to the pyproject.toml in
   /// `folder` on disk.
-  public static BuildSystemTable readFromCheckout(SourceTree files, String directory, CacheStore store, Path folder) {
+  public static BuildSystemTable readFromCheckout(
+      SourceTree files, String directory, CacheStore store, Path folder) {
     try {
       return files
           .findFile(directory.isEmpty() ? PYPROJECT : directory + "/" + PYPROJECT)
@@ -73,14 +74,16 @@ public record BuildSystemTable(
     } catch (AsamanException e) {
       throw e.problem() instanceof Problem.BadArchive(_, String location, String message)
           ? new AsamanException(
-              new Problem.BadArchive(folder.resolve(location).normalize().toString(), "", message), e)
+              new Problem.BadArchive(folder.resolve(location).normalize().toString(), "", message),
+              e)
           : e;
     }
   }
 
   private static BuildSystemTable read(Digest file, CacheStore store, String archiveName) {
     if (file.size() > MAX_FILE_BYTES) {
-      throw AsamanException.badArchive(archiveName, PYPROJECT, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
+      throw AsamanException.badArchive(
+          archiveName, PYPROJECT, "is larger than " + (MAX_FILE_BYTES >> 20) + " MiB");
     }
     try {
       ByteBuffer bytes = ByteBuffer.wrap(store.read(file));
@@ -89,7 +92,8 @@ public record BuildSystemTable(
     } catch (CharacterCodingException _) {
       throw AsamanException.badArchive(archiveName, PYPROJECT, "is not UTF-8");
     } catch (AsamanException e) {
-      throw e.problem() instanceof Problem.InvalidInput(var _, int line, int column, String message, var _)
+      throw e.problem()
+              instanceof Problem.InvalidInput(var _, int line, int column, String message, var _)
           ? AsamanException.badArchive(archiveName, PYPROJECT + ":" + line + ":" + column, message)
           : e;
     }
@@ -129,13 +133,17 @@ public record BuildSystemTable(
             .filter(table -> table.has("backend"))
             .orElseThrow(() ->
                 toml.error(
-                    "tool", "[tool.asaman] has no 'backend', which " + ASAMAN_BACKEND + " calls", ""));
+                    "tool",
+                    "[tool.asaman] has no 'backend', which " + ASAMAN_BACKEND + " calls",
+                    ""));
     String backend = parseBackend(settings, "backend");
     if (backend.equals(ASAMAN_BACKEND)) {
       throw settings.error("backend", "backend is not the name of another backend", "");
     }
     return new BuildSystemTable(
-        requires.stream().filter(requirement -> !Requirement.parse(requirement).name().equals(ASAMAN_PROJECT)).toList(),
+        requires.stream()
+            .filter(requirement -> !Requirement.parse(requirement).name().equals(ASAMAN_PROJECT))
+            .toList(),
         backend,
         parseBackendPath(settings),
         /* canonical= */ true);

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.formats.archive.CanonicalTarGzWriter;
-import org.asaman.formats.archive.CanonicalTarGzWriter.Item;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
+import org.asaman.formats.archive.CanonicalTarGzWriter;
+import org.asaman.formats.archive.CanonicalTarGzWriter.Item;
 import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.archive.TarMemberMetadata;
 import org.asaman.formats.digest.Digest;
@@ -57,11 +57,13 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
                       sdist.toString(), "", "is not an sdist: it has no PKG-INFO"));
       extraFiles.forEach((name, content) -> members.add(topFolder + name, new Item.File(content)));
       try (OutputStream out = Files.newOutputStream(file)) {
-        CanonicalTarGzWriter.write(out, members.canonicalItems(), scratch.resolve("tar"), epochSecond);
+        CanonicalTarGzWriter.write(
+            out, members.canonicalItems(), scratch.resolve("tar"), epochSecond);
       }
       Digest digest = Digest.ofFile(file);
       boolean identical = Files.mismatch(sdist, file) < 0;
-      return new CanonicalSdist(file, digest, identical ? List.of() : members.describeChanges(epochSecond));
+      return new CanonicalSdist(
+          file, digest, identical ? List.of() : members.describeChanges(epochSecond));
     } catch (IOException e) {
       throw AsamanException.badFile(file, "cannot be written", e, "");
     }
@@ -122,7 +124,8 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     /// Returns the archive members by path, omitting the entries of non-empty folders.
     SortedMap<String, Item> canonicalItems() {
       SortedMap<String, Item> canonicalItems = new TreeMap<>(items);
-      canonicalItems.keySet()
+      canonicalItems
+          .keySet()
           .removeIf(path ->
               items.get(path) instanceof Item.Folder
                   // '0' follows '/' in ASCII.
@@ -134,17 +137,21 @@ public record CanonicalSdist(Path file, Digest digest, List<String> changes) {
     List<String> describeChanges(long epochSecond) {
       List<String> changes = new ArrayList<>();
       SortedMap<String, Item> canonicalItems = canonicalItems();
-      if (!originalOrder.equals(originalOrder.stream().sorted(Comparator.naturalOrder()).toList())) {
+      if (!originalOrder.equals(
+          originalOrder.stream().sorted(Comparator.naturalOrder()).toList())) {
         changes.add("put the members in order, by name");
       }
       addIfNonZero(changes, "left out %d folder entries", items.size() - canonicalItems.size());
       String time = Long.toString(epochSecond);
-      long changedTimes = headers.values().stream().filter(header -> !header.mtime().equals(time)).count();
+      long changedTimes =
+          headers.values().stream().filter(header -> !header.mtime().equals(time)).count();
       addIfNonZero(changes, "set the time of %d members", changedTimes);
       long changedOwners = headers.values().stream().filter(MemberCollector::hasOwner).count();
       addIfNonZero(changes, "left out the owner of %d members", changedOwners);
       long changedModes =
-          canonicalItems.entrySet().stream().filter(entry -> hasNonCanonicalMode(entry.getKey(), entry.getValue())).count();
+          canonicalItems.entrySet().stream()
+              .filter(entry -> hasNonCanonicalMode(entry.getKey(), entry.getValue()))
+              .count();
       addIfNonZero(changes, "set the mode of %d members", changedModes);
       return changes.isEmpty()
           ? List.of("encoded the archive again; nothing that can be read from it changed")

@@ -14,7 +14,8 @@ import org.asaman.engine.source.sdist.SourceTree.Entry;
 ///   folder
 /// @param locks the `Cargo.lock` files next to those manifests
 /// @param configurations the `.cargo/config.toml` files in the root and next to those manifests
-public record CargoFilePaths(List<String> manifests, List<String> locks, List<String> configurations) {
+public record CargoFilePaths(
+    List<String> manifests, List<String> locks, List<String> configurations) {
   /// Copies the lists. This also rejects nulls from a cache entry that another asaman version wrote
   /// without these fields.
   public CargoFilePaths {
@@ -33,7 +34,8 @@ public record CargoFilePaths(List<String> manifests, List<String> locks, List<St
       }
     }
     String projectPrefix = directory.isEmpty() ? "" : directory + "/";
-    folders.removeIf(folder -> !folder.startsWith(projectPrefix) && !projectPrefix.startsWith(folder));
+    folders.removeIf(
+        folder -> !folder.startsWith(projectPrefix) && !projectPrefix.startsWith(folder));
     if (folders.isEmpty()) {
       return new CargoFilePaths(List.of(), List.of(), List.of());
     }

@@ -11,9 +11,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.archive.CanonicalTarGzWriter;
 import org.asaman.formats.archive.CanonicalTarGzWriter.Item;
 import org.asaman.formats.digest.Digest;
@@ -51,7 +51,8 @@ public record CommitArchive(long epochSecond, Predicate<Path> excludedFolders) {
               epochSecond,
               folder ->
                   gitDirectory == GitDirectory.EXCLUDE && folder.equals(tree.resolve(".git")));
-      return new PackedCommit<>(store.putFile(packer.pack(tree, scratch.path(), "commit.tar.gz")), result);
+      return new PackedCommit<>(
+          store.putFile(packer.pack(tree, scratch.path(), "commit.tar.gz")), result);
     } catch (IOException e) {
       throw store.ioError(e);
     }
@@ -60,7 +61,8 @@ public record CommitArchive(long epochSecond, Predicate<Path> excludedFolders) {
   public Path pack(Path project, Path outputFolder, String fileName) {
     Path archive = outputFolder.resolve(fileName);
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive))) {
-      CanonicalTarGzWriter.write(out, collectMembers(project), outputFolder.resolve("members"), epochSecond);
+      CanonicalTarGzWriter.write(
+          out, collectMembers(project), outputFolder.resolve("members"), epochSecond);
       return archive;
     } catch (IOException e) {
       throw AsamanException.badFile(project, "cannot be read as a project", e, "");

@@ -21,13 +21,16 @@ public final class PkgInfo {
   private PkgInfo() {}
 
   /// Returns the name and version from PKG-INFO, or empty if the file is missing or too large.
-  public static Optional<Release> readRelease(SourceTree tree, CacheStore store, String archiveName) {
+  public static Optional<Release> readRelease(
+      SourceTree tree, CacheStore store, String archiveName) {
     try {
       return tree.findFile(PATH)
           .filter(digest -> digest.size() <= MAX_FILE_BYTES)
           .map(digest -> MetadataHeaders.parse(store.read(digest)))
           .map(headers ->
-              new Release(ProjectName.of(headers.requiredValue("Name")), Version.parse(readVersion(headers))));
+              new Release(
+                  ProjectName.of(headers.requiredValue("Name")),
+                  Version.parse(readVersion(headers))));
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.BadArchive(archiveName, PATH, String.valueOf(e.getMessage())), e);
@@ -38,7 +41,8 @@ public final class PkgInfo {
     return tree.findFile(PATH)
         .filter(digest -> digest.size() <= MAX_FILE_BYTES)
         .flatMap(digest ->
-            MetadataHeaders.parse(store.read(digest)).values("Requires-Python").stream().findFirst());
+            MetadataHeaders.parse(store.read(digest)).values("Requires-Python").stream()
+                .findFirst());
   }
 
   private static String readVersion(MetadataHeaders headers) {

@@ -55,7 +55,9 @@ public record SdistListing(SortedMap<String, Member> files, Set<String> symlinks
 
     private static Optional<Long> parseSeconds(String time) {
       String integerPart = time.replaceFirst("\\..*", "");
-      return integerPart.matches("\\d{1,11}") ? Optional.of(Long.parseLong(integerPart)) : Optional.empty();
+      return integerPart.matches("\\d{1,11}")
+          ? Optional.of(Long.parseLong(integerPart))
+          : Optional.empty();
     }
 
     @Override

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.archive.SourceArchiveReader;
@@ -45,12 +45,17 @@ public final class SdistReader implements ArchiveMemberSink {
   ///
   /// @param fileName only its extension is used, to select the archive format
   /// @param displayName the archive's name in error messages
-  public static SourceTree read(String fileName, String displayName, Digest content, CacheStore store) {
+  public static SourceTree read(
+      String fileName, String displayName, Digest content, CacheStore store) {
     return read(fileName, displayName, content, store, (_, _, file) -> store.put(file));
   }
 
   static SourceTree read(
-      String fileName, String displayName, Digest content, CacheStore store, ContentWriter contentWriter) {
+      String fileName,
+      String displayName,
+      Digest content,
+      CacheStore store,
+      ContentWriter contentWriter) {
     SdistReader reader = new SdistReader(contentWriter, displayName);
     visitMembers(reader, fileName, displayName, content, store);
     return reader.buildTree();
@@ -65,7 +70,9 @@ public final class SdistReader implements ArchiveMemberSink {
         displayName,
         content,
         store,
-        file -> SourceArchiveReader.readCaseSensitive(file.toString(), file, ArchiveLimits.DEFAULT, reader));
+        file ->
+            SourceArchiveReader.readCaseSensitive(
+                file.toString(), file, ArchiveLimits.DEFAULT, reader));
     return reader.buildTree();
   }
 
@@ -77,7 +84,12 @@ public final class SdistReader implements ArchiveMemberSink {
   }
 
   /// Passes each member of a cached archive to `sink`.
-  static void visitMembers(ArchiveMemberSink sink, String fileName, String displayName, Digest content, CacheStore store) {
+  static void visitMembers(
+      ArchiveMemberSink sink,
+      String fileName,
+      String displayName,
+      Digest content,
+      CacheStore store) {
     withArchiveFile(
         fileName,
         displayName,
@@ -85,7 +97,8 @@ public final class SdistReader implements ArchiveMemberSink {
         store,
         file -> {
           if (OperatingSystem.current() == OperatingSystem.LINUX) {
-            SourceArchiveReader.readCaseSensitive(file.toString(), file, ArchiveLimits.DEFAULT, sink);
+            SourceArchiveReader.readCaseSensitive(
+                file.toString(), file, ArchiveLimits.DEFAULT, sink);
           } else {
             SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, sink);
           }
@@ -93,7 +106,11 @@ public final class SdistReader implements ArchiveMemberSink {
   }
 
   private static void withArchiveFile(
-      String fileName, String displayName, Digest content, CacheStore store, Consumer<Path> action) {
+      String fileName,
+      String displayName,
+      Digest content,
+      CacheStore store,
+      Consumer<Path> action) {
     try (ScratchFolder folder = store.createScratchFolder("sdist")) {
       Path archive = folder.resolve(ArchiveExtensions.genericSdistName(fileName));
       store.materialize(content, archive);
@@ -120,7 +137,8 @@ public final class SdistReader implements ArchiveMemberSink {
   public void file(String path, boolean executable, InputStream content) throws IOException {
     entries.put(
         requireRelativePath(path),
-        new Entry.File(contentWriter.write(requireRelativePath(path), executable, content), executable));
+        new Entry.File(
+            contentWriter.write(requireRelativePath(path), executable, content), executable));
   }
 
   @Override
@@ -130,7 +148,9 @@ public final class SdistReader implements ArchiveMemberSink {
 
   @Override
   public void hardLink(String path, String target) {
-    entries.put(requireRelativePath(path), Objects.requireNonNull(entries.get(requireRelativePath(target))));
+    entries.put(
+        requireRelativePath(path),
+        Objects.requireNonNull(entries.get(requireRelativePath(target))));
   }
 
   private String requireRelativePath(String path) {

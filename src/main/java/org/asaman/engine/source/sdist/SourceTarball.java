@@ -39,7 +39,8 @@ public record SourceTarball(SourceTree files, Digest tar) {
     try {
       Digest tar =
           store.write(out -> {
-            Packer packer = new Packer(new SandboxTarWriter(new BufferedOutputStream(out, 1 << 16)), store);
+            Packer packer =
+                new Packer(new SandboxTarWriter(new BufferedOutputStream(out, 1 << 16)), store);
             treeHolder.add(SdistReader.read(fileName, fileName, sdist, store, packer));
             packer.finish(treeHolder.getFirst());
           });
@@ -64,7 +65,9 @@ public record SourceTarball(SourceTree files, Digest tar) {
     public Digest write(String path, boolean executable, InputStream in) throws IOException {
       byte[] content = in.readNBytes(MAX_FILE_BYTES + 1);
       totalBytes += content.length;
-      if (content.length > MAX_FILE_BYTES || totalBytes > MAX_TOTAL_BYTES || path.endsWith("Cargo.toml")) {
+      if (content.length > MAX_FILE_BYTES
+          || totalBytes > MAX_TOTAL_BYTES
+          || path.endsWith("Cargo.toml")) {
         throw new CannotRepackException();
       }
       try {

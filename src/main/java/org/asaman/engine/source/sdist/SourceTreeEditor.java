@@ -3,9 +3,9 @@ package org.asaman.engine.source.sdist;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.engine.source.sdist.UnifiedDiff.FileDiff;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
 /// Modifies a source tree before the build, by adding files and folders and applying patches.
@@ -75,7 +75,8 @@ public final class SourceTreeEditor {
     byte[] newContent;
     try {
       newContent =
-          UnifiedDiff.apply(diff, oldFile.map(file -> store.read(file.content())).orElse(new byte[0]));
+          UnifiedDiff.apply(
+              diff, oldFile.map(file -> store.read(file.content())).orElse(new byte[0]));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("'" + path + "': " + e.getMessage(), e);
     }

@@ -65,7 +65,9 @@ final class UnifiedDiff {
       }
       awaitingHunks = awaitingHunks || FILE_MODE_PATTERN.matcher(line).lookingAt();
       position++;
-      if (line.startsWith("--- ") && position < lines.size() && lines.get(position).startsWith("+++ ")) {
+      if (line.startsWith("--- ")
+          && position < lines.size()
+          && lines.get(position).startsWith("+++ ")) {
         String newHeader = lines.get(position++);
         files.add(new FileDiff(parsePath(line), parsePath(newHeader), parseHunks()));
         awaitingHunks = false;
@@ -152,7 +154,8 @@ final class UnifiedDiff {
   private Optional<String> parsePath(String line) {
     String[] parts = line.substring(4).split("\t", 2);
     String name = new String(parts[0].strip().getBytes(ISO_8859_1), UTF_8);
-    if ((parts.length == 2 && EPOCH_DATE_PATTERN.matcher(parts[1]).lookingAt()) || name.equals(DEV_NULL)) {
+    if ((parts.length == 2 && EPOCH_DATE_PATTERN.matcher(parts[1]).lookingAt())
+        || name.equals(DEV_NULL)) {
       return Optional.empty();
     }
     String path = name.replaceFirst("^[^/]*/", "");
@@ -188,14 +191,17 @@ final class UnifiedDiff {
 
   /// Returns the index of the occurrence of `oldLines` that is closest to `expectedIndex` and not
   /// before `minIndex`, or -1 if there is none.
-  private static int findNearestMatch(List<String> fileLines, List<String> oldLines, int expectedIndex, int minIndex) {
+  private static int findNearestMatch(
+      List<String> fileLines, List<String> oldLines, int expectedIndex, int minIndex) {
     int maxIndex = fileLines.size() - oldLines.size();
     if (oldLines.isEmpty()) {
       return expectedIndex >= minIndex && expectedIndex <= maxIndex ? expectedIndex : -1;
     }
     for (int distance = 0; distance <= fileLines.size(); distance++) {
       for (int index : new int[] {expectedIndex - distance, expectedIndex + distance}) {
-        if (index >= minIndex && index <= maxIndex && fileLines.subList(index, index + oldLines.size()).equals(oldLines)) {
+        if (index >= minIndex
+            && index <= maxIndex
+            && fileLines.subList(index, index + oldLines.size()).equals(oldLines)) {
           return index;
         }
       }

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.execution.action.VerifiedDirectoryCache;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.host.cache.FileDigestCache;
-import org.asaman.engine.host.files.FileStatus;
-import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.execution.action.VerifiedDirectoryCache;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.FileDigestCache;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.FileStatus;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
@@ -67,7 +67,8 @@ final class CondaFileLocator {
 
   String readText(Digest content) {
     Path file = locate(content);
-    return new String(ExceptionTranslator.read(file, () -> Files.readAllBytes(file)), StandardCharsets.UTF_8);
+    return new String(
+        ExceptionTranslator.read(file, () -> Files.readAllBytes(file)), StandardCharsets.UTF_8);
   }
 
   /// Stores every file of `tree` as a blob in the cache, as remote execution requires.
@@ -99,7 +100,8 @@ final class CondaFileLocator {
         store.removeFolder(location.packageFolder());
         throw CacheStore.corruptionError(file);
       }
-      locations.put(content, new Location(location.packageFolder(), location.path(), /* verified= */ true));
+      locations.put(
+          content, new Location(location.packageFolder(), location.path(), /* verified= */ true));
     }
     return file;
   }

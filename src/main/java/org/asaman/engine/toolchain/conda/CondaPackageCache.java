@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PortablePath;
@@ -33,7 +33,8 @@ import org.asaman.formats.requirements.PortablePath;
 ///
 /// @param forRootfs true if the packages go into `/usr` of a hermetic rootfs; false if they are
 ///   used from an arbitrary folder on an existing system
-record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocator fileLocator, boolean forRootfs) {
+record CondaPackageCache(
+    CacheStore store, RattlerClient client, CondaFileLocator fileLocator, boolean forRootfs) {
   /// Matches files that builds do not need: metadata, manuals, locales and compilers for other
   /// languages.
   private static final Pattern UNUSED_FILES =
@@ -71,7 +72,8 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
   /// Registers the files of a cached package and returns true if its folder is intact. A corrupt
   /// folder is deleted.
   private boolean tryReuse(Digest tree) {
-    Optional<Path> folder = findIntactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasAllDirectories(tree));
+    Optional<Path> folder =
+        findIntactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasAllDirectories(tree));
     folder.ifPresent(path -> fileLocator.addPackage(tree, path, /* verified= */ true));
     return folder.isPresent();
   }
@@ -87,7 +89,10 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
     try (ScratchFolder scratch = store.createScratchFolder("toolchain")) {
       Path unpackedFolder = scratch.resolve("files");
       store.materialize(pkg.content(), scratch.resolve(pkg.fileName()));
-      client.unpack(scratch.resolve(pkg.fileName()), unpackedFolder, () -> sizeLimiter.check(pkg, unpackedFolder));
+      client.unpack(
+          scratch.resolve(pkg.fileName()),
+          unpackedFolder,
+          () -> sizeLimiter.check(pkg, unpackedFolder));
       sizeLimiter.add(pkg, unpackedFolder);
       Digest tree = prepareFiles(unpackedFolder);
       Optional<Path> cachedFolder = findIntactFolder(tree);
@@ -96,7 +101,8 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
               ? cachedFolder.get()
               : store.commitFolder(unpackedFolder, CACHE_SUBFOLDER, folderName(tree));
       // If a concurrent run cached the package first, its folder is used and still needs verifying.
-      fileLocator.addPackage(tree, folder, cachedFolder.isPresent() || Files.notExists(unpackedFolder));
+      fileLocator.addPackage(
+          tree, folder, cachedFolder.isPresent() || Files.notExists(unpackedFolder));
       store.putValue(cacheKey(pkg), tree);
       return tree;
     } catch (IOException e) {
@@ -107,7 +113,8 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
   /// Deletes unused files from an unpacked package, patches the rest, and returns the tree digest.
   private Digest prepareFiles(Path folder) throws IOException {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
-    CondaPrefixRelocator relocator = forRootfs ? CondaPrefixRelocator.read(folder) : new CondaPrefixRelocator(Map.of());
+    CondaPrefixRelocator relocator =
+        forRootfs ? CondaPrefixRelocator.read(folder) : new CondaPrefixRelocator(Map.of());
     FileTime now = FileTime.from(Instant.now());
     try (Stream<Path> entries =
         Files.find(folder, Integer.MAX_VALUE, (_, attributes) -> !attributes.isDirectory())) {
@@ -131,7 +138,8 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
     return tree.store(store);
   }
 
-  private void patchFile(String path, Path file, CondaPrefixRelocator relocator) throws IOException {
+  private void patchFile(String path, Path file, CondaPrefixRelocator relocator)
+      throws IOException {
     if (relocator.needsRelocation(path)) {
       try (InputStream in = Files.newInputStream(requirePatchableSize(file))) {
         replaceFile(file, out -> relocator.relocate(path, in, out));
@@ -142,7 +150,8 @@ record CondaPackageCache(CacheStore store, RattlerClient client, CondaFileLocato
     }
     Matcher bytecode = BYTECODE_PATTERN.matcher(path);
     if (forRootfs && path.endsWith(".pyc") && bytecode.matches()) {
-      disableTimestampCheck(file, relocator.needsRelocation(bytecode.group(1) + bytecode.group(2) + ".py"));
+      disableTimestampCheck(
+          file, relocator.needsRelocation(bytecode.group(1) + bytecode.group(2) + ".py"));
     }
   }
 

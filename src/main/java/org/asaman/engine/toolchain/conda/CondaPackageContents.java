@@ -18,7 +18,8 @@ import org.asaman.formats.digest.Digest;
 /// @param pkgConfig maps each pkg-config module to the modules that it requires
 public record CondaPackageContents(
     SortedMap<String, String> libraries, SortedMap<String, List<String>> pkgConfig) {
-  private static final Pattern REQUIRES_PATTERN = Pattern.compile("(?m)^Requires(?:\\.private)? *+:(.*)");
+  private static final Pattern REQUIRES_PATTERN =
+      Pattern.compile("(?m)^Requires(?:\\.private)? *+:(.*)");
 
   static CondaPackageContents read(Digest tree, CacheStore store, CondaFileLocator fileLocator) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);

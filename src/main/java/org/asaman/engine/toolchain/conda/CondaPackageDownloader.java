@@ -10,18 +10,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Downloads and unpacks uncached conda packages concurrently, each at most once.
 final class CondaPackageDownloader {
-  private static final int MAX_CONCURRENCY = Math.max(8, Runtime.getRuntime().availableProcessors());
+  private static final int MAX_CONCURRENCY =
+      Math.max(8, Runtime.getRuntime().availableProcessors());
 
   private static final long LARGE_DOWNLOAD_BYTES = 50_000_000;
 
@@ -59,10 +60,12 @@ final class CondaPackageDownloader {
 
   /// Downloads and unpacks the packages as needed, and returns their tree digests in input order.
   SequencedMap<CondaPackage, Digest> unpack(ToolchainSpec spec, List<CondaPackage> packages) {
-    CondaPackageCache packageCache = new CondaPackageCache(store, client, fileLocator, spec.isHermetic());
+    CondaPackageCache packageCache =
+        new CondaPackageCache(store, client, fileLocator, spec.isHermetic());
     List<CondaPackage> newPackages =
         packages.stream()
-            .filter(pkg -> !(isFromChannel(pkg) && packageCache.contains(pkg)) && reportedPackages.add(pkg))
+            .filter(pkg ->
+                !(isFromChannel(pkg) && packageCache.contains(pkg)) && reportedPackages.add(pkg))
             .toList();
     reportDownload(spec, newPackages);
     AtomicInteger pendingDownloads = new AtomicInteger(newPackages.size());
@@ -82,7 +85,8 @@ final class CondaPackageDownloader {
           if (newPackages.contains(pkg)) {
             download(pkg);
             if (pendingDownloads.decrementAndGet() == 0) {
-              listener.onEvent(new ProgressEvent.VerboseMessage("unpacking " + describe(spec, newPackages)));
+              listener.onEvent(
+                  new ProgressEvent.VerboseMessage("unpacking " + describe(spec, newPackages)));
             }
           }
           return unpackOnce.apply(pkg);
@@ -94,7 +98,8 @@ final class CondaPackageDownloader {
 
   /// Runs `task` on the packages, largest first. After a failure no new task starts, but running
   /// tasks finish so that their results are cached.
-  private static void forEachConcurrently(List<CondaPackage> packages, Function<CondaPackage, ?> task) {
+  private static void forEachConcurrently(
+      List<CondaPackage> packages, Function<CondaPackage, ?> task) {
     AtomicBoolean failed = new AtomicBoolean();
     try {
       var _ =
@@ -122,8 +127,13 @@ final class CondaPackageDownloader {
       long bytes = missingPackages.stream().mapToLong(pkg -> pkg.content().size()).sum();
       ProgressEvent note =
           new ProgressEvent.Note(
-              "downloading " + describe(spec, missingPackages) + " (" + ProblemFormatter.formatMegabytes(bytes) + ")");
-      listener.onEvent(bytes < LARGE_DOWNLOAD_BYTES ? new ProgressEvent.VerboseMessage(note) : note);
+              "downloading "
+                  + describe(spec, missingPackages)
+                  + " ("
+                  + ProblemFormatter.formatMegabytes(bytes)
+                  + ")");
+      listener.onEvent(
+          bytes < LARGE_DOWNLOAD_BYTES ? new ProgressEvent.VerboseMessage(note) : note);
     }
   }
 

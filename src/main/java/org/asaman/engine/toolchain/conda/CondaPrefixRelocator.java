@@ -58,7 +58,9 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
     }
     try {
       for (JsonNode file :
-          JsonMapper.shared().readTree(readManifest(packageFolder.resolve("info/paths.json"))).path("paths")) {
+          JsonMapper.shared()
+              .readTree(readManifest(packageFolder.resolve("info/paths.json")))
+              .path("paths")) {
         placeholders.put(
             file.path("_path").asString(""),
             new Placeholder(

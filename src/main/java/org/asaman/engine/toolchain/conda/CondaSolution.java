@@ -19,7 +19,11 @@ public record CondaSolution(
   ///   does
   /// @param isAfterCutoff true if the newest version was published after the user's cutoff date
   public record HeldBackPackage(
-      String name, String newestVersion, String requiredBy, String requirement, boolean isAfterCutoff) {
+      String name,
+      String newestVersion,
+      String requiredBy,
+      String requirement,
+      boolean isAfterCutoff) {
     /// Returns a message fragment that explains why the newest version was not selected.
     ///
     /// @param libraries the library requirements from the build's source and settings

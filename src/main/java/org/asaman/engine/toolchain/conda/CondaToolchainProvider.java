@@ -23,17 +23,17 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.host.concurrent.KeyedLocks;
-import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.JsonCache;
+import org.asaman.engine.host.concurrent.KeyedLocks;
+import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -75,7 +75,8 @@ public final class CondaToolchainProvider {
     this.client = client;
     this.offlineSource = offlineSource;
     this.fileLocator = new CondaFileLocator(store);
-    this.downloader = new CondaPackageDownloader(store, client, fileLocator, offlineSource, listener);
+    this.downloader =
+        new CondaPackageDownloader(store, client, fileLocator, offlineSource, listener);
     this.cutoff = cutoff;
   }
 
@@ -133,7 +134,8 @@ public final class CondaToolchainProvider {
   public String describeCutoff() {
     return cutoff
         .get()
-        .map(cutoffDate -> " before " + cutoffDate + ", the limit of your cooldown or --exclude-newer")
+        .map(cutoffDate ->
+            " before " + cutoffDate + ", the limit of your cooldown or --exclude-newer")
         .orElse("");
   }
 
@@ -141,11 +143,14 @@ public final class CondaToolchainProvider {
   /// pinned are exempt from the cutoff.
   private List<String> withCutoff(List<String> arguments, List<CondaPackage> pinnedPackages) {
     return Stream.concat(
-            arguments.stream(), cutoff.get().stream().flatMap(cutoffDate -> cutoffArguments(cutoffDate, pinnedPackages)))
+            arguments.stream(),
+            cutoff.get().stream()
+                .flatMap(cutoffDate -> cutoffArguments(cutoffDate, pinnedPackages)))
         .toList();
   }
 
-  private static Stream<String> cutoffArguments(Instant cutoffDate, List<CondaPackage> pinnedPackages) {
+  private static Stream<String> cutoffArguments(
+      Instant cutoffDate, List<CondaPackage> pinnedPackages) {
     return Stream.concat(
         Stream.of(CUTOFF_PREFIX + cutoffDate.getEpochSecond()),
         pinnedPackages.stream().map(pin -> "@pinned " + pin.exactRequirement()));
@@ -161,7 +166,8 @@ public final class CondaToolchainProvider {
           CondaPackage.parseAll(outputLines).stream()
               .filter(pkg -> pkg.name().equals("python"))
               .map(pkg -> "python ==" + pkg.version().orElse(""));
-      List<String> arguments = Stream.concat(sharedRequirements(spec, platform), pythonRequirement).toList();
+      List<String> arguments =
+          Stream.concat(sharedRequirements(spec, platform), pythonRequirement).toList();
       outputLines.addAll(
           query(
               RattlerClient.Task.SOLVE,
@@ -177,7 +183,9 @@ public final class CondaToolchainProvider {
   /// `sharedToolchain`. The result is cached only for the day, so that libraries pick up security
   /// fixes.
   public CondaSolution resolve(
-      PinnedToolchain sharedToolchain, Collection<CondaRequirement> requirements, CachePolicy cachePolicy) {
+      PinnedToolchain sharedToolchain,
+      Collection<CondaRequirement> requirements,
+      CachePolicy cachePolicy) {
     PlatformBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
     List<String> outputLines = new ArrayList<>();
     for (Platform platform : strategy.platforms()) {
@@ -187,9 +195,11 @@ public final class CondaToolchainProvider {
               .map(CondaPackage::exactRequirement);
       List<String> arguments =
           Stream.concat(
-                  Stream.concat(sharedRequirements(sharedToolchain.spec(), platform), exactRequirements)
+                  Stream.concat(
+                          sharedRequirements(sharedToolchain.spec(), platform), exactRequirements)
                       .map(CondaRequirement.Kind.SHARED::of),
-                  requirements.stream().flatMap(requirement -> requirement.forPlatform(platform, strategy)))
+                  requirements.stream()
+                      .flatMap(requirement -> requirement.forPlatform(platform, strategy)))
               .map(CondaRequirement::toString)
               .collect(Collectors.toCollection(ArrayList::new));
       if (sharedToolchain.spec().rules().avoidsIcu()) {
@@ -204,7 +214,8 @@ public final class CondaToolchainProvider {
               validateWith(CondaSolution::parse)));
     }
     CondaSolution solution = CondaSolution.parse(outputLines);
-    PinnedToolchain _ = parseOrThrow(() -> new PinnedToolchain(sharedToolchain.spec(), solution.packages()));
+    PinnedToolchain _ =
+        parseOrThrow(() -> new PinnedToolchain(sharedToolchain.spec(), solution.packages()));
     return solution;
   }
 
@@ -213,13 +224,17 @@ public final class CondaToolchainProvider {
   ///
   /// @return only the packages that change, and those that are held back
   public CondaSolution upgrade(
-      PinnedToolchain toolchain, Collection<CondaRequirement> requirements, List<CondaPackage> packages) {
+      PinnedToolchain toolchain,
+      Collection<CondaRequirement> requirements,
+      List<CondaPackage> packages) {
     return queryUpgrade(toolchain, requirements, packages, "move ");
   }
 
   /// Returns the members of `packages` for which a newer version exists, without changing any pin.
   public List<CondaSolution.HeldBackPackage> findHeldBack(
-      PinnedToolchain toolchain, Collection<CondaRequirement> requirements, List<CondaPackage> packages) {
+      PinnedToolchain toolchain,
+      Collection<CondaRequirement> requirements,
+      List<CondaPackage> packages) {
     return queryUpgrade(toolchain, requirements, packages, "check ").heldBack();
   }
 
@@ -231,12 +246,17 @@ public final class CondaToolchainProvider {
     List<String> outputLines = new ArrayList<>();
     for (Platform platform : toolchain.spec().buildStrategy().platforms()) {
       List<String> commands =
-          toolchain.packagesFor(platform).stream().filter(packages::contains).map(pin -> commandPrefix + pin.name()).toList();
+          toolchain.packagesFor(platform).stream()
+              .filter(packages::contains)
+              .map(pin -> commandPrefix + pin.name())
+              .toList();
       List<String> arguments =
           Stream.of(
                   commands.stream(),
                   pinArguments(toolchain, platform),
-                  Stream.concat(sharedRequirements(toolchain.spec(), platform), compilerRequirements(toolchain.spec(), platform))
+                  Stream.concat(
+                          sharedRequirements(toolchain.spec(), platform),
+                          compilerRequirements(toolchain.spec(), platform))
                       .map("bound "::concat),
                   constraintArguments(requirements, platform, toolchain.spec().buildStrategy()))
               .flatMap(lines -> lines)
@@ -252,7 +272,8 @@ public final class CondaToolchainProvider {
       }
     }
     CondaSolution solution = CondaSolution.parse(outputLines);
-    PinnedToolchain _ = parseOrThrow(() -> toolchain.with(new PackagePins(solution.packages(), List.of())));
+    PinnedToolchain _ =
+        parseOrThrow(() -> toolchain.with(new PackagePins(solution.packages(), List.of())));
     return solution;
   }
 
@@ -261,7 +282,8 @@ public final class CondaToolchainProvider {
             ToolchainSpec.Component.GCC,
             ToolchainSpec.Component.BINUTILS,
             ToolchainSpec.Component.RUST)
-        .flatMap(compiler -> spec.buildStrategy().translateToolRequirement(platform, spec.requirement(compiler)));
+        .flatMap(compiler ->
+            spec.buildStrategy().translateToolRequirement(platform, spec.requirement(compiler)));
   }
 
   private static UnaryOperator<List<String>> validateWith(Consumer<List<String>> parser) {
@@ -276,7 +298,8 @@ public final class CondaToolchainProvider {
   private static List<String> withPlatform(Platform platform, List<String> arguments) {
     return platform == Platform.BUILD_HOST
         ? arguments
-        : Stream.concat(arguments.stream(), Stream.of("@platform " + platform.condaSubdir())).toList();
+        : Stream.concat(arguments.stream(), Stream.of("@platform " + platform.condaSubdir()))
+            .toList();
   }
 
   /// Returns the requirements on `platform` that all builds share. For a hermetic spec they include
@@ -286,7 +309,9 @@ public final class CondaToolchainProvider {
     if (spec.isHermetic()) {
       requirements.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
     }
-    return requirements.stream().flatMap(requirement -> spec.buildStrategy().translateToolRequirement(platform, requirement));
+    return requirements.stream()
+        .flatMap(
+            requirement -> spec.buildStrategy().translateToolRequirement(platform, requirement));
   }
 
   /// Returns the shared libraries and pkg-config modules of each package for the target platform. A
@@ -309,7 +334,8 @@ public final class CondaToolchainProvider {
     trees.forEach((pkg, tree) ->
         contentsByPackage.put(
             pkg,
-            JsonCache.put(store, key.apply(pkg), CondaPackageContents.read(tree, store, fileLocator))));
+            JsonCache.put(
+                store, key.apply(pkg), CondaPackageContents.read(tree, store, fileLocator))));
     SequencedMap<CondaPackage, CondaPackageContents> sortedContents =
         new TreeMap<>(Comparator.comparing(CondaPackage::path));
     sortedContents.putAll(contentsByPackage);
@@ -330,32 +356,43 @@ public final class CondaToolchainProvider {
   /// Returns the native library requirements of all conda-forge builds of a project. The result
   /// stays cached until [CachePolicy#REFRESH] is passed.
   public List<String> findLibrariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
-    return query(RattlerClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
+    return query(
+        RattlerClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
   }
 
   /// Returns the pinned packages that neither the toolchain's spec nor `requirements` depend on,
   /// even transitively. conda-forge patches dependency metadata after publication, so the
   /// dependencies of every build of a package are followed.
   public List<CondaPackage> findUnneeded(
-      PinnedToolchain toolchain, Collection<CondaRequirement> requirements, CachePolicy cachePolicy) {
+      PinnedToolchain toolchain,
+      Collection<CondaRequirement> requirements,
+      CachePolicy cachePolicy) {
     List<CondaPackage> unneededPackages = new ArrayList<>(toolchain.packages());
     for (Platform platform : toolchain.spec().buildStrategy().platforms()) {
       Set<String> reachableNames =
-          findTransitiveClosure(toolchain, platform, sharedRequirements(toolchain.spec(), platform).toList(), requirements, cachePolicy);
+          findTransitiveClosure(
+              toolchain,
+              platform,
+              sharedRequirements(toolchain.spec(), platform).toList(),
+              requirements,
+              cachePolicy);
       unneededPackages.removeIf(pkg -> pkg.runsOn(platform) && reachableNames.contains(pkg.name()));
     }
     return unneededPackages;
   }
 
   /// Returns the requirements that no package in the toolchain satisfies.
-  public List<String> findUnsatisfied(PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
+  public List<String> findUnsatisfied(
+      PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
     PlatformBuildStrategy strategy = toolchain.spec().buildStrategy();
     List<String> unsatisfiedRequirements = new ArrayList<>();
     for (Platform platform : strategy.platforms()) {
       List<String> constraints = constraintArguments(requirements, platform, strategy).toList();
       if (!constraints.isEmpty()) {
-        List<String> arguments = Stream.concat(constraints.stream(), pinArguments(toolchain, platform)).toList();
-        unsatisfiedRequirements.addAll(query(RattlerClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
+        List<String> arguments =
+            Stream.concat(constraints.stream(), pinArguments(toolchain, platform)).toList();
+        unsatisfiedRequirements.addAll(
+            query(RattlerClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
       }
     }
     return unsatisfiedRequirements;
@@ -368,7 +405,8 @@ public final class CondaToolchainProvider {
       List<String> recentBuilds =
           query(
               RattlerClient.Task.TOO_RECENT,
-              withPlatform(platform, cutoffArguments(cutoffDate, toolchain.packagesFor(platform)).toList()),
+              withPlatform(
+                  platform, cutoffArguments(cutoffDate, toolchain.packagesFor(platform)).toList()),
               today(),
               CachePolicy.USE,
               lines -> lines);
@@ -382,9 +420,11 @@ public final class CondaToolchainProvider {
   /// Checks the files of the toolchain's packages against `requirements`, and returns a message for
   /// each violation. [LibraryVersionCheck] explains why matching the pins by name is not enough.
   /// Downloads the packages unless the result is cached.
-  public List<String> findViolations(PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
+  public List<String> findViolations(
+      PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
     Digest key =
-        Digest.ofLines("conda violations 1", origin(), toolchain.toString(), requirements.toString());
+        Digest.ofLines(
+            "conda violations 1", origin(), toolchain.toString(), requirements.toString());
     return store
         .findText(key)
         .map(text -> text.lines().toList())
@@ -423,7 +463,9 @@ public final class CondaToolchainProvider {
   }
 
   private static Stream<String> constraintArguments(
-      Collection<CondaRequirement> requirements, Platform platform, PlatformBuildStrategy strategy) {
+      Collection<CondaRequirement> requirements,
+      Platform platform,
+      PlatformBuildStrategy strategy) {
     return requirements.stream()
         .filter(requirement -> requirement.kind() != CondaRequirement.Kind.GUESSED)
         .flatMap(requirement -> requirement.forPlatform(platform, strategy))
@@ -432,8 +474,10 @@ public final class CondaToolchainProvider {
 
   /// Returns the names of `libraries` and their transitive dependencies, which are the packages
   /// that a wheel may bundle.
-  public Set<String> findLinkablePackages(PinnedToolchain toolchain, Collection<CondaRequirement> libraries) {
-    return findTransitiveClosure(toolchain, toolchain.spec().platform(), List.of(), libraries, CachePolicy.USE);
+  public Set<String> findLinkablePackages(
+      PinnedToolchain toolchain, Collection<CondaRequirement> libraries) {
+    return findTransitiveClosure(
+        toolchain, toolchain.spec().platform(), List.of(), libraries, CachePolicy.USE);
   }
 
   private Set<String> findTransitiveClosure(
@@ -445,7 +489,9 @@ public final class CondaToolchainProvider {
     Map<String, List<String>> dependencies =
         query(
             RattlerClient.Task.DEPENDENCIES,
-            withPlatform(platform, toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList()),
+            withPlatform(
+                platform,
+                toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList()),
             "",
             cachePolicy,
             lines ->
@@ -478,7 +524,8 @@ public final class CondaToolchainProvider {
   /// their file names by digest.
   public Map<Digest, String> downloadOfflineFiles(PinnedToolchain toolchain) {
     downloader.download(toolchain);
-    Map<Digest, String> files = new HashMap<>(Map.of(client.fetchWheel(), RattlerClient.WHEEL_FILE_NAME));
+    Map<Digest, String> files =
+        new HashMap<>(Map.of(client.fetchWheel(), RattlerClient.WHEEL_FILE_NAME));
     toolchain.packages().forEach(pkg -> files.put(pkg.content(), pkg.fileName()));
     return files;
   }
@@ -500,7 +547,9 @@ public final class CondaToolchainProvider {
   /// Returns the digest of a hermetic toolchain's rootfs. Once cached, the digest is available even
   /// without the packages.
   public Digest rootfsDigest(PinnedToolchain toolchain) {
-    return store.findDigest(rootfsKey(toolchain)).orElseGet(() -> materializeRootfs(toolchain).digest());
+    return store
+        .findDigest(rootfsKey(toolchain))
+        .orElseGet(() -> materializeRootfs(toolchain).digest());
   }
 
   /// Returns the rootfs directory of a hermetic toolchain, and creates it if it is missing or
@@ -530,7 +579,10 @@ public final class CondaToolchainProvider {
 
   private Digest rootfsKey(PinnedToolchain toolchain) {
     return Digest.ofLines(
-        "pinned root 1", HermeticRootLayout.addedFilesFingerprint(toolchain.spec()), origin(), toolchain.toString());
+        "pinned root 1",
+        HermeticRootLayout.addedFilesFingerprint(toolchain.spec()),
+        origin(),
+        toolchain.toString());
   }
 
   private String origin() {
@@ -566,7 +618,10 @@ public final class CondaToolchainProvider {
   }
 
   private <T> T queryAndCache(
-      Digest key, RattlerClient.Task task, List<String> arguments, Function<List<String>, T> parser) {
+      Digest key,
+      RattlerClient.Task task,
+      List<String> arguments,
+      Function<List<String>, T> parser) {
     downloader.requireNetwork("the toolchain");
     try {
       List<String> lines = client.query(task, arguments);
@@ -574,10 +629,12 @@ public final class CondaToolchainProvider {
       store.putValue(key, String.join("\n", lines));
       return result;
     } catch (AsamanException e) {
-      if (e.problem() instanceof Problem.NotFound(String description, String location, String hint, _)
+      if (e.problem()
+              instanceof Problem.NotFound(String description, String location, String hint, _)
           && arguments.stream().anyMatch(item -> item.startsWith(CUTOFF_PREFIX))) {
         throw new AsamanException(
-            new Problem.NotFound(description, location + describeCutoff(), "allow a later date, or " + hint),
+            new Problem.NotFound(
+                description, location + describeCutoff(), "allow a later date, or " + hint),
             e);
       }
       throw e;

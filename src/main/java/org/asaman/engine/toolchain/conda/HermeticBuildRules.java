@@ -34,7 +34,9 @@ public enum HermeticBuildRules {
           platform,
           new Lazy<>(() ->
               new PackageDefaults(
-                  Stream.of(defaultsFiles).map(file -> Resource.text("engine/toolchain/" + file)).toList(),
+                  Stream.of(defaultsFiles)
+                      .map(file -> Resource.text("engine/toolchain/" + file))
+                      .toList(),
                   platform.toString())));
     }
   }

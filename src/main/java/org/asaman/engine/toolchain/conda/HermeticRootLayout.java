@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.execution.action.MerkleDirectory;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 
@@ -53,7 +53,8 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
   }
 
   private static String siteCustomize(ToolchainSpec spec) {
-    return spec.buildStrategy().adaptRootfsFile("sitecustomize.py", RootfsDirectory.sortedListingsScript());
+    return spec.buildStrategy()
+        .adaptRootfsFile("sitecustomize.py", RootfsDirectory.sortedListingsScript());
   }
 
   private static String readResource(ToolchainSpec spec, String name) {
@@ -86,7 +87,8 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
     if (treeStore.readEntries(usr).get("bin") instanceof Node.Folder(Digest bin)) {
       treeStore.readEntries(bin).keySet().stream()
           .filter(name -> name.matches(triple + "-\\w.*"))
-          .forEach(name -> toolAliases.addSymlink("bin/" + name.substring(triple.length() + 1), name));
+          .forEach(
+              name -> toolAliases.addSymlink("bin/" + name.substring(triple.length() + 1), name));
     }
     MerkleTreeBuilder rootfs = new MerkleTreeBuilder();
     rootfs.addDirectory("usr", treeStore.merge(toolAliases.store(store), usr));
@@ -117,7 +119,8 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
       boolean forTarget =
           spec.platform() == Platform.BUILD_HOST || path.startsWith(spec.platform().machine());
       if (forTarget && path.endsWith("/specs")) {
-        String specs = fileLocator.readText(treeStore.findFile(usr, "lib/gcc/" + path).orElseThrow());
+        String specs =
+            fileLocator.readText(treeStore.findFile(usr, "lib/gcc/" + path).orElseThrow());
         overlay.addFile(
             "usr/lib/gcc/" + path,
             store.putText(specs.stripTrailing() + "\n\n" + readResource(spec, "hardening.specs")));
@@ -155,7 +158,8 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
       overlay.addFile("usr/include/zlib-ng/zlib.h", store.putText(readResource(spec, "zlib.h")));
     }
     if (treeStore.findNode(usr, "lib/libopenblas64_.so").isPresent()) {
-      overlay.addFile("usr/lib/libopenblas64.so", store.putText(readResource(spec, "openblas64.ld")));
+      overlay.addFile(
+          "usr/lib/libopenblas64.so", store.putText(readResource(spec, "openblas64.ld")));
     }
   }
 
@@ -181,6 +185,7 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
   /// Writes a rootfs to `roots/DIGEST` in the cache. Package files are hard-linked, so all root
   /// file systems share them.
   RootfsDirectory materialize(Digest rootfs) {
-    return new RootfsDirectory(InstalledToolchain.materialize(store, rootfs, "roots", fileLocator), rootfs);
+    return new RootfsDirectory(
+        InstalledToolchain.materialize(store, rootfs, "roots", fileLocator), rootfs);
   }
 }

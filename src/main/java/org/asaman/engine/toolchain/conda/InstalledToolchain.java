@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
+import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -66,7 +66,8 @@ public final class InstalledToolchain implements LazyInputDirectory {
   }
 
   /// Writes a toolchain's file tree to a folder below `cacheSubfolder`, and returns that folder.
-  static Path materialize(CacheStore store, Digest directory, String cacheSubfolder, CondaFileLocator fileLocator) {
+  static Path materialize(
+      CacheStore store, Digest directory, String cacheSubfolder, CondaFileLocator fileLocator) {
     try (ScratchFolder scratch = store.createScratchFolder("toolchain")) {
       Path folder = scratch.resolve("tree");
       Map<Path, Digest> digestsByPath = new HashMap<>();
@@ -78,7 +79,9 @@ public final class InstalledToolchain implements LazyInputDirectory {
                 fileLocator.materialize(content, target, executable);
                 digestsByPath.put(target, content);
               });
-      return fileLocator.directoryCache(cacheSubfolder).put(folder, directory.hash(), digestsByPath);
+      return fileLocator
+          .directoryCache(cacheSubfolder)
+          .put(folder, directory.hash(), digestsByPath);
     } catch (IOException e) {
       throw AsamanException.badFile(
           store.root(), "cannot hold the toolchain", e, "choose another folder with --cache-dir");

@@ -70,13 +70,15 @@ final class LibraryVersionCheck {
   /// Returns a message for each pinned package that violates the requirement. The result is empty
   /// if the required package is not pinned at all.
   Stream<String> findViolations(CondaRequirement requirement) {
-    Set<CondaPackage> subpackages = findSubpackages(PackageConfig.libraryName(requirement.requirement()));
+    Set<CondaPackage> subpackages =
+        findSubpackages(PackageConfig.libraryName(requirement.requirement()));
     // Subpackages with the same version have different build strings, so test only the first one of
     // each version against the constraint.
     Set<Optional<String>> versions = new HashSet<>();
     List<String> violations = new ArrayList<>();
     for (CondaPackage subpackage : subpackages) {
-      if (versions.add(subpackage.version()) && !satisfies.test(subpackage, subpackage.name() + requirement.versionConstraint())) {
+      if (versions.add(subpackage.version())
+          && !satisfies.test(subpackage, subpackage.name() + requirement.versionConstraint())) {
         violations.add(subpackage.displayName() + " does not meet " + requirement.requirement());
       }
     }
@@ -89,12 +91,17 @@ final class LibraryVersionCheck {
         List<PackageFile> files = listFiles(otherPackage, requirement);
         files.stream()
             .filter(file ->
-                overwritesOrShadows(otherPackage, files, file, constrainedFiles.getOrDefault(file.searchName(), List.of())))
+                overwritesOrShadows(
+                    otherPackage,
+                    files,
+                    file,
+                    constrainedFiles.getOrDefault(file.searchName(), List.of())))
             .findFirst()
             .ifPresent(file ->
                 violations.add(
                     "%s brings its own %s, which must come from %s"
-                        .formatted(otherPackage.displayName(), file.path(), requirement.requirement())));
+                        .formatted(
+                            otherPackage.displayName(), file.path(), requirement.requirement())));
       }
     }
     return violations.stream();
@@ -104,7 +111,10 @@ final class LibraryVersionCheck {
   /// library with a different ABI version is harmless, unless its package also has an unversioned
   /// `.so` or `.a` that the linker would pick up.
   private static boolean overwritesOrShadows(
-      CondaPackage owner, List<PackageFile> ownerFiles, PackageFile file, List<PackageFile> originals) {
+      CondaPackage owner,
+      List<PackageFile> ownerFiles,
+      PackageFile file,
+      List<PackageFile> originals) {
     if (originals.isEmpty()) {
       return false;
     }
@@ -112,8 +122,9 @@ final class LibraryVersionCheck {
         file.node() instanceof Node.File
             && !COMPILER_PACKAGE_PATTERN.matcher(owner.name()).matches()
             && ownerFiles.stream()
-                .anyMatch(
-                    ownerFile -> ownerFile.searchName().equals(file.searchName()) && !ownerFile.path().contains(".so."));
+                .anyMatch(ownerFile ->
+                    ownerFile.searchName().equals(file.searchName())
+                        && !ownerFile.path().contains(".so."));
     return originals.stream().noneMatch(original -> original.node().equals(file.node()))
         && originals.stream()
             .anyMatch(original -> canShadow || original.path().equals(file.path()));
@@ -125,7 +136,8 @@ final class LibraryVersionCheck {
   private Set<CondaPackage> findSubpackages(String name) {
     Deque<CondaPackage> queue =
         Stream.of(name, name.replaceFirst("^gxx_impl_", "gcc_impl_"))
-            .flatMap(startName -> trees.keySet().stream().filter(pin -> pin.name().equals(startName)))
+            .flatMap(
+                startName -> trees.keySet().stream().filter(pin -> pin.name().equals(startName)))
             .collect(Collectors.toCollection(ArrayDeque::new));
     Set<CondaPackage> subpackages = new LinkedHashSet<>();
     while (!queue.isEmpty()) {
@@ -133,7 +145,8 @@ final class LibraryVersionCheck {
       if (subpackages.add(subpackage)) {
         trees.keySet().stream()
             .filter(otherPackage ->
-                findSiblingNames(subpackage).contains(otherPackage.name()) || findSiblingNames(otherPackage).contains(subpackage.name()))
+                findSiblingNames(subpackage).contains(otherPackage.name())
+                    || findSiblingNames(otherPackage).contains(subpackage.name()))
             .forEach(queue::add);
       }
     }

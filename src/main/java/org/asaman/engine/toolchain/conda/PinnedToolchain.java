@@ -44,8 +44,10 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
       String version = spec.versionPrefix(component);
       for (Platform platform : spec.buildStrategy().platforms()) {
         String name =
-            component.packageName.replace(Platform.BUILD_HOST.condaSubdir(), platform.condaSubdir());
-        if (packages.stream().noneMatch(pkg -> pkg.runsOn(platform) && pkg.matches(name, version))) {
+            component.packageName.replace(
+                Platform.BUILD_HOST.condaSubdir(), platform.condaSubdir());
+        if (packages.stream()
+            .noneMatch(pkg -> pkg.runsOn(platform) && pkg.matches(name, version))) {
           throw new IllegalArgumentException(
               "the toolchain has no package for "
                   + component

@@ -15,19 +15,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.index.registry.CondaChannelClient;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.LoopbackServer;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.LineProtocolProcessPool;
-import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.host.concurrent.ParallelTasks;
+import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.host.process.ExecutableSearchPath;
+import org.asaman.engine.host.process.LineProtocolProcessPool;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.LoopbackServer;
+import org.asaman.engine.index.registry.CondaChannelClient;
+import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
@@ -58,12 +58,15 @@ public final class RattlerClient {
   private final Lazy<CondaChannelClient> channel;
 
   /// Holds a single solver process, so that the channel index is loaded only once per run.
-  private final LineProtocolProcessPool solverPool = new LineProtocolProcessPool(1, this::prepareSolver);
+  private final LineProtocolProcessPool solverPool =
+      new LineProtocolProcessPool(1, this::prepareSolver);
 
   private final LineProtocolProcessPool unpackerPool =
       new LineProtocolProcessPool(
           Runtime.getRuntime().availableProcessors(),
-          () -> new LineProtocolProcessPool.WorkerSpec(createProcess(Map.of()), Optional::empty, () -> {}));
+          () ->
+              new LineProtocolProcessPool.WorkerSpec(
+                  createProcess(Map.of()), Optional::empty, () -> {}));
 
   record Response(Outcome outcome, List<String> lines) {}
 
@@ -106,7 +109,9 @@ public final class RattlerClient {
     this.channelLocation =
         mirror
             .map(location ->
-                location.contains("://") ? location : Path.of(location).toAbsolutePath().toUri().toString())
+                location.contains("://")
+                    ? location
+                    : Path.of(location).toAbsolutePath().toUri().toString())
             .orElse(CHANNEL);
     this.channel =
         new Lazy<>(() ->
@@ -152,10 +157,12 @@ public final class RattlerClient {
   ///
   /// @param watchdog called periodically during unpacking; may throw to abort it
   void unpack(Path archive, Path target, Runnable watchdog) {
-    var _ = run(unpackerPool, Task.UNPACK, List.of(archive.toString(), target.toString()), watchdog);
+    var _ =
+        run(unpackerPool, Task.UNPACK, List.of(archive.toString(), target.toString()), watchdog);
   }
 
-  private List<String> run(LineProtocolProcessPool pool, Task task, List<String> arguments, Runnable watchdog) {
+  private List<String> run(
+      LineProtocolProcessPool pool, Task task, List<String> arguments, Runnable watchdog) {
     JsonMapper json = JsonMapper.shared();
     try {
       Response response =
@@ -190,7 +197,9 @@ public final class RattlerClient {
             + ")";
     if (task == Task.UNPACK) {
       return new Problem.BadArchive(
-          String.valueOf(Path.of(arguments.getFirst()).getFileName()), "", "cannot be unpacked" + reason);
+          String.valueOf(Path.of(arguments.getFirst()).getFileName()),
+          "",
+          "cannot be unpacked" + reason);
     }
     return switch (response.outcome()) {
       case WITHDRAWN ->
@@ -205,7 +214,9 @@ public final class RattlerClient {
               "choose other versions, or another --toolchain-mirror");
       case FAILED, DONE ->
           new Problem.IndexFailed(
-              redactedLocation(), "cannot be read" + reason, "check your network and --toolchain-mirror");
+              redactedLocation(),
+              "cannot be read" + reason,
+              "check your network and --toolchain-mirror");
     };
   }
 
@@ -246,7 +257,8 @@ public final class RattlerClient {
   private List<String> prepareCommand() {
     String python = findPython().toString();
     ConfinedDirectory libraryFolder = new ConfinedDirectory(store.createTempFolder("rattler"));
-    try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(store.verifiedPath(fetchWheel()).toFile())) {
+    try (java.util.zip.ZipFile zip =
+        new java.util.zip.ZipFile(store.verifiedPath(fetchWheel()).toFile())) {
       for (var entry : zip.stream().filter(member -> !member.isDirectory()).toList()) {
         Files.copy(zip.getInputStream(entry), libraryFolder.prepareFile(entry.getName()));
       }
@@ -275,7 +287,8 @@ public final class RattlerClient {
     if (canRunClient(interpreter)) {
       return interpreter.binary();
     }
-    ExecutableSearchPath systemPath = ExecutableSearchPath.of(Map.of("PATH", SystemToolchain.SYSTEM_PATH));
+    ExecutableSearchPath systemPath =
+        ExecutableSearchPath.of(Map.of("PATH", SystemToolchain.SYSTEM_PATH));
     return IntStream.range(MIN_PYTHON_MINOR, 30)
         .boxed()
         .flatMap(minor -> systemPath.find("python3." + minor).stream())

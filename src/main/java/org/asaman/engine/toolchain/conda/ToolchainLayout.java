@@ -2,10 +2,10 @@ package org.asaman.engine.toolchain.conda;
 
 import java.util.List;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 
@@ -32,7 +32,8 @@ record ToolchainLayout(CacheStore store) {
         } else if (name.matches(TARGET_TRIPLE + "-\\w.*")) {
           PROGRAM_PREFIXES.forEach(prefix ->
               overlay.addSymlink(
-                  PROGRAMS_FOLDER + "/" + prefix + name.substring(TARGET_TRIPLE.length() + 1), "../bin/" + name));
+                  PROGRAMS_FOLDER + "/" + prefix + name.substring(TARGET_TRIPLE.length() + 1),
+                  "../bin/" + name));
         }
       }
     }
@@ -42,7 +43,8 @@ record ToolchainLayout(CacheStore store) {
                 .replace("@TRIPLE@", Platform.BUILD_HOST.triple("conda"))
                 .replace("@MULTIARCH@", Platform.BUILD_HOST.multiarch()));
     PROGRAM_PREFIXES.forEach(prefix ->
-        COMPILERS.forEach(name -> overlay.addExecutable(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
+        COMPILERS.forEach(
+            name -> overlay.addExecutable(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
     // Debian puts pyconfig.h in the system's multiarch include folder, which conda's compiler does
     // not search. Add forwarding headers to the sysroot.
     for (int minor = 8; minor < 30; minor++) {

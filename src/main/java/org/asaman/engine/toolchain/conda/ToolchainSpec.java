@@ -35,7 +35,8 @@ public record ToolchainSpec(
 
   /// Matches the spec of a cross-build. The spec also records the build platform, because a native
   /// build for the same target would produce different bytes.
-  private static final Pattern PLATFORMS_PATTERN = Pattern.compile("(.*),platform=([^,]*),builder=([^,]*)");
+  private static final Pattern PLATFORMS_PATTERN =
+      Pattern.compile("(.*),platform=([^,]*),builder=([^,]*)");
 
   /// The tools in every hermetic rootfs. The sandbox and `asaman stress` need some of them, and
   /// build scripts assume that the others exist.
@@ -117,7 +118,9 @@ public record ToolchainSpec(
       String[] nameAndVersion = item.split("=", 2);
       Component component =
           Stream.of(Component.values())
-              .filter(candidate -> nameAndVersion.length == 2 && candidate.toString().equals(nameAndVersion[0].strip()))
+              .filter(candidate ->
+                  nameAndVersion.length == 2
+                      && candidate.toString().equals(nameAndVersion[0].strip()))
               .findFirst()
               .orElseThrow(() ->
                   new IllegalArgumentException(
@@ -195,7 +198,8 @@ public record ToolchainSpec(
 
   /// Returns the conda requirements that all builds with this toolchain share.
   List<String> sharedRequirements() {
-    List<String> requirements = new ArrayList<>(sharedComponents().stream().map(this::requirement).toList());
+    List<String> requirements =
+        new ArrayList<>(sharedComponents().stream().map(this::requirement).toList());
     if (isHermetic()) {
       requirements.add("python_abi * *_" + PythonName.of(python()).abi());
       requirements.addAll(BASE_TOOLS);
@@ -209,7 +213,9 @@ public record ToolchainSpec(
 
   /// Returns true if `name` is a program that every build gets, such as `python` or `bash`.
   public boolean isSharedProgram(ProjectName name) {
-    return Stream.concat(sharedComponents().stream().map(component -> component.packageName), BASE_TOOLS.stream())
+    return Stream.concat(
+            sharedComponents().stream().map(component -> component.packageName),
+            BASE_TOOLS.stream())
         .map(ProjectName::normalize)
         .anyMatch(name.value()::equals);
   }

@@ -28,7 +28,8 @@ final class UnpackedSizeLimiter {
     LongSummaryStatistics fileSizes;
     try (Stream<Path> paths = Files.walk(folder)) {
       fileSizes =
-          paths.limit(MAX_PACKAGE_FILES + 1)
+          paths
+              .limit(MAX_PACKAGE_FILES + 1)
               .mapToLong(file -> Files.isSymbolicLink(file) ? 0 : file.toFile().length())
               .summaryStatistics();
     } catch (IOException | UncheckedIOException _) {

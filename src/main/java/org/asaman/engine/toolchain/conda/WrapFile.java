@@ -16,7 +16,8 @@ public record WrapFile(String name, Digest content) {
     if (!matcher.matches()) {
       throw new IllegalArgumentException("a wrap must have the form FILE SIZE sha256:HASH");
     }
-    return new WrapFile(matcher.group(1), new Digest(matcher.group(3), Long.parseLong(matcher.group(2))));
+    return new WrapFile(
+        matcher.group(1), new Digest(matcher.group(3), Long.parseLong(matcher.group(2))));
   }
 
   @Override

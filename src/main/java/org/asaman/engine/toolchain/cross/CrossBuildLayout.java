@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.asaman.engine.execution.action.MerkleDirectory;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.digest.Digest;
@@ -53,12 +53,16 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
     Digest noarchTree = mergePackages(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
     // Scripts such as xml2-config describe a library, so they must come from the target's packages.
-    programs.addDirectory("bin", storeDirectory(listEntries(builderTree, "bin", name -> !name.matches(".*[-_]config"))));
+    programs.addDirectory(
+        "bin",
+        storeDirectory(listEntries(builderTree, "bin", name -> !name.matches(".*[-_]config"))));
     MerkleTreeBuilder overlay = new MerkleTreeBuilder();
     overlay.addExecutable(TARGET_PYTHON, requireProgram(targetTree, "python" + python));
     Digest _ = requireProgram(builderTree, "qemu-execve-" + target.machine());
     for (String name : HELPER_FILES) {
-      overlay.addExecutable(HELPER_FOLDER + name, treeStore.store().putText(readResource(name, PythonName.of(python))));
+      overlay.addExecutable(
+          HELPER_FOLDER + name,
+          treeStore.store().putText(readResource(name, PythonName.of(python))));
     }
     return List.of(
             linkTargetGlibc(noarchTree),
@@ -72,7 +76,8 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
         .orElseThrow();
   }
 
-  private Digest mergePackages(List<PlatformBuildStrategy.UnpackedPackage> packages, String subdir) {
+  private Digest mergePackages(
+      List<PlatformBuildStrategy.UnpackedPackage> packages, String subdir) {
     return packages.stream()
         .filter(pkg -> pkg.subdir().equals(subdir))
         .map(PlatformBuildStrategy.UnpackedPackage::tree)
@@ -105,14 +110,19 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
                         name.matches(RUST_LIBRARY_REGEX)
                             || !name.matches(SHARED_LIBRARY_REGEX + "|.*\\.a|pkgconfig|cmake")))));
     SortedMap<String, Node> libraries =
-        listEntries(builderTree, "lib", name -> name.matches(SHARED_LIBRARY_REGEX) && !name.matches(RUST_LIBRARY_REGEX));
+        listEntries(
+            builderTree,
+            "lib",
+            name -> name.matches(SHARED_LIBRARY_REGEX) && !name.matches(RUST_LIBRARY_REGEX));
     // Drop unversioned symlinks such as libz.so, which only a linker uses.
     libraries
         .entrySet()
         .removeIf(entry -> entry.getKey().endsWith(".so") && entry.getValue() instanceof Node.Link);
     MerkleTreeBuilder movedLibraries = new MerkleTreeBuilder();
-    movedLibraries.addDirectory(Platform.BUILD_HOST.sysroot() + "/lib64", storeDirectory(libraries));
-    return treeStore.merge(storeDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
+    movedLibraries.addDirectory(
+        Platform.BUILD_HOST.sysroot() + "/lib64", storeDirectory(libraries));
+    return treeStore.merge(
+        storeDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
   }
 
   /// Returns a tree of symlinks from `lib` to the target's glibc, for the target's dynamic loader
@@ -127,7 +137,8 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
     return links.store(treeStore.store());
   }
 
-  private SortedMap<String, Node> listEntries(Digest tree, String folder, Predicate<String> nameFilter) {
+  private SortedMap<String, Node> listEntries(
+      Digest tree, String folder, Predicate<String> nameFilter) {
     SortedMap<String, Node> nodes =
         treeStore.findNode(tree, folder).orElse(null) instanceof Node.Folder(Digest subtree)
             ? treeStore.readEntries(subtree)

@@ -28,7 +28,8 @@ record CrossBuildRequirements(List<String> forBuilder, List<String> forTarget) {
           builderOnly(requirement, crossName + constraint, "qemu-execve-" + target.machine());
       // A native GCC is also needed, to compile `disguise.c` and to link Rust build scripts.
       case "gxx_impl_PLATFORM" ->
-          builderOnly(crossName + widenToMajorVersion(constraint), "gcc_impl" + builderSuffix + constraint);
+          builderOnly(
+              crossName + widenToMajorVersion(constraint), "gcc_impl" + builderSuffix + constraint);
       case "binutils_impl_PLATFORM" -> builderOnly(crossName + constraint);
       case "gfortran_impl_PLATFORM" ->
           new CrossBuildRequirements(List.of(crossName), List.of("libgfortran5"));

@@ -26,13 +26,16 @@ record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
   }
 
   @Override
-  public Stream<String> translateRequirement(Platform packagePlatform, String requirement, boolean isTool) {
+  public Stream<String> translateRequirement(
+      Platform packagePlatform, String requirement, boolean isTool) {
     CrossBuildRequirements requirements = CrossBuildRequirements.of(platform, requirement, isTool);
-    return (packagePlatform == platform ? requirements.forTarget() : requirements.forBuilder()).stream();
+    return (packagePlatform == platform ? requirements.forTarget() : requirements.forBuilder())
+        .stream();
   }
 
   @Override
-  public Digest buildUsrTree(MerkleTreeStore treeStore, List<UnpackedPackage> packages, String python) {
+  public Digest buildUsrTree(
+      MerkleTreeStore treeStore, List<UnpackedPackage> packages, String python) {
     return new CrossBuildLayout(treeStore, platform).buildTree(packages, python);
   }
 
@@ -48,7 +51,9 @@ record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
 
   @Override
   public String addedFilesFingerprint() {
-    return CrossBuildLayout.HELPER_FILES.stream().map(CrossBuildLayout::readResource).collect(Collectors.joining());
+    return CrossBuildLayout.HELPER_FILES.stream()
+        .map(CrossBuildLayout::readResource)
+        .collect(Collectors.joining());
   }
 
   @Override
@@ -58,7 +63,8 @@ record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
 
   @Override
   public List<String> wrapCommand(List<String> command) {
-    return Stream.concat(Stream.of("/usr/" + CrossBuildLayout.DISGUISE_SCRIPT), command.stream()).toList();
+    return Stream.concat(Stream.of("/usr/" + CrossBuildLayout.DISGUISE_SCRIPT), command.stream())
+        .toList();
   }
 
   @Override
@@ -89,7 +95,8 @@ record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
   }
 
   @Override
-  public Optional<String> findPlatformMismatch(WheelName name, Path wheel, Collection<String> sdistBinaries) {
+  public Optional<String> findPlatformMismatch(
+      WheelName name, Path wheel, Collection<String> sdistBinaries) {
     return name.tags().stream()
         .filter(tag -> !tag.isAnyPlatform() && !tag.platform().matches(platform.wheelTagRegex()))
         .findFirst()

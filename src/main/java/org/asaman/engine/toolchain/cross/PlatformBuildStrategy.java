@@ -38,7 +38,8 @@ public interface PlatformBuildStrategy {
   ///
   /// @param isTool true for a program that runs during the build; false for a library, or if
   ///   unknown
-  default Stream<String> translateRequirement(Platform packagePlatform, String requirement, boolean isTool) {
+  default Stream<String> translateRequirement(
+      Platform packagePlatform, String requirement, boolean isTool) {
     return Stream.of(requirement);
   }
 
@@ -50,7 +51,8 @@ public interface PlatformBuildStrategy {
   /// Merges the packages into the tree that becomes `/usr` in the rootfs.
   ///
   /// @param python the Python version, such as `3.14`
-  default Digest buildUsrTree(MerkleTreeStore treeStore, List<UnpackedPackage> packages, String python) {
+  default Digest buildUsrTree(
+      MerkleTreeStore treeStore, List<UnpackedPackage> packages, String python) {
     return packages.stream().map(UnpackedPackage::tree).reduce(treeStore::merge).orElseThrow();
   }
 
@@ -111,7 +113,8 @@ public interface PlatformBuildStrategy {
   /// Returns the reason, if any, why a successfully built wheel does not fit the target platform.
   ///
   /// @param sdistBinaries the native files in the wheel that came prebuilt in the sdist
-  default Optional<String> findPlatformMismatch(WheelName name, Path wheel, Collection<String> sdistBinaries) {
+  default Optional<String> findPlatformMismatch(
+      WheelName name, Path wheel, Collection<String> sdistBinaries) {
     return Optional.empty();
   }
 

@@ -35,7 +35,8 @@ final class X86CodeDetector {
   /// without any Arm code.
   ///
   /// @param sdistBinaries the native files in the wheel that came prebuilt in the sdist
-  static Optional<String> detect(Path wheel, Collection<String> sdistBinaries, boolean forAnyPlatform) {
+  static Optional<String> detect(
+      Path wheel, Collection<String> sdistBinaries, boolean forAnyPlatform) {
     List<String> x86Files = new ArrayList<>();
     boolean hasArm = false;
     try (ZipArchive archive = ZipArchive.open(wheel, ArchiveLimits.DEFAULT)) {
@@ -72,7 +73,9 @@ final class X86CodeDetector {
       if (parseElfArchitecture(memberPrefix) != Architecture.NONE) {
         return parseElfArchitecture(memberPrefix);
       }
-      for (int remainingBytes = size + size % 2 - memberPrefix.length(); remainingBytes > 0; remainingBytes -= 1 << 16) {
+      for (int remainingBytes = size + size % 2 - memberPrefix.length();
+          remainingBytes > 0;
+          remainingBytes -= 1 << 16) {
         var _ = read(in, Math.min(remainingBytes, 1 << 16));
       }
     }
@@ -84,7 +87,8 @@ final class X86CodeDetector {
       return Architecture.NONE;
     }
     // The last two bytes are e_machine: EM_386 (3), EM_X86_64 (62) or EM_AARCH64 (183).
-    return switch (header.charAt(ELF_PREFIX_BYTES - 2) | (header.charAt(ELF_PREFIX_BYTES - 1) << 8)) {
+    return switch (header.charAt(ELF_PREFIX_BYTES - 2)
+        | (header.charAt(ELF_PREFIX_BYTES - 1) << 8)) {
       case 3, 62 -> Architecture.X86;
       case 183 -> Architecture.ARM;
       default -> Architecture.NONE;

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.platform.DistroPackageNames.Kind;
-import org.asaman.engine.toolchain.conda.CondaRequirement;
 
 /// Finds the native libraries mentioned in a setuptools, cffi, Meson or CMake build script, without
 /// running the script.
@@ -50,7 +50,9 @@ record BuildScriptScanner(String text) {
                 findAll("(?i)pkg_(?:check_modules|search_module) ?\\(\\w++([^)]{0,200}+)", text)
                     .flatMap(list -> findAll("\\s\"?(?=[a-z])" + NAME_REGEX, list)),
                 findAll(
-                    "\\bdependency\\(\\s*+" + QUOTED_NAME_REGEX + "(?![^)]{0,200}required *+: *+(?!true))",
+                    "\\bdependency\\(\\s*+"
+                        + QUOTED_NAME_REGEX
+                        + "(?![^)]{0,200}required *+: *+(?!true))",
                     text))
             .flatMap(Function.identity());
     Stream<String> candidateNames =
@@ -58,14 +60,17 @@ record BuildScriptScanner(String text) {
                 findAll("(?i)find_package ?\\(" + NAME_REGEX + "[^)]{0,200}REQUIRED", text),
                 // CMake downloads a FetchContent dependency unless it is already installed.
                 findAll("(?i)FetchContent_Declare ?\\(\\s*+" + NAME_REGEX, text),
-                findAll("(?i)(pkg[-_]?config)", text).limit(1).flatMap(_ -> findAll(QUOTED_NAME_REGEX, text)))
+                findAll("(?i)(pkg[-_]?config)", text)
+                    .limit(1)
+                    .flatMap(_ -> findAll(QUOTED_NAME_REGEX, text)))
             .flatMap(Function.identity());
     return Stream.of(
             libraries.map(name -> findOrGuessPackage(Kind.LIBRARY, name)),
             dependencies.map(name -> findOrGuessPackage(Kind.DEPENDENCY, name)),
             findAll("(?:['\"/]|= )([A-Za-z][\\w+-]{0,40}-config)\\b", text)
                 .map(name -> findOrGuessPackage(Kind.PROGRAM, name)),
-            findAll("\\b([a-z]{1,20}+_config)\\b", text).map(name -> findKnownPackage(Kind.PROGRAM, name)),
+            findAll("\\b([a-z]{1,20}+_config)\\b", text)
+                .map(name -> findKnownPackage(Kind.PROGRAM, name)),
             candidateNames.map(name -> findKnownPackage(Kind.DEPENDENCY, name)))
         .flatMap(Function.identity())
         .flatMap(Optional::stream);

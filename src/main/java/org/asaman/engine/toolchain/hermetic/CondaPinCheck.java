@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
@@ -33,7 +33,8 @@ public final class CondaPinCheck {
   /// again.
   private boolean channelUnreachable;
 
-  public CondaPinCheck(CacheStore store, CondaToolchainProvider toolchainProvider, Map<String, String> markers) {
+  public CondaPinCheck(
+      CacheStore store, CondaToolchainProvider toolchainProvider, Map<String, String> markers) {
     this.store = store;
     this.toolchainProvider = toolchainProvider;
     this.markers = markers;
@@ -58,7 +59,8 @@ public final class CondaPinCheck {
     CondaRequirementCollector collector = new CondaRequirementCollector(source, scanner, markers);
     boolean isLock = pinFile.kind() != PinFile.Kind.RECORD_OR_RECIPE;
     if (isLock && toolchain.spec().isHermetic()) {
-      List<String> unsatisfiedRequirements = toolchainProvider.findUnsatisfied(toolchain, collector.configuredLibraries());
+      List<String> unsatisfiedRequirements =
+          toolchainProvider.findUnsatisfied(toolchain, collector.configuredLibraries());
       if (!unsatisfiedRequirements.isEmpty()) {
         throw pinFile.invalidPin(
             source.subject()
@@ -94,16 +96,19 @@ public final class CondaPinCheck {
       throw pinFile.invalidPin(
           source.subject()
               + ": no requirement and no setting leads to conda-forge's "
-              + ProblemFormatter.abbreviateList(unneededPackages.stream().map(CondaPackage::displayName).toList(), 10));
+              + ProblemFormatter.abbreviateList(
+                  unneededPackages.stream().map(CondaPackage::displayName).toList(), 10));
     }
   }
 
   /// Checks the files of the build's rootfs against the version constraints in the `libraries`
   /// setting. Python and the compilers are checked only in strict mode (verification), because
   /// every build would otherwise wait here for their download.
-  private void checkVersionConstraints(PinFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain) {
+  private void checkVersionConstraints(
+      PinFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain) {
     ToolchainSpec spec = toolchain.spec();
-    List<CondaRequirement> constraints = new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
+    List<CondaRequirement> constraints =
+        new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
     if (pinFile.strict()) {
       // Skip the sysroot: the glibc version is checked when the pins are parsed, and another
       // package may legitimately replace glibc's `iconv`.
@@ -115,10 +120,15 @@ public final class CondaPinCheck {
           .forEach(constraints::add);
     }
     constraints.removeIf(requirement -> requirement.versionConstraint().isBlank());
-    List<String> violations = constraints.isEmpty() ? List.of() : toolchainProvider.findViolations(toolchain, constraints);
+    List<String> violations =
+        constraints.isEmpty()
+            ? List.of()
+            : toolchainProvider.findViolations(toolchain, constraints);
     if (!violations.isEmpty()) {
       throw pinFile.invalidPin(
-          collector.source().subject() + ": conda-forge's " + ProblemFormatter.abbreviateList(violations, 3));
+          collector.source().subject()
+              + ": conda-forge's "
+              + ProblemFormatter.abbreviateList(violations, 3));
     }
   }
 
@@ -126,7 +136,10 @@ public final class CondaPinCheck {
   /// the source and querying conda-forge for the project's libraries, run only while such packages
   /// remain.
   private List<CondaPackage> findUnneeded(
-      PinFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain, CachePolicy cachePolicy) {
+      PinFile pinFile,
+      CondaRequirementCollector collector,
+      PinnedToolchain toolchain,
+      CachePolicy cachePolicy) {
     // Always allow git for a build record, which does not say whether its sdist came from a project
     // folder.
     Set<CondaRequirement> requirements =
@@ -135,7 +148,8 @@ public final class CondaPinCheck {
                 pinFile.kind() == PinFile.Kind.RECORD_OR_RECIPE && toolchain.spec().isHermetic()
                     ? List.of("git")
                     : collector.gitRequirements()));
-    List<CondaPackage> unneededPackages = toolchainProvider.findUnneeded(toolchain, requirements, cachePolicy);
+    List<CondaPackage> unneededPackages =
+        toolchainProvider.findUnneeded(toolchain, requirements, cachePolicy);
     if (unneededPackages.isEmpty() || !toolchain.spec().isHermetic()) {
       return unneededPackages;
     }
@@ -158,7 +172,9 @@ public final class CondaPinCheck {
     } while (!unneededPackages.isEmpty()
         && requirements.addAll(
             collector.findPkgConfigProviders(
-                new LibraryCompatibilityCheck(toolchainProvider.readContents(toolchain.without(unneededPackages))).findRequiredModules(libraries))));
+                new LibraryCompatibilityCheck(
+                        toolchainProvider.readContents(toolchain.without(unneededPackages)))
+                    .findRequiredModules(libraries))));
     return unneededPackages;
   }
 

@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.host.cache.CachePolicy;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
-import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
+import org.asaman.engine.toolchain.conda.CondaSolution;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.conda.CondaSolution;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -99,7 +99,8 @@ public record CondaPinResolver(
   private PinnedToolchain solveUntilConsistent(
       CondaRequirementCollector collector, List<String> tools, List<CondaRequirement> libraries) {
     SourcePackage source = collector.source();
-    Set<CondaRequirement> requirements = new LinkedHashSet<>(CondaPinCheck.toToolRequirements(tools));
+    Set<CondaRequirement> requirements =
+        new LinkedHashSet<>(CondaPinCheck.toToolRequirements(tools));
     requirements.addAll(libraries);
     for (int round = 0; round < MAX_SOLVE_ROUNDS; round++) {
       CondaSolution solution = solve(source, requirements);
@@ -107,20 +108,27 @@ public record CondaPinResolver(
         return new PinnedToolchain(sharedToolchain.spec(), solution.packages());
       }
       PinnedToolchain toolchain =
-          removeSuperseded(sharedToolchain.with(new PackagePins(solution.packages(), List.of())), requirements);
-      LibraryCompatibilityCheck libraryCheck = new LibraryCompatibilityCheck(toolchainProvider.readContents(toolchain));
+          removeSuperseded(
+              sharedToolchain.with(new PackagePins(solution.packages(), List.of())), requirements);
+      LibraryCompatibilityCheck libraryCheck =
+          new LibraryCompatibilityCheck(toolchainProvider.readContents(toolchain));
       Optional<LibraryCompatibilityCheck.Conflict> conflict = libraryCheck.findConflict();
       if (conflict.isPresent()) {
         CondaPackage olderPackage = conflict.get().older();
         if (!requirements.add(
-            CondaRequirement.Kind.BOUND.of(olderPackage.name() + " >" + olderPackage.version().orElse("0")))) {
+            CondaRequirement.Kind.BOUND.of(
+                olderPackage.name() + " >" + olderPackage.version().orElse("0")))) {
           throw AsamanException.badFile(
               source.subject(),
               "%s and %s of conda-forge both have %s"
-                  .formatted(olderPackage.displayName(), conflict.get().newer().displayName(), conflict.get().file()),
+                  .formatted(
+                      olderPackage.displayName(),
+                      conflict.get().newer().displayName(),
+                      conflict.get().file()),
               librariesSettingHint(source));
         }
-      } else if (!requirements.addAll(collector.findPkgConfigProviders(libraryCheck.findMissingModules(libraries)))) {
+      } else if (!requirements.addAll(
+          collector.findPkgConfigProviders(libraryCheck.findMissingModules(libraries)))) {
         reportSolution(source, solution, libraryCheck, libraries);
         return toolchain;
       }
@@ -131,8 +139,10 @@ public record CondaPinResolver(
 
   /// Removes a transitive dependency whose shared library has moved to a newer package, such as an
   /// old `sqlite` that conflicts with `libsqlite`.
-  private PinnedToolchain removeSuperseded(PinnedToolchain toolchain, Set<CondaRequirement> requirements) {
-    List<String> requestedNames = requirements.stream().flatMap(CondaRequirement::namesWithHeaders).toList();
+  private PinnedToolchain removeSuperseded(
+      PinnedToolchain toolchain, Set<CondaRequirement> requirements) {
+    List<String> requestedNames =
+        requirements.stream().flatMap(CondaRequirement::namesWithHeaders).toList();
     return new LibraryCompatibilityCheck(toolchainProvider.readContents(toolchain))
         .findConflict()
         .filter(conflict ->
@@ -140,7 +150,10 @@ public record CondaPinResolver(
                 && !requestedNames.contains(conflict.older().name()))
         .map(conflict -> toolchain.without(List.of(conflict.older())))
         .map(prunedToolchain ->
-            removeSuperseded(prunedToolchain.without(toolchainProvider.findUnneeded(prunedToolchain, requirements, cachePolicy)), requirements))
+            removeSuperseded(
+                prunedToolchain.without(
+                    toolchainProvider.findUnneeded(prunedToolchain, requirements, cachePolicy)),
+                requirements))
         .orElse(toolchain);
   }
 
@@ -157,7 +170,10 @@ public record CondaPinResolver(
                   new Problem.NotFound(
                       source.subject()
                           + ": "
-                          + sharedToolchain.spec().buildStrategy().describeFailure("its compilers and libraries"),
+                          + sharedToolchain
+                              .spec()
+                              .buildStrategy()
+                              .describeFailure("its compilers and libraries"),
                       notFound.location(),
                       librariesSettingHint(source))),
           e);
@@ -166,7 +182,8 @@ public record CondaPinResolver(
 
   /// Returns a specific error if the package needs a library at exactly its own version and
   /// conda-forge lacks that version. For example, libarrow may be published later than pyarrow.
-  private Optional<Problem> diagnoseMissingLibraryVersion(SourcePackage source, Set<CondaRequirement> requirements) {
+  private Optional<Problem> diagnoseMissingLibraryVersion(
+      SourcePackage source, Set<CondaRequirement> requirements) {
     Version version = source.release().version().withoutLocal();
     PlatformBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
     for (CondaRequirement requirement : requirements) {
@@ -174,7 +191,8 @@ public record CondaPinResolver(
       if (!requirement.requirement().equals(library + "==" + version)) {
         continue;
       }
-      List<Version> availableVersions = toolchainProvider.listVersions(library, sharedToolchain.spec().platform());
+      List<Version> availableVersions =
+          toolchainProvider.listVersions(library, sharedToolchain.spec().platform());
       if (!availableVersions.contains(version)) {
         String onlyBinaryHint = strategy.onlyBinaryHint(source.name());
         return Optional.of(
@@ -242,11 +260,12 @@ public record CondaPinResolver(
     libraries.stream()
         .filter(library -> library.kind() == CondaRequirement.Kind.GUESSED)
         .flatMap(library ->
-            library.names()
+            library
+                .names()
                 .filter(name ->
                     libraryCheck.packages().keySet().stream()
-                        .anyMatch(
-                            pin -> pin.name().equals(name) && !sharedToolchain.packages().contains(pin)))
+                        .anyMatch(pin ->
+                            pin.name().equals(name) && !sharedToolchain.packages().contains(pin)))
                 .limit(1))
         .forEach(name ->
             listener.onEvent(
@@ -276,7 +295,11 @@ public record CondaPinResolver(
               listener.onEvent(
                   new ProgressEvent.VerboseMessage(
                       "%s: its library %s is held behind %s, as %s"
-                          .formatted(source.subject(), pkg.displayName(), heldBack.newestVersion(), cause))));
+                          .formatted(
+                              source.subject(),
+                              pkg.displayName(),
+                              heldBack.newestVersion(),
+                              cause))));
     }
   }
 
@@ -287,6 +310,8 @@ public record CondaPinResolver(
   /// Reports a warning that matters only if the build fails. `asaman sync` prints it only with
   /// `--verbose`.
   private void warnLowPriority(SourcePackage source, String message) {
-    listener.onEvent(new ProgressEvent.VerboseMessage(new ProgressEvent.Warning(source.subject() + ": " + message)));
+    listener.onEvent(
+        new ProgressEvent.VerboseMessage(
+            new ProgressEvent.Warning(source.subject() + ": " + message)));
   }
 }

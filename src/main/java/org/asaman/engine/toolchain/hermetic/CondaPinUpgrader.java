@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
+import org.asaman.engine.toolchain.conda.CondaSolution;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.conda.CondaSolution;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -36,11 +36,19 @@ public record CondaPinUpgrader(
   public PackagePins upgrade() {
     List<CondaRequirement> requirements = collectRequirements();
     Optional<Set<String>> linkedLibraries =
-        scope.librariesBundledBy(lockedPackage).or(() -> Optional.of(toolchainProvider.findLinkablePackages(currentToolchain(), requirements)));
+        scope
+            .librariesBundledBy(lockedPackage)
+            .or(() ->
+                Optional.of(
+                    toolchainProvider.findLinkablePackages(currentToolchain(), requirements)));
     List<List<CondaPackage>> libraries =
-        scope.names().stream().map(name -> scope.packagesToUpgrade(name, lockedPackage, linkedLibraries)).toList();
-    CondaSolution solution = toolchainProvider.upgrade(currentToolchain(), requirements, flatten(libraries));
-    PinnedToolchain upgradedToolchain = currentToolchain().with(new PackagePins(solution.packages(), List.of()));
+        scope.names().stream()
+            .map(name -> scope.packagesToUpgrade(name, lockedPackage, linkedLibraries))
+            .toList();
+    CondaSolution solution =
+        toolchainProvider.upgrade(currentToolchain(), requirements, flatten(libraries));
+    PinnedToolchain upgradedToolchain =
+        currentToolchain().with(new PackagePins(solution.packages(), List.of()));
     report(solution.heldBack(), upgradedToolchain, libraries, requirements);
     return new PackagePins(
         upgradedToolchain.packages().stream()
@@ -62,7 +70,11 @@ public record CondaPinUpgrader(
             .toList();
     if (!libraries.isEmpty()) {
       List<CondaRequirement> requirements = collectRequirements();
-      report(toolchainProvider.findHeldBack(currentToolchain(), requirements, flatten(libraries)), currentToolchain(), libraries, requirements);
+      report(
+          toolchainProvider.findHeldBack(currentToolchain(), requirements, flatten(libraries)),
+          currentToolchain(),
+          libraries,
+          requirements);
     }
   }
 
@@ -77,7 +89,9 @@ public record CondaPinUpgrader(
   private List<CondaRequirement> collectRequirements() {
     CondaRequirementCollector collector =
         new CondaRequirementCollector(source, new NativeDependencyScanner(source, store), markers);
-    return Stream.concat(collector.configuredLibraries().stream(), collector.detectLibraries(toolchainProvider::findLibraries).stream())
+    return Stream.concat(
+            collector.configuredLibraries().stream(),
+            collector.detectLibraries(toolchainProvider::findLibraries).stream())
         .toList();
   }
 
@@ -92,7 +106,9 @@ public record CondaPinUpgrader(
       List<String> names = library.stream().map(CondaPackage::name).toList();
       heldBack.stream()
           .filter(pkg -> names.contains(pkg.name()))
-          .min(Comparator.comparing((CondaSolution.HeldBackPackage pkg) -> names.contains(pkg.requiredBy())))
+          .min(
+              Comparator.comparing(
+                  (CondaSolution.HeldBackPackage pkg) -> names.contains(pkg.requiredBy())))
           .ifPresent(pkg ->
               listener.note(
                   "%s: %s cannot move to %s, as %s; it is pinned at %s"

@@ -10,19 +10,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
+import org.asaman.engine.toolchain.platform.DistroPackageNames;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
 /// Collects the conda requirements of a build from the package's source and settings.
-record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner scanner, Map<String, String> markers) {
+record CondaRequirementCollector(
+    SourcePackage source, NativeDependencyScanner scanner, Map<String, String> markers) {
   /// The packages that build scripts assume on any system with a compiler.
   private static final List<String> STANDARD_BUILD_TOOLS =
       List.of("diffutils", "gawk", "gzip", "make", "patch", "pkg-config", "which", "zlib");
@@ -41,7 +42,10 @@ record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner s
 
   /// Returns the names that the `libraries` setting excludes with `!NAME`.
   List<String> excludedLibraries() {
-    return librariesSetting().filter(entry -> entry.startsWith("!")).map(PackageConfig::libraryName).toList();
+    return librariesSetting()
+        .filter(entry -> entry.startsWith("!"))
+        .map(PackageConfig::libraryName)
+        .toList();
   }
 
   private Stream<String> librariesSetting() {
@@ -81,12 +85,16 @@ record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner s
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ true);
   }
 
-  private List<CondaRequirement> detectLibraries(Function<Release, List<String>> condaForgeLibraries, boolean includeAllScanned) {
+  private List<CondaRequirement> detectLibraries(
+      Function<Release, List<String>> condaForgeLibraries, boolean includeAllScanned) {
     Optional<Release> release = release();
     Optional<List<String>> externalRequirements = scanner.readExternalRequirements(markers);
     List<CondaRequirement> declaredLibraries =
         externalRequirements
-            .or(() -> release.map(CondaRequirementCollector::toCondaForgeRelease).map(condaForgeLibraries))
+            .or(() ->
+                release
+                    .map(CondaRequirementCollector::toCondaForgeRelease)
+                    .map(condaForgeLibraries))
             .orElse(List.of())
             .stream()
             .map(CondaRequirement.Kind.FOUND::of)
@@ -97,37 +105,55 @@ record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner s
         Stream.concat(
                 scanner.scan().byHeaders().stream(),
                 scanner.scan().byScripts().stream()
-                    .filter(_ -> externalRequirements.isEmpty() && (includeAllScanned || declaredLibraries.isEmpty())))
+                    .filter(_ ->
+                        externalRequirements.isEmpty()
+                            && (includeAllScanned || declaredLibraries.isEmpty())))
             .flatMap(CondaRequirementCollector::applyLibraryMapping)
             .filter(requirement ->
-                includeAllScanned || requirement.names().map(LibraryCompatibilityCheck::baseName).noneMatch(declaredBaseNames::contains));
+                includeAllScanned
+                    || requirement
+                        .names()
+                        .map(LibraryCompatibilityCheck::baseName)
+                        .noneMatch(declaredBaseNames::contains));
     Stream<CondaRequirement> impliedLibraries =
         Stream.of(
                 // Revision 1 of the build rules has no default settings, but its locks may pin the
                 // default libraries of revision 2.
-                release.flatMap(
-                    sourceRelease -> HermeticBuildRules.SECOND.defaults(Platform.BUILD_HOST).forRelease(sourceRelease).libraries()),
+                release.flatMap(sourceRelease ->
+                    HermeticBuildRules.SECOND
+                        .defaults(Platform.BUILD_HOST)
+                        .forRelease(sourceRelease)
+                        .libraries()),
                 KnownNativeDependencies.CRATE.findPackages(scanner::hasLockedCrate),
                 KnownNativeDependencies.WORD.findPackages(scanner::needsExternalProgram))
             .flatMap(Optional::stream)
             .flatMap(List::stream)
             .map(CondaRequirement.Kind.FOUND::of);
-    return removeOverridden(Stream.of(declaredLibraries.stream(), impliedLibraries, scannedLibraries).flatMap(Function.identity()));
+    return removeOverridden(
+        Stream.of(declaredLibraries.stream(), impliedLibraries, scannedLibraries)
+            .flatMap(Function.identity()));
   }
 
   /// Returns requirements for the packages that provide these pkg-config modules.
   List<CondaRequirement> findPkgConfigProviders(Collection<String> pkgConfigNames) {
     return removeOverridden(
         pkgConfigNames.stream()
-            .flatMap(name -> BuildScriptScanner.findOrGuessPackage(DistroPackageNames.Kind.DEPENDENCY, name).stream())
+            .flatMap(name ->
+                BuildScriptScanner.findOrGuessPackage(DistroPackageNames.Kind.DEPENDENCY, name)
+                    .stream())
             .flatMap(CondaRequirementCollector::applyLibraryMapping));
   }
 
   /// Returns the libraries as the source or conda-forge names them, without the mapping in
   /// `needs.tsv`. Locks that use revision 1 of the build rules may pin these names.
-  List<CondaRequirement> detectUnmappedLibraries(Function<Release, List<String>> condaForgeLibraries) {
+  List<CondaRequirement> detectUnmappedLibraries(
+      Function<Release, List<String>> condaForgeLibraries) {
     return removeOverridden(
-        scanner.readExternalRequirements(markers).or(() -> release().map(condaForgeLibraries)).orElse(List.of()).stream()
+        scanner
+            .readExternalRequirements(markers)
+            .or(() -> release().map(condaForgeLibraries))
+            .orElse(List.of())
+            .stream()
             .map(CondaRequirement.Kind.FOUND::of));
   }
 
@@ -154,7 +180,8 @@ record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner s
         .findPackages(rowName -> requirement.names().anyMatch(rowName::equals))
         .map(replacements ->
             replacements.stream()
-                .map(replacement -> CondaRequirement.Kind.FOUND.of(replacement.replace(" BOUNDS", constraint))))
+                .map(replacement ->
+                    CondaRequirement.Kind.FOUND.of(replacement.replace(" BOUNDS", constraint))))
         .orElseGet(() -> Stream.of(requirement));
   }
 
@@ -162,13 +189,16 @@ record CondaRequirementCollector(SourcePackage source, NativeDependencyScanner s
   /// removes all. An entry for `libxml2` also covers its header and ABI packages, `libxml2-devel`
   /// and `libxml2-16`.
   private List<CondaRequirement> removeOverridden(Stream<CondaRequirement> requirements) {
-    Set<String> configuredNames = librariesSetting().map(PackageConfig::libraryName).collect(Collectors.toSet());
+    Set<String> configuredNames =
+        librariesSetting().map(PackageConfig::libraryName).collect(Collectors.toSet());
     return source.config().libraries().filter(List::isEmpty).isPresent()
         ? List.of()
         : requirements
-            .filter(requirement -> requirement.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*")))
             .filter(requirement ->
-                requirement.names()
+                requirement.names().allMatch(name -> name.matches("[a-z0-9][a-z0-9_.-]*")))
+            .filter(requirement ->
+                requirement
+                    .names()
                     .noneMatch(name ->
                         configuredNames.contains(name)
                             || configuredNames.contains(name.replaceFirst("-(devel|\\d+)$", ""))))

@@ -21,14 +21,17 @@ public record CondaUpgradeScope(
   /// Returns true if the upgrade may change this package's pins. If the package has no wheel yet,
   /// any pinned library is assumed to be bundled, since only its source could rule that out.
   public boolean mayChange(LockedPackage lockedPackage) {
-    return names.stream().anyMatch(name -> !packagesToUpgrade(name, lockedPackage, Optional.empty()).isEmpty());
+    return names.stream()
+        .anyMatch(name -> !packagesToUpgrade(name, lockedPackage, Optional.empty()).isEmpty());
   }
 
   /// Returns the libraries bundled in the package's current wheel, or no value if there is no wheel
   /// yet. A build tool's wheel is not shipped, so it is treated as bundling nothing.
   Optional<Set<String>> librariesBundledBy(LockedPackage lockedPackage) {
     return lockedPackage.requested()
-        ? bundledLibraries.find(lockedPackage.release().name(), LockedInterpreter.hermetic(sharedToolchain.spec().target()))
+        ? bundledLibraries.find(
+            lockedPackage.release().name(),
+            LockedInterpreter.hermetic(sharedToolchain.spec().target()))
         : Optional.of(Set.of());
   }
 
@@ -37,25 +40,32 @@ public record CondaUpgradeScope(
   ///
   /// @param linkedLibraries the libraries that the source requires, assumed to be bundled if there
   ///   is no wheel to inspect
-  List<CondaPackage> packagesToUpgrade(ProjectName name, LockedPackage lockedPackage, Optional<Set<String>> linkedLibraries) {
+  List<CondaPackage> packagesToUpgrade(
+      ProjectName name, LockedPackage lockedPackage, Optional<Set<String>> linkedLibraries) {
     if (lockedPackage.pins().packages().isEmpty()) {
       return List.of();
     }
     if (!bundledLibraries.isLibrary(name)) {
-      return lockedPackage.pins().packages().stream().filter(pin -> pin.hasNameIn(Set.of(name))).toList();
+      return lockedPackage.pins().packages().stream()
+          .filter(pin -> pin.hasNameIn(Set.of(name)))
+          .toList();
     }
     List<CondaPackage> libraryPackages = packagesOf(name, lockedPackage);
     boolean isBundled =
         librariesBundledBy(lockedPackage)
             .or(() -> linkedLibraries)
-            .map(bundledNames -> libraryPackages.stream().map(CondaPackage::name).anyMatch(bundledNames::contains))
+            .map(bundledNames ->
+                libraryPackages.stream().map(CondaPackage::name).anyMatch(bundledNames::contains))
             .orElse(true);
     return isBundled ? libraryPackages : List.of();
   }
 
   /// Returns the build's conda packages that belong to `library`, for the target platform.
   List<CondaPackage> packagesOf(ProjectName library, LockedPackage lockedPackage) {
-    return sharedToolchain.with(lockedPackage.pins()).packagesFor(sharedToolchain.spec().platform()).stream()
+    return sharedToolchain
+        .with(lockedPackage.pins())
+        .packagesFor(sharedToolchain.spec().platform())
+        .stream()
         .filter(pin -> UpstreamProject.matchesPackage(library, pin.name()))
         .toList();
   }

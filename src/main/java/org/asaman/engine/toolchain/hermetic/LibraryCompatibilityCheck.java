@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.engine.toolchain.conda.CondaPackageContents;
+import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.formats.requirements.Version;
 
 /// Checks the conda packages of one build for conflicting shared libraries and missing pkg-config
@@ -50,8 +50,9 @@ record LibraryCompatibilityCheck(SequencedMap<CondaPackage, CondaPackageContents
   /// Returns the pkg-config modules that `libraries` require but no package provides.
   List<String> findMissingModules(Collection<CondaRequirement> libraries) {
     return findRequiredModules(libraries).stream()
-        .filter(
-            name -> packages.values().stream().noneMatch(contents -> contents.pkgConfig().containsKey(name)))
+        .filter(name ->
+            packages.values().stream()
+                .noneMatch(contents -> contents.pkgConfig().containsKey(name)))
         .toList();
   }
 
@@ -80,7 +81,8 @@ record LibraryCompatibilityCheck(SequencedMap<CondaPackage, CondaPackageContents
                       Comparator.comparing(pkg ->
                           pkg.version().flatMap(Version::tryParse).orElse(Version.parse("0"))))
                   .toList();
-          return Optional.of(new Conflict(ownersByVersion.getFirst(), ownersByVersion.getLast(), file.getKey()));
+          return Optional.of(
+              new Conflict(ownersByVersion.getFirst(), ownersByVersion.getLast(), file.getKey()));
         }
       }
     }

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.sdist.SourceTextReader;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -29,7 +29,8 @@ import org.asaman.formats.requirements.Hash;
 
 /// Downloads the archives that a source's Meson `.wrap` files refer to, because Meson has no
 /// network access during the build.
-public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source, AllowedHosts allowedHosts) {
+public record MesonWrapFetcher(
+    SourceFetcher sourceFetcher, SourcePackage source, AllowedHosts allowedHosts) {
   /// The hosts from which the archives of `.wrap` files may be downloaded.
   public enum AllowedHosts {
     ANY,
@@ -73,7 +74,8 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
   /// Downloads the archives pinned in a build lock or build record. Rejects a pin unless a `.wrap`
   /// file in the source declares the same name and hash.
   public SourcePackage fetchPinned(PinFile pinFile, List<WrapFile> pinnedWraps) {
-    List<Download> downloads = pinnedWraps.isEmpty() ? List.of() : findDownloads(/* includeVendored= */ true);
+    List<Download> downloads =
+        pinnedWraps.isEmpty() ? List.of() : findDownloads(/* includeVendored= */ true);
     for (WrapFile wrap : pinnedWraps) {
       if (downloads.stream()
           .filter(download -> download.name().equals(wrap.name()))
@@ -126,7 +128,9 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
   /// @param includeVendored true to include subprojects that the source already contains. A
   ///   project's sdist may vendor subprojects that its folder lacks
   private List<Download> findDownloads(boolean includeVendored) {
-    if (new MerkleTreeStore(sourceFetcher.store()).findFile(source.tree(), source.resolveProjectPath("meson.build")).isEmpty()
+    if (new MerkleTreeStore(sourceFetcher.store())
+            .findFile(source.tree(), source.resolveProjectPath("meson.build"))
+            .isEmpty()
         || source
             .configSettings()
             .getOrDefault("setup-args", List.of())
@@ -148,14 +152,19 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
       throw AsamanException.badArchive(
           source.sdist().fileName(),
           "",
-          "has more than " + MAX_WRAP_FILES + " .wrap files; remove some with the setting 'patches'");
+          "has more than "
+              + MAX_WRAP_FILES
+              + " .wrap files; remove some with the setting 'patches'");
     }
     List<Download> downloads = new ArrayList<>();
     wrapTexts.forEach((path, text) -> {
       String folder =
-          readValue(text, "directory").map(SUBPROJECTS_FOLDER::concat).orElse(path.replaceFirst("\\.wrap$", ""))
+          readValue(text, "directory")
+                  .map(SUBPROJECTS_FOLDER::concat)
+                  .orElse(path.replaceFirst("\\.wrap$", ""))
               + "/";
-      if (includeVendored || paths.stream().noneMatch(sourcePath -> sourcePath.startsWith(folder))) {
+      if (includeVendored
+          || paths.stream().noneMatch(sourcePath -> sourcePath.startsWith(folder))) {
         Stream.of("source", "patch")
             .flatMap(keyPrefix -> parseDownload(text, keyPrefix).stream())
             .filter(download -> paths.add(PACKAGE_CACHE_FOLDER + download.name()))
@@ -177,7 +186,9 @@ public record MesonWrapFetcher(SourceFetcher sourceFetcher, SourcePackage source
                             && new GitHostAllowlist(List.of()).toRepositoryUrl(url).isPresent()))
             .toList();
     return readValue(wrapText, keyPrefix + "_filename")
-        .filter(name -> name.matches(WrapFile.NAME_REGEX) && readValue(wrapText, keyPrefix + "_url").isPresent())
+        .filter(name ->
+            name.matches(WrapFile.NAME_REGEX)
+                && readValue(wrapText, keyPrefix + "_url").isPresent())
         .flatMap(name ->
             readValue(wrapText, keyPrefix + "_hash")
                 .filter(hash -> hash.matches("\\p{XDigit}{64}"))

@@ -12,12 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.source.sdist.SourceTextReader;
-import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.JsonCache;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SourceTextReader;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
+import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
 
@@ -34,9 +34,12 @@ record NativeDependencyScan(
     List<CondaRequirement> byHeaders,
     List<CondaRequirement> byScripts) {
   private static final int MAX_SCRIPT_REQUIREMENTS = 30;
-  private static final Pattern NATIVE_SOURCE_PATTERN = Pattern.compile(".*\\.(c|cc|cpp|cxx|pyx|rs)");
-  private static final Pattern FORTRAN_SOURCE_PATTERN = Pattern.compile("(?i).*\\.(f|f77|f90|f95|f03)");
-  private static final Pattern SCANNED_SOURCE_PATTERN = Pattern.compile(".*\\.(c|cc|cpp|cxx|h|hpp|i|pyx|pxd|pxi)");
+  private static final Pattern NATIVE_SOURCE_PATTERN =
+      Pattern.compile(".*\\.(c|cc|cpp|cxx|pyx|rs)");
+  private static final Pattern FORTRAN_SOURCE_PATTERN =
+      Pattern.compile("(?i).*\\.(f|f77|f90|f95|f03)");
+  private static final Pattern SCANNED_SOURCE_PATTERN =
+      Pattern.compile(".*\\.(c|cc|cpp|cxx|h|hpp|i|pyx|pxd|pxi)");
 
   /// Matches folders such as `tests` and `docs`, whose code is not built into a wheel.
   private static final Pattern IGNORED_FOLDER_PATTERN =
@@ -56,46 +59,61 @@ record NativeDependencyScan(
   static NativeDependencyScan of(SourcePackage source, CacheStore store) {
     // Increment the version in this key whenever the scan or its lookup table changes.
     Digest key = Digest.ofUtf8("source scan 4\n" + source.tree() + source.config().directory());
-    return JsonCache.getOrCompute(store, key, NativeDependencyScan.class, () -> scan(source, store));
+    return JsonCache.getOrCompute(
+        store, key, NativeDependencyScan.class, () -> scan(source, store));
   }
 
   private static NativeDependencyScan scan(SourcePackage source, CacheStore store) {
     List<String> paths = new ArrayList<>();
     NavigableSet<String> headers = new TreeSet<>();
-    NavigableSet<CondaRequirement> scriptRequirements = new TreeSet<>(Comparator.comparing(CondaRequirement::toString));
+    NavigableSet<CondaRequirement> scriptRequirements =
+        new TreeSet<>(Comparator.comparing(CondaRequirement::toString));
     source.readTextFiles(
         new SourceTextReader(
             path ->
                 !IGNORED_FOLDER_PATTERN.matcher(path).find()
                     && paths.add(path)
                     && !OPTIONAL_FOLDER_PATTERN.matcher(path).find()
-                    && (SCANNED_SOURCE_PATTERN.matcher(path).matches() || BuildScriptScanner.isBuildScript(path)),
+                    && (SCANNED_SOURCE_PATTERN.matcher(path).matches()
+                        || BuildScriptScanner.isBuildScript(path)),
             (path, text) -> {
               findUnconditionalIncludes(text).stream()
                   .filter(header ->
-                      DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header).isPresent())
+                      DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header)
+                          .isPresent())
                   .forEach(header -> addBounded(headers, header, 100 * MAX_SCRIPT_REQUIREMENTS));
               if (BuildScriptScanner.isBuildScript(path)) {
                 new BuildScriptScanner(text)
                     .findRequirements()
-                    .forEach(requirement -> addBounded(scriptRequirements, requirement, MAX_SCRIPT_REQUIREMENTS));
+                    .forEach(requirement ->
+                        addBounded(scriptRequirements, requirement, MAX_SCRIPT_REQUIREMENTS));
               }
             }),
         store);
-    Set<String> sourceFileNames = paths.stream().map(NativeDependencyScan::fileName).collect(Collectors.toSet());
+    Set<String> sourceFileNames =
+        paths.stream().map(NativeDependencyScan::fileName).collect(Collectors.toSet());
     // Skip vendored libraries, recognized by their main header or by a folder with their name.
     findHeaderProviders(sourceFileNames.stream()).forEach(scriptRequirements::remove);
     Set<String> vendoredProjects =
         paths.stream()
             .flatMap(path -> OPTIONAL_FOLDER_PATTERN.matcher(path).results())
-            .map(match -> LibraryCompatibilityCheck.baseName(match.group(1).toLowerCase(Locale.ROOT)))
+            .map(match ->
+                LibraryCompatibilityCheck.baseName(match.group(1).toLowerCase(Locale.ROOT)))
             .collect(Collectors.toSet());
-    scriptRequirements.removeIf(requirement -> requirement.names().map(LibraryCompatibilityCheck::baseName).anyMatch(vendoredProjects::contains));
+    scriptRequirements.removeIf(requirement ->
+        requirement
+            .names()
+            .map(LibraryCompatibilityCheck::baseName)
+            .anyMatch(vendoredProjects::contains));
     // Skip libraries that Python build requirements provide, such as numpy and pybind11.
     source.buildSystem().requires().stream()
         .map(text -> Requirement.parse(text).name().value())
         .forEach(tool ->
-            scriptRequirements.removeIf(requirement -> requirement.names().map(LibraryCompatibilityCheck::baseName).anyMatch(tool::equals)));
+            scriptRequirements.removeIf(requirement ->
+                requirement
+                    .names()
+                    .map(LibraryCompatibilityCheck::baseName)
+                    .anyMatch(tool::equals)));
     return new NativeDependencyScan(
         paths.stream().anyMatch(NATIVE_SOURCE_PATTERN.asMatchPredicate()),
         paths.stream().anyMatch(FORTRAN_SOURCE_PATTERN.asMatchPredicate()),
@@ -119,7 +137,8 @@ record NativeDependencyScan(
 
   private static List<CondaRequirement> findHeaderProviders(Stream<String> headers) {
     return headers
-        .flatMap(header -> DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header).stream())
+        .flatMap(header ->
+            DistroPackageNames.findCondaPackage(DistroPackageNames.Kind.HEADER, header).stream())
         .distinct()
         .map(CondaRequirement.Kind.FOUND::of)
         .toList();

@@ -10,13 +10,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.LockHeader;
 import org.asaman.engine.lock.file.MultiTargetLock;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -30,7 +30,8 @@ public final class NativeDependencyScanner {
   private static final long MAX_FILE_BYTES = 4L << 20;
   private static final int MAX_EXTENSION_FLAGS = 5;
 
-  private static final Pattern QUOTED_VARIABLE_PATTERN = Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
+  private static final Pattern QUOTED_VARIABLE_PATTERN =
+      Pattern.compile("[\"']([A-Z][A-Z0-9_]{2,60})[\"']");
 
   /// Matches the environment variables whose only effect is to enable compiled speed-ups.
   private static final Pattern SPEEDUP_FLAG_PATTERN =
@@ -57,7 +58,8 @@ public final class NativeDependencyScanner {
   /// as `WITH_CYTHON`.
   public List<String> findExtensionFlags() {
     return Stream.concat(
-            QUOTED_VARIABLE_PATTERN.matcher(readSetupPy())
+            QUOTED_VARIABLE_PATTERN
+                .matcher(readSetupPy())
                 .results()
                 .map(match -> match.group(1))
                 .filter(name -> name.matches(PackagePins.SWITCH_REGEX)),
@@ -113,7 +115,9 @@ public final class NativeDependencyScanner {
 
   boolean hasRust() {
     return !source.cargo().isEmpty()
-        && (hasBuildRequirement("maturin") || hasBuildRequirement("rust") || readSetupPy().contains("setuptools_rust"));
+        && (hasBuildRequirement("maturin")
+            || hasBuildRequirement("rust")
+            || readSetupPy().contains("setuptools_rust"));
   }
 
   boolean hasLockedCrate(String name) {
@@ -134,19 +138,22 @@ public final class NativeDependencyScanner {
         .optionalTable("external")
         .map(table ->
             Stream.of("build-requires", "host-requires", "build-host-requires")
-                .flatMap(key -> table.parseEach(key, text -> parseExternalRequirement(text, markers)).stream())
+                .flatMap(key ->
+                    table.parseEach(key, text -> parseExternalRequirement(text, markers)).stream())
                 .flatMap(Optional::stream)
                 .toList());
   }
 
-  private static Optional<String> parseExternalRequirement(String text, Map<String, String> markers) {
+  private static Optional<String> parseExternalRequirement(
+      String text, Map<String, String> markers) {
     return Optional.of(EXTERNAL_DEPENDENCY_PATTERN.matcher(text.strip()))
         .filter(Matcher::matches)
         .filter(matcher ->
             matcher.group(3) == null
                 || Requirement.parse("any;" + matcher.group(3)).appliesTo(markers, Set.of()))
         .map(matcher ->
-            matcher.group(1).toLowerCase(Locale.ROOT) + toCondaConstraint(Objects.toString(matcher.group(2), "")));
+            matcher.group(1).toLowerCase(Locale.ROOT)
+                + toCondaConstraint(Objects.toString(matcher.group(2), "")));
   }
 
   /// Converts a PEP 725 version range to conda syntax, treating a bare version as a prefix. Any
@@ -165,7 +172,8 @@ public final class NativeDependencyScanner {
   }
 
   public TomlTableReader readPyproject() {
-    return TomlTableReader.parse(source.subject() + ": pyproject.toml", readProjectFile("pyproject.toml"), "");
+    return TomlTableReader.parse(
+        source.subject() + ": pyproject.toml", readProjectFile("pyproject.toml"), "");
   }
 
   private boolean hasBuildRequirement(String namePart) {
@@ -186,6 +194,9 @@ public final class NativeDependencyScanner {
   }
 
   private String readText(String path) {
-    return findFile(path).filter(file -> file.size() <= MAX_FILE_BYTES).map(store::readText).orElse("");
+    return findFile(path)
+        .filter(file -> file.size() <= MAX_FILE_BYTES)
+        .map(store::readText)
+        .orElse("");
   }
 }

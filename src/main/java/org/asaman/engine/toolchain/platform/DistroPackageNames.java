@@ -22,7 +22,8 @@ import org.asaman.formats.resource.Resource;
 public record DistroPackageNames(Optional<Distribution> distribution) {
   /// The files that identify the distribution, in lookup order. An oversized file is skipped, as it
   /// cannot be a real os-release file.
-  private static final List<String> OS_RELEASE_PATHS = List.of("/etc/os-release", "/usr/lib/os-release");
+  private static final List<String> OS_RELEASE_PATHS =
+      List.of("/etc/os-release", "/usr/lib/os-release");
 
   private static final long MAX_OS_RELEASE_BYTES = 1 << 16;
 
@@ -91,12 +92,14 @@ public record DistroPackageNames(Optional<Distribution> distribution) {
   /// Identifies the distribution from the contents of `/etc/os-release`.
   public static DistroPackageNames fromOsRelease(String osRelease) {
     return new DistroPackageNames(
-        DISTRO_ID_PATTERN.matcher(osRelease)
+        DISTRO_ID_PATTERN
+            .matcher(osRelease)
             .results()
             .flatMap(id -> Stream.of(id.group(1).split(" ", -1)))
             .flatMap(id ->
                 Stream.of(Distribution.values())
-                    .filter(distro -> !id.isEmpty() && List.of(distro.osReleaseIds.split(" ", -1)).contains(id)))
+                    .filter(distro ->
+                        !id.isEmpty() && List.of(distro.osReleaseIds.split(" ", -1)).contains(id)))
             .findFirst());
   }
 
@@ -140,7 +143,8 @@ public record DistroPackageNames(Optional<Distribution> distribution) {
     String description = kind.describe(name);
 
     return distribution
-        .flatMap(distro -> findPackage(distro, kind, name).map(packageName -> distro.installCommand + packageName))
+        .flatMap(distro ->
+            findPackage(distro, kind, name).map(packageName -> distro.installCommand + packageName))
         .map(command ->
             "it needs "
                 + description

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -59,9 +59,13 @@ public record Interpreter(
   ///
   /// @param fileCache caches the probe's output and the digests of the interpreter's files
   public static Interpreter probe(
-      String pathOrName, Map<String, String> environment, ExecutionContext context, HostFileCache fileCache) {
+      String pathOrName,
+      Map<String, String> environment,
+      ExecutionContext context,
+      HostFileCache fileCache) {
     String program = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
-    return new InterpreterProbe(program, environment, context, PythonLibraryPath.NONE).run(fileCache);
+    return new InterpreterProbe(program, environment, context, PythonLibraryPath.NONE)
+        .run(fileCache);
   }
 
   /// Returns a copy whose markers and wheel tags describe another platform. Its paths and
@@ -143,7 +147,8 @@ public record Interpreter(
 
   /// Returns one line per installed package, sorted, with its name, version and `RECORD` digest.
   public String listInstalledPackages(Map<String, String> environment) {
-    return new InterpreterProbe(executable.toString(), environment, context, libraryPath()).listInstalledPackages();
+    return new InterpreterProbe(executable.toString(), environment, context, libraryPath())
+        .listInstalledPackages();
   }
 
   /// Returns the wheel tags that this interpreter supports, most preferred first.

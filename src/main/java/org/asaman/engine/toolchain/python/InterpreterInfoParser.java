@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.ExecutionContext;
 import tools.jackson.databind.JsonNode;
 
 /// Parses the JSON output of `describe.py` into an [Interpreter].
@@ -72,7 +72,8 @@ record InterpreterInfoParser(JsonNode info, ExecutionContext context, HostFileCa
       properties.put("library." + library.getFileName() + ".sha256", sha256(library));
     }
     StringBuilder lines = new StringBuilder();
-    properties.forEach((name, value) -> lines.append(name + "=" + value.replaceAll("\\s+", " ") + "\n"));
+    properties.forEach(
+        (name, value) -> lines.append(name + "=" + value.replaceAll("\\s+", " ") + "\n"));
     return lines.toString();
   }
 
@@ -100,13 +101,16 @@ record InterpreterInfoParser(JsonNode info, ExecutionContext context, HostFileCa
   }
 
   private List<Path> paths(String name) {
-    return info.path(name).valueStream().map(node -> Path.of(node.asString(""))).distinct().toList();
+    return info.path(name)
+        .valueStream()
+        .map(node -> Path.of(node.asString("")))
+        .distinct()
+        .toList();
   }
 
   private SortedMap<String, String> stringMap(String name) {
     SortedMap<String, String> values = new TreeMap<>();
-    info
-        .path(name)
+    info.path(name)
         .propertyStream()
         .forEach(property -> values.put(property.getKey(), property.getValue().asString("")));
     return values;

@@ -13,11 +13,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PrintableText;
@@ -32,7 +32,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Locates a Python interpreter and runs it in isolated mode (`-I`) to collect its properties.
-record InterpreterProbe(String pathOrName, Map<String, String> environment, ExecutionContext context, PythonLibraryPath libraryPath) {
+record InterpreterProbe(
+    String pathOrName,
+    Map<String, String> environment,
+    ExecutionContext context,
+    PythonLibraryPath libraryPath) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String HINT = "pass a Python 3.8 or newer with --python";
   private static final int EXIT_COMMAND_NOT_FOUND = 127;
@@ -68,7 +72,8 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
                 cacheKey,
                 () -> {
                   JsonNode freshInfo = describe(program);
-                  return new HostFileCache.ProgramOutput(freshInfo.toString(), cacheDependencies(program, freshInfo));
+                  return new HostFileCache.ProgramOutput(
+                      freshInfo.toString(), cacheDependencies(program, freshInfo));
                 }));
     if (context.isHost()) {
       cacheDependencies(program, info)
@@ -78,7 +83,8 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
     int major = info.at("/version/0").asInt(0);
     int minor = info.at("/version/1").asInt(0);
     if (major != 3 || minor < 8) {
-      throw interpreterError("is Python " + major + "." + minor + ", and 3.8 is the oldest that can be used");
+      throw interpreterError(
+          "is Python " + major + "." + minor + ", and 3.8 is the oldest that can be used");
     }
     try {
       return new InterpreterInfoParser(info, context, fileCache).parse();
@@ -99,15 +105,20 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
       // For a shim or a copied executable, only the running interpreter can locate the real binary.
       // So try to start it with the caller's LD_LIBRARY_PATH.
       PythonLibraryPath callerLibraryPath = PythonLibraryFinder.fromEnvironment(environment);
-      ChildProcess.ProcessResult retryResult = callerLibraryPath.folders().isEmpty() ? result : runDescribeScript(program, callerLibraryPath);
+      ChildProcess.ProcessResult retryResult =
+          callerLibraryPath.folders().isEmpty()
+              ? result
+              : runDescribeScript(program, callerLibraryPath);
       return describe(
           program,
-          libraryFinder.findLibraryPath(retryResult.exitCode() == 0 ? parsePath(parseOutput(retryResult).path("binary")) : program));
+          libraryFinder.findLibraryPath(
+              retryResult.exitCode() == 0
+                  ? parsePath(parseOutput(retryResult).path("binary"))
+                  : program));
     }
     JsonNode info = parseOutput(result);
     Path binary = parsePath(info.path("binary"));
-    return info
-            .path("libraries")
+    return info.path("libraries")
             .valueStream()
             .anyMatch(library -> libraryFinder.isFromOtherInstallation(parsePath(library), binary))
         ? describe(program, libraryFinder.findLibraryPath(binary))
@@ -116,7 +127,9 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
 
   private JsonNode describe(Path program, PythonLibraryPath ownLibraryPath) {
     ObjectNode info = (ObjectNode) parseOutput(runDescribeScript(program, ownLibraryPath));
-    ownLibraryPath.folders().stream().map(Path::toString).forEach(info.putArray("library_path")::add);
+    ownLibraryPath.folders().stream()
+        .map(Path::toString)
+        .forEach(info.putArray("library_path")::add);
     return info;
   }
 
@@ -135,16 +148,15 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
     Path binary = Path.of(info.path("binary").asString(""));
     Path folder = program.resolveSibling("");
     List<Path> files = new ArrayList<>(List.of(program, binary));
-    info
-        .path("libraries")
-        .valueStream()
-        .forEach(path -> files.add(Path.of(path.asString(""))));
+    info.path("libraries").valueStream().forEach(path -> files.add(Path.of(path.asString(""))));
     files.add(folder.resolve("pyvenv.cfg"));
     files.add(folder.resolveSibling("pyvenv.cfg"));
     if (folder.endsWith("shims") && Files.isDirectory(folder.resolveSibling("versions"))) {
       // pyenv selects a Python by its global version file and by .python-version files.
       files.add(folder.resolveSibling("version"));
-      for (Path ancestor = Path.of("").toAbsolutePath(); ancestor != null; ancestor = ancestor.getParent()) {
+      for (Path ancestor = Path.of("").toAbsolutePath();
+          ancestor != null;
+          ancestor = ancestor.getParent()) {
         files.add(ancestor.resolve(".python-version"));
       }
     } else if (!isSameFile(program, binary)) {
@@ -208,8 +220,10 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
     return ExecutableSearchPath.isExecutableFile(context.toHostPath(path));
   }
 
-  private ChildProcess.ProcessResult runDescribeScript(Path program, PythonLibraryPath candidateLibraryPath) {
-    return new InterpreterProbe(pathOrName, environment, context, candidateLibraryPath).runScript(program, "describe.py");
+  private ChildProcess.ProcessResult runDescribeScript(
+      Path program, PythonLibraryPath candidateLibraryPath) {
+    return new InterpreterProbe(pathOrName, environment, context, candidateLibraryPath)
+        .runScript(program, "describe.py");
   }
 
   private ChildProcess.ProcessResult runScript(Path program, String script) {
@@ -268,7 +282,9 @@ record InterpreterProbe(String pathOrName, Map<String, String> environment, Exec
   private static String extractErrorLine(ChildProcess.ProcessResult result) {
     String text = (result.stderr().isBlank() ? result.stdout() : result.stderr()).strip();
     String line =
-        result.exitCode() == EXIT_COMMAND_NOT_FOUND ? text.lines().findFirst().orElse("") : lastLine(text);
+        result.exitCode() == EXIT_COMMAND_NOT_FOUND
+            ? text.lines().findFirst().orElse("")
+            : lastLine(text);
     return PrintableText.truncate(line, MAX_MESSAGE_LENGTH);
   }
 

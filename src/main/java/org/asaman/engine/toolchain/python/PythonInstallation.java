@@ -7,4 +7,5 @@ import java.nio.file.Path;
 ///
 /// @param prefix `sys.base_prefix` when the real binary is started, as in a build environment
 /// @param configuredPrefix the prefix that this Python was compiled with
-public record PythonInstallation(Path prefix, Path configuredPrefix, PythonLibraryPath libraryPath) {}
+public record PythonInstallation(
+    Path prefix, Path configuredPrefix, PythonLibraryPath libraryPath) {}

@@ -50,7 +50,9 @@ record PythonLibraryFinder(ExecutionContext context) {
       Path hostPath = context.toHostPath(path).toRealPath();
       Path root = Path.of("/");
       return Optional.of(
-          context.isHost() ? hostPath : root.resolve(context.toHostPath(root).toRealPath().relativize(hostPath)));
+          context.isHost()
+              ? hostPath
+              : root.resolve(context.toHostPath(root).toRealPath().relativize(hostPath)));
     } catch (IOException _) {
       return Optional.empty();
     }

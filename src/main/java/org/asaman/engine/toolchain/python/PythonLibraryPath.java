@@ -18,7 +18,10 @@ public record PythonLibraryPath(List<Path> folders) {
     SortedMap<String, String> result = new TreeMap<>(environment);
     if (!folders.isEmpty()) {
       String searchPath = folders.stream().map(Path::toString).collect(Collectors.joining(":"));
-      result.merge(LD_LIBRARY_PATH, searchPath, (oldValue, _) -> oldValue.isEmpty() ? searchPath : searchPath + ":" + oldValue);
+      result.merge(
+          LD_LIBRARY_PATH,
+          searchPath,
+          (oldValue, _) -> oldValue.isEmpty() ? searchPath : searchPath + ":" + oldValue);
     }
     return result;
   }

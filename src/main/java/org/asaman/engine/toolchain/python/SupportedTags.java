@@ -90,8 +90,10 @@ public record SupportedTags(
       if (isSet("Py_DEBUG")) {
         addTags.accept(interpreterTag, interpreterTag + threadingSuffix + "d");
       }
-      List.of(interpreterTag + threadingSuffix, "abi3" + threadingSuffix, "none").forEach(abi -> addTags.accept(interpreterTag, abi));
-      descendingRange(minor - 1, 2).forEach(olderMinor -> addTags.accept("cp3" + olderMinor, "abi3" + threadingSuffix));
+      List.of(interpreterTag + threadingSuffix, "abi3" + threadingSuffix, "none")
+          .forEach(abi -> addTags.accept(interpreterTag, abi));
+      descendingRange(minor - 1, 2)
+          .forEach(olderMinor -> addTags.accept("cp3" + olderMinor, "abi3" + threadingSuffix));
     } else {
       // Derive the ABI tag from the extension suffix, such as .pypy310-pp73-x86_64-linux-gnu.so or
       // .graalpy242-311-native-x86_64-linux.so.
@@ -132,14 +134,17 @@ public record SupportedTags(
     String multiarch = configVars.getOrDefault("MULTIARCH", "");
     return multiarch.startsWith("i386-")
         ? "i686"
-        : multiarch.startsWith("arm-") && kernelArchitecture.matches("aarch64|armv8l") ? "armv7l" : kernelArchitecture;
+        : multiarch.startsWith("arm-") && kernelArchitecture.matches("aarch64|armv8l")
+            ? "armv7l"
+            : kernelArchitecture;
   }
 
   private List<String> linuxPlatformTags(String architecture) {
     List<String> platforms = new ArrayList<>();
     Matcher glibc = GLIBC_PATTERN.matcher(libc);
     if (glibc.matches()) {
-      descendingRange(Integer.parseInt(glibc.group(1)), architecture.matches("x86_64|i686") ? 5 : 17)
+      descendingRange(
+              Integer.parseInt(glibc.group(1)), architecture.matches("x86_64|i686") ? 5 : 17)
           .forEach(minor -> {
             platforms.add("manylinux_2_" + minor + "_" + architecture);
             if (LEGACY_MANYLINUX_PREFIXES.containsKey(minor)) {
@@ -148,7 +153,8 @@ public record SupportedTags(
           });
     } else {
       // musl does not report its version, which has been 1.2 since 2020.
-      descendingRange(2, 0).forEach(minor -> platforms.add("musllinux_1_" + minor + "_" + architecture));
+      descendingRange(2, 0)
+          .forEach(minor -> platforms.add("musllinux_1_" + minor + "_" + architecture));
     }
     platforms.add("linux_" + architecture);
     return platforms;

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.project.LocalProjects;
 import org.asaman.formats.project.ProjectFiles;
 import org.asaman.formats.project.RealPath;
@@ -18,8 +18,8 @@ import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Dependency;
 
@@ -32,7 +32,8 @@ public record LockedPackages(
     List<Path> files, List<RequirementLine> lines, Optional<ProjectName> project) {
   /// The lock of the folder that holds the environment, or else that of the current folder.
   public static Optional<LockedPackages> of(VirtualEnvironment environment) {
-    return in(ProjectFiles.projectFolderOf(environment.root().normalize())).or(() -> in(Path.of("")));
+    return in(ProjectFiles.projectFolderOf(environment.root().normalize()))
+        .or(() -> in(Path.of("")));
   }
 
   /// Requirements files that pin nothing are no lock.
@@ -50,7 +51,9 @@ public record LockedPackages(
         files.stream().flatMap(file -> DependencyFileReader.readAllEntries(file).stream()).toList();
     boolean locks =
         files.stream()
-                .anyMatch(file -> DependencyFileReader.isLock(file) || RequirementsReader.isGeneratedByResolver(file))
+                .anyMatch(file ->
+                    DependencyFileReader.isLock(file)
+                        || RequirementsReader.isGeneratedByResolver(file))
             || lines.stream()
                 .anyMatch(line -> Dependency.of(line).isPresent() || !line.hashes().isEmpty());
     return locks
@@ -71,7 +74,8 @@ public record LockedPackages(
                 switch (line.target()) {
                   case RequirementTarget.NonIndexDependency other ->
                       other.version().map(release.version()::equals).orElse(true);
-                  case RequirementTarget.Invalid odd -> odd.version().equals(Optional.of(release.version()));
+                  case RequirementTarget.Invalid odd ->
+                      odd.version().equals(Optional.of(release.version()));
                   // Without hashes, `==1.0` also permits `1.0+cpu`.
                   case RequirementTarget.Named named ->
                       named.allows(release.version())
@@ -88,7 +92,8 @@ public record LockedPackages(
                           .version()
                           .map(release.version()::equals)
                           .orElse(true);
-                  case RequirementTarget.Git _, RequirementTarget.WorkspaceProject _ -> line.target().allows(release.version());
+                  case RequirementTarget.Git _, RequirementTarget.WorkspaceProject _ ->
+                      line.target().allows(release.version());
                 });
   }
 
@@ -111,7 +116,8 @@ public record LockedPackages(
 
   /// Whether a lock takes this package from this real path, wherever that lies.
   boolean hasFolder(ProjectName name, Path folder) {
-    DependencyFileReader reader = new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);
+    DependencyFileReader reader =
+        new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);
     return names(name)
         && files.stream()
             .filter(DependencyFileReader::isLock)

@@ -48,6 +48,8 @@ record PthFile(Path site, List<String> lines) {
 
   /// A path from an untrusted file; empty if Python may read another one there.
   static Optional<Path> path(String text) {
-    return AMBIGUOUS.matcher(text).find() ? Optional.empty() : ExceptionTranslator.tryParse(() -> Path.of(text));
+    return AMBIGUOUS.matcher(text).find()
+        ? Optional.empty()
+        : ExceptionTranslator.tryParse(() -> Path.of(text));
   }
 }

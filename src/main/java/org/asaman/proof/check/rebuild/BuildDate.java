@@ -33,7 +33,8 @@ record BuildDate(Instant moment, Basis basis) {
     Instant now = Instant.now();
     return Stream.of(
             sdist.uploadTime(),
-            ReleaseDateFinder.newestPlausibleTime(Stream.concat(wheel.times().stream(), listing.modificationTimes()))
+            ReleaseDateFinder.newestPlausibleTime(
+                    Stream.concat(wheel.times().stream(), listing.modificationTimes()))
                 .map(time -> time.plus(Duration.ofDays(1))))
         .flatMap(Optional::stream)
         .max(Comparator.naturalOrder())
@@ -66,7 +67,8 @@ record BuildDate(Instant moment, Basis basis) {
   /// The date that `asaman build --release` gives all files of the source distribution. Its wheel
   /// keeps the default time, which ZIP rounds to an even second.
   static Optional<Instant> ofRelease(long wheelTime, SdistListing listing) {
-    return wheelTime / 2 == BuildSettings.DEFAULT_EPOCH / 2 && listing.modificationTimes().distinct().count() == 1
+    return wheelTime / 2 == BuildSettings.DEFAULT_EPOCH / 2
+            && listing.modificationTimes().distinct().count() == 1
         ? ReleaseDateFinder.newestPlausibleTime(listing.modificationTimes())
         : Optional.empty();
   }

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.Original;
@@ -28,7 +28,11 @@ import org.asaman.proof.recipe.Recipe;
 /// Compares the wheel with its nearest rebuild: it proves machine code, and checks that the recipe
 /// changed nothing that gets installed.
 record FinalComparison(
-    RebuildTask task, RebuildState state, Pythons pythons, boolean machineCode, ProgressListener listener) {
+    RebuildTask task,
+    RebuildState state,
+    Pythons pythons,
+    boolean machineCode,
+    ProgressListener listener) {
   /// What is said of the wheel that was asked about, which may be another than the hosted one.
   VerificationResult of(Optional<HostedWheel> hosted, HostedWheel wheel, Rebuild result)
       throws InterruptedException {
@@ -111,7 +115,8 @@ record FinalComparison(
         judged.members().stream().filter(Finding::isMachineCode).findFirst();
     Optional<MultiTargetLock> lock =
         unproven
-            .flatMap(_ -> new NativeDependencyScanner(task.source(), task.judge().store()).readProjectLock())
+            .flatMap(_ ->
+                new NativeDependencyScanner(task.source(), task.judge().store()).readProjectLock())
             .filter(all -> all.first().hermeticToolchain().isPresent());
     if (lock.isEmpty()) {
       return judged;

@@ -11,17 +11,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
+import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.service.request.BuildSettings;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.recipe.Imitation;
@@ -307,7 +307,8 @@ record Guesses(
 
   /// A wheel for Python 2 and 3 was asked for as such; one for a certain Python built by it.
   private Optional<List<String>> tagOptions(String madeName) {
-    Set<String> languages = name.tags().stream().map(WheelTag::interpreter).collect(Collectors.toSet());
+    Set<String> languages =
+        name.tags().stream().map(WheelTag::interpreter).collect(Collectors.toSet());
     if (languages.equals(Set.of("py2", "py3"))) {
       return Optional.of(List.of("--universal"));
     }

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.MultiTargetLock;
-import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.recipe.HermeticBuild;
@@ -53,7 +53,8 @@ final class HermeticRelease {
     }
     // ZIP has even seconds only, and the time of asaman is odd.
     long epoch =
-        time.filter(even -> even + 1 != BuildSettings.DEFAULT_EPOCH).orElse(BuildSettings.DEFAULT_EPOCH);
+        time.filter(even -> even + 1 != BuildSettings.DEFAULT_EPOCH)
+            .orElse(BuildSettings.DEFAULT_EPOCH);
     return Stream.concat(Stream.of(WheelRepairSettings.AUTO), Guesses.platform(wheel).stream())
         .flatMap(platform ->
             Stream.of(false, true)

@@ -54,7 +54,8 @@ final class InstallerBuild {
       Set<String> optional = new HashSet<>();
       if (way.choosesModules()) {
         Stream.of(made, usual)
-            .forEach(one -> optional.addAll(WheelFacts.of(store.verifiedPath(one.digest())).machineCode()));
+            .forEach(one ->
+                optional.addAll(WheelFacts.of(store.verifiedPath(one.digest())).machineCode()));
       }
       return TwoWheels.compare(
               WheelName.parse(made.fileName()), made.digest(), usual, task.judge().source(), store)

@@ -58,7 +58,8 @@ record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<
     }
   }
 
-  private Judged judge(RecipeRebuilder.RebuiltWheel built, Path file, WheelPair wheels, boolean proves)
+  private Judged judge(
+      RecipeRebuilder.RebuiltWheel built, Path file, WheelPair wheels, boolean proves)
       throws IOException {
     // A hermetic release has the normalized name, whatever its backend called the wheel.
     RecipeRebuilder.RebuiltWheel result =

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -32,7 +32,11 @@ import org.asaman.proof.recipe.Recipe;
 /// Builds a wheel again with the toolchains nearest to its publisher's, until its machine code is
 /// proven.
 record ProofSearch(
-    Judge judge, RecipeRebuilder builds, Rebuilder rebuilder, CrateChoice crates, ProgressListener listener) {
+    Judge judge,
+    RecipeRebuilder builds,
+    Rebuilder rebuilder,
+    CrateChoice crates,
+    ProgressListener listener) {
   /// Builds as a recipe says.
   interface Rebuilder {
     RecipeRebuilder.RebuiltWheel build(Recipe recipe, Optional<Instant> cratesAsOf)

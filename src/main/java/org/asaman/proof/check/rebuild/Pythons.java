@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.wheel.WheelTag;
 import org.asaman.formats.wheel.WheelName;
+import org.asaman.formats.wheel.WheelTag;
 
 /// The interpreters that wheels can be made again with, each with what builds for it.
 public final class Pythons {
@@ -94,7 +94,9 @@ public final class Pythons {
       String minor = builds.interpreter().minorVersion();
       Version version = Version.parse(builds.interpreter().version());
       if (requiresPython.map(text -> SdistFinder.allowsPython(text, version)).orElse(true)) {
-        if (PythonReleaseDates.releaseDate(minor).filter(first -> first.isAfter(moment)).isEmpty()) {
+        if (PythonReleaseDates.releaseDate(minor)
+            .filter(first -> first.isAfter(moment))
+            .isEmpty()) {
           then.addFirst(minor);
         } else {
           later.add(minor);

@@ -1,8 +1,8 @@
 package org.asaman.proof.check.rebuild;
 
 import java.util.Optional;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
 import org.asaman.proof.input.HostedWheels;
@@ -17,7 +17,8 @@ record RebuildTask(
     CrateChoice crates,
     Judge judge) {
 
-  RecipeRebuilder.RebuiltWheel build(RecipeRebuilder builds, Guess guess, Optional<Compilation> compilation)
+  RecipeRebuilder.RebuiltWheel build(
+      RecipeRebuilder builds, Guess guess, Optional<Compilation> compilation)
       throws InterruptedException {
     return guess
         .imitation()

@@ -3,15 +3,15 @@ package org.asaman.proof.check.rebuild;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.recipe.HermeticBuild;
@@ -69,7 +69,8 @@ record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel whee
       List<CondaPackage> extra =
           builds.toolchainProvider().findUnneeded(compilers, List.of(), CachePolicy.USE);
       if (!extra.isEmpty()) {
-        throw file.invalidPin("its compilers do not need conda-forge's " + extra.getFirst().displayName());
+        throw file.invalidPin(
+            "its compilers do not need conda-forge's " + extra.getFirst().displayName());
       }
     }
     imitation.check(

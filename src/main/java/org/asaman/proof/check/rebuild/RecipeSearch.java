@@ -10,20 +10,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
+import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -86,18 +86,22 @@ record RecipeSearch(
     DistributionFile sdist = task.files().sdist();
 
     Optional<Long> canonicalTime =
-        CanonicalWheel.findCanonicalTimestamp(wheel.file(), wheel.file().resolveSibling("canonical"));
-    NativeDependencyScanner hints = new NativeDependencyScanner(task.source(), task.judge().store());
+        CanonicalWheel.findCanonicalTimestamp(
+            wheel.file(), wheel.file().resolveSibling("canonical"));
+    NativeDependencyScanner hints =
+        new NativeDependencyScanner(task.source(), task.judge().store());
     // Of build tools, only the date and the constraints are taken. So the lock of a source can
     // add no tool.
-    Optional<BuildLock> lock = hints.readProjectLock().map(all -> HermeticRelease.target(all, wheel.name()));
+    Optional<BuildLock> lock =
+        hints.readProjectLock().map(all -> HermeticRelease.target(all, wheel.name()));
     BuildDate date =
         BuildDate.of(
             pythons
                 .any()
                 .requestedCutoff()
                 .or(() ->
-                    lock.filter(found -> canonicalTime.isPresent() || found.hermeticToolchain().isPresent())
+                    lock.filter(found ->
+                            canonicalTime.isPresent() || found.hermeticToolchain().isPresent())
                         .flatMap(found -> found.projectEntry().cutoff())
                         .map(ResolutionCutoff::instant))
                 .or(() -> canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
@@ -320,7 +324,8 @@ record RecipeSearch(
     return best.orElseThrow(failure::get);
   }
 
-  private Recipe recipe(Guess guess, RecipeRebuilder.RebuiltWheel made, Optional<Compilation> compilation) {
+  private Recipe recipe(
+      Guess guess, RecipeRebuilder.RebuiltWheel made, Optional<Compilation> compilation) {
     String python = pythons.of(guess.python()).orElseThrow().interpreter().version();
     return recipe(
         python, guess.tools().cutoff(), made, guess.imitation(), compilation, Optional.empty());
@@ -343,7 +348,11 @@ record RecipeSearch(
         python,
         Optional.of(asOf),
         made.toolWheels().stream().map(Recipe.Tool::of).toList(),
-        pythons.any().rootfs().filter(_ -> hermetic.isEmpty()).map(root -> root.digest().toString()),
+        pythons
+            .any()
+            .rootfs()
+            .filter(_ -> hermetic.isEmpty())
+            .map(root -> root.digest().toString()),
         imitation,
         compilation.map(one -> one.withCratesOf(made, source.cargo())),
         hermetic);

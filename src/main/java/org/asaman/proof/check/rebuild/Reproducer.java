@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.concurrent.Lazy;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.sdist.SdistListing;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -138,7 +138,9 @@ public record Reproducer(
                   new Lazy<>(() -> {
                     opened.add(
                         SdistTree.read(
-                            source.sdist().fileName(), store.verifiedPath(source.sdist().digest()), store));
+                            source.sdist().fileName(),
+                            store.verifiedPath(source.sdist().digest()),
+                            store));
                     return Project.read(
                         commit.isPresent()
                             ? MappedTree.below(

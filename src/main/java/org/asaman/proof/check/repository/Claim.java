@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.asaman.engine.index.Attestation;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.index.Attestation;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome.ClaimedBy;
@@ -35,7 +35,8 @@ record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
           .toList();
 
   /// That of the attestation, then that of the metadata, as far as they are on known hosts.
-  static List<Claim> of(Optional<Attestation> attestation, List<String> links, GitHostAllowlist hosts) {
+  static List<Claim> of(
+      Optional<Attestation> attestation, List<String> links, GitHostAllowlist hosts) {
     Map<String, Claim> claims = new LinkedHashMap<>();
     Stream.of(
             attestation

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
@@ -108,7 +108,8 @@ record CommitSearch(
     copy.fetchHistory(refs.mainBranches());
     return Stream.concat(
             tried.stream().map(Candidate::commit),
-            refs.mainBranches().stream().flatMap(branch -> copy.findCommit(branch.commit()).stream()))
+            refs.mainBranches().stream()
+                .flatMap(branch -> copy.findCommit(branch.commit()).stream()))
         .noneMatch(overlap::hasProject);
   }
 
@@ -132,7 +133,8 @@ record CommitSearch(
 
   private Optional<Ref> branch(GitCommit wanted) {
     return mainBranch(wanted)
-        .or(() -> search(commit -> commit.treeId().equals(wanted.treeId())).map(Map.Entry::getValue));
+        .or(() ->
+            search(commit -> commit.treeId().equals(wanted.treeId())).map(Map.Entry::getValue));
   }
 
   /// The newest such commit of the main branches, or else of any, with its branch.

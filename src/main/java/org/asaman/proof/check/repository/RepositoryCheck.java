@@ -8,23 +8,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.GitHostAllowlist;
-import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.source.git.GitCache;
-import org.asaman.engine.source.git.GitRefs;
-import org.asaman.engine.source.git.GitRemote;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.Attestation;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.GitHostAllowlist;
+import org.asaman.engine.source.git.GitRefs;
+import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.CommitSearch.Candidate;
 import org.asaman.proof.check.source.SourceComparison;
@@ -104,7 +104,8 @@ public final class RepositoryCheck {
 
     String configured = config.repositories().get(subject.release().name());
     if (configured != null) {
-      return follow(new Claim(GitRemote.fromUser(configured), ClaimedBy.SETTINGS), subject).outcome();
+      return follow(new Claim(GitRemote.fromUser(configured), ClaimedBy.SETTINGS), subject)
+          .outcome();
     }
     List<String> unused = new ArrayList<>();
     RepositoryOutcome outcome =
@@ -144,8 +145,8 @@ public final class RepositoryCheck {
     attestation
         .flatMap(Attestation::repository)
         .filter(url -> git.allowedHosts().toRepositoryUrl(url).isEmpty())
-        .ifPresent(
-            url -> unused.accept(GitRemote.withoutCredentials(url) + " is not on a known code host"));
+        .ifPresent(url ->
+            unused.accept(GitRemote.withoutCredentials(url) + " is not on a known code host"));
     List<Claim> claims = Claim.of(attestation, Claim.links(files.metadata()), git.allowedHosts());
     if (claims.isEmpty()) {
       Optional<String> link = Claim.sourceLink(files.metadata()).map(GitRemote::withoutCredentials);

@@ -3,10 +3,10 @@ package org.asaman.proof.check.repository;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.RepositoryOutcome.Obstacle;

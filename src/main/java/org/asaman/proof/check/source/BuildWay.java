@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
+import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.recipe.Imitation;
 import org.asaman.proof.recipe.Recipe;
@@ -50,7 +50,8 @@ record BuildWay(ToolSelection.Resolved tools, RecipeRebuilder builds, Optional<R
     return build(source, PLAIN_FILES);
   }
 
-  RecipeRebuilder.RebuiltWheel build(SourcePackage source, SdistListing listing) throws InterruptedException {
+  RecipeRebuilder.RebuiltWheel build(SourcePackage source, SdistListing listing)
+      throws InterruptedException {
     return recipe.isPresent()
         ? recipe.get().build(builds, source, listing, tools)
         : Imitation.ofInstaller()

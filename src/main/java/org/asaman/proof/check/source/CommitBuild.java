@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageSetting;
@@ -34,7 +34,11 @@ import org.asaman.proof.tree.ReleaseFiles;
 ///
 /// The release decides only two inputs of the build: its version, and the version of Cython.
 record CommitBuild(
-    Release release, ReleaseFiles files, CommitFiles project, RecipeRebuilder builds, Leftovers left) {
+    Release release,
+    ReleaseFiles files,
+    CommitFiles project,
+    RecipeRebuilder builds,
+    Leftovers left) {
 
   void run(Config config) throws InterruptedException {
     Path work = builds.store().createTempFolder("commit");
@@ -43,7 +47,8 @@ record CommitBuild(
       Set<String> built = Set.of();
       try (ReleaseFiles made =
           build(
-              builds.readCommit(project.commit(), release, settings(config, release, project.folder())),
+              builds.readCommit(
+                  project.commit(), release, settings(config, release, project.folder())),
               work)) {
         built = made.files().paths();
         compare(made);
@@ -78,7 +83,8 @@ record CommitBuild(
             project.commit().time().plus(Duration.ofDays(1)));
     if (files.isWheel()) {
       RecipeRebuilder.RebuiltWheel made = builds.build(source, tools, BuildVariant.NONE);
-      return ReleaseFiles.read(made.fileName(), builds.store().verifiedPath(made.digest()), builds.store());
+      return ReleaseFiles.read(
+          made.fileName(), builds.store().verifiedPath(made.digest()), builds.store());
     }
     Path made = builds.buildSdist(source, tools, BuildVariant.NONE, work);
     return ReleaseFiles.read(String.valueOf(made.getFileName()), made, builds.store());

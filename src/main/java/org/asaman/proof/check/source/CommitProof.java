@@ -8,13 +8,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.fetch.SourcePackage;
+import org.asaman.engine.source.git.CommitTree;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
@@ -123,7 +123,8 @@ public record CommitProof(
       throws InterruptedException {
     List<Finding> found = new ArrayList<>();
     try (SdistTree tree =
-        SdistTree.read(source.sdist().fileName(), store().verifiedPath(source.sdist().digest()), store())) {
+        SdistTree.read(
+            source.sdist().fileName(), store().verifiedPath(source.sdist().digest()), store())) {
       Supplier<Project> project =
           new Lazy<>(() ->
               Project.read(
@@ -180,7 +181,10 @@ public record CommitProof(
     return attempt.recipe().isEmpty()
         ? ReleaseBuild.ofSdist(sdist(file, content), plain)
         : ReleaseBuild.ofRebuild(
-            attempt, first.readCachedSdist(file, content, release, PackageConfig.NONE), plain, pythons);
+            attempt,
+            first.readCachedSdist(file, content, release, PackageConfig.NONE),
+            plain,
+            pythons);
   }
 
   private SourcePackage sdist(String name, Digest archive) {

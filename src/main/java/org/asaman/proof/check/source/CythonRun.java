@@ -31,7 +31,11 @@ import org.asaman.proof.tree.SdistTree;
 ///
 /// The release decides only the version of Cython, and which of a few fixed commands runs.
 record CythonRun(
-    Release release, ReleaseFiles files, CommitFiles project, RecipeRebuilder builds, Leftovers left) {
+    Release release,
+    ReleaseFiles files,
+    CommitFiles project,
+    RecipeRebuilder builds,
+    Leftovers left) {
   /// Cython cannot take such a path for an option or a pattern.
   private static final Pattern OUTPUT = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
 

@@ -3,9 +3,9 @@ package org.asaman.proof.check.source;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
@@ -22,7 +22,8 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
         WheelName.parse(file),
         wheel,
         plain.withVersions(
-            TwoWheels.hintedTools(plain.builds().store().verifiedPath(wheel), commit.buildSystem())));
+            TwoWheels.hintedTools(
+                plain.builds().store().verifiedPath(wheel), commit.buildSystem())));
   }
 
   /// Builds the sdist of a release without a wheel.
@@ -32,7 +33,10 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
         WheelName.parse(made.fileName()),
         made.digest(),
         plain.withVersions(
-            made.toolWheels().stream().map(Recipe.Tool::of).map(Recipe.Tool::requirement).toList()));
+            made.toolWheels().stream()
+                .map(Recipe.Tool::of)
+                .map(Recipe.Tool::requirement)
+                .toList()));
   }
 
   /// Builds again if the cache has lost the rebuilt wheel, or if the compiler may have changed

@@ -45,7 +45,9 @@ record Abilities(Map<Ability, String> all) {
             path);
       }
     }
-    CoreMetadata.parse(wheel.content(info + "METADATA").orElse(new byte[0])).interpretations().stream()
+    CoreMetadata.parse(wheel.content(info + "METADATA").orElse(new byte[0]))
+        .interpretations()
+        .stream()
         .flatMap(reading -> reading.requirements().stream())
         .map(Requires::parse)
         .filter(Requires::mayApplyWithoutExtras)
@@ -59,7 +61,8 @@ record Abilities(Map<Ability, String> all) {
     EntryPoints.parseLeniently(wheel.text(info + "entry_points.txt"))
         .forEach(line ->
             add.accept(
-                "has a new entry point: " + EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"),
+                "has a new entry point: "
+                    + EntryPoints.maskPythonMinorVersion(line).replace("\n", "X"),
                 info + "entry_points.txt"));
     for (String path : wheel.paths()) {
       if (DeclaredCode.isMachineCode(wheel, path)) {

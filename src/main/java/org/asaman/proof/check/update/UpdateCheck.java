@@ -72,7 +72,10 @@ public record UpdateCheck(HostedWheels hosted) {
       }
     } catch (AsamanException e) {
       addPlain.accept(
-          "could not be compared with " + before.version() + ": " + ProblemFormatter.oneLine(e.problem()));
+          "could not be compared with "
+              + before.version()
+              + ": "
+              + ProblemFormatter.oneLine(e.problem()));
     }
     Set<List<?>> seen = new HashSet<>();
     return news.stream().filter(one -> seen.add(List.of(one.member(), one.fact()))).toList();

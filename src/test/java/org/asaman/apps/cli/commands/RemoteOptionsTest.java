@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions.Server;
-import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
@@ -157,7 +157,8 @@ final class RemoteOptionsTest {
     assertThatThrownBy(
             () -> options.choice(Map.of()).selectServer(request("--no-isolation"), system(), none))
         .hasMessageContaining("--no-isolation on a server needs --root");
-    assertThatThrownBy(() -> options.choice(Map.of()).selectServer(request("--repair"), system(), none))
+    assertThatThrownBy(
+            () -> options.choice(Map.of()).selectServer(request("--repair"), system(), none))
         .hasMessageContaining("--repair on a server needs --root");
   }
 
@@ -179,8 +180,10 @@ final class RemoteOptionsTest {
                 .selectRebuildServers(REQUEST, system()))
         .hasMessageContaining("credentials are given for several servers")
         .hasMessageNotContaining("s3cret");
-    assertThatThrownBy(
-            () -> options("--remote-cache=grpc://a:1").choice(Map.of()).selectRebuildServers(REQUEST, system()))
+    assertThatThrownBy(() ->
+            options("--remote-cache=grpc://a:1")
+                .choice(Map.of())
+                .selectRebuildServers(REQUEST, system()))
         .hasMessageContaining("--remote-cache cannot be used to compare builds");
   }
 

@@ -20,7 +20,8 @@ class ProgressTest {
     public static void main(String[] args) {
       Console console = new Console(Map.of("TERM", "xterm"), System.out, System.err);
       Progress progress = Progress.of(console, false, false);
-      progress.onEvent(new ProgressEvent.Note(progress.getClass().getSimpleName() + "\u001b]0;title\u0007"));
+      progress.onEvent(
+          new ProgressEvent.Note(progress.getClass().getSimpleName() + "\u001b]0;title\u0007"));
       Runtime.getRuntime().halt(0);
     }
   }

@@ -40,6 +40,7 @@ final class RunningWorkTest {
 
     assertThat(after(0, new ProgressEvent.DurationEstimate(NUMPY, Duration.ofMinutes(5))))
         .isEqualTo("build, about 5m left");
-    assertThat(after(301, new ProgressEvent.BuildProgress(NUMPY, 7, OptionalInt.empty()))).isEqualTo("build 7");
+    assertThat(after(301, new ProgressEvent.BuildProgress(NUMPY, 7, OptionalInt.empty())))
+        .isEqualTo("build 7");
   }
 }

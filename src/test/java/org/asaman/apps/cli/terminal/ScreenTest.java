@@ -41,7 +41,8 @@ class ScreenTest {
         new LiveProgress(new DumbTerminal(InputStream.nullInputStream(), out), false, false)) {
       progress.onEvent(new ProgressEvent.Download("a.tar.gz", 2_000_000, 9_000_000));
       progress.onEvent(new ProgressEvent.Note("draws the screen"));
-      for (ProgressEvent.Outcome outcome : List.of(ProgressEvent.Outcome.LOCKED, ProgressEvent.Outcome.BUILT)) {
+      for (ProgressEvent.Outcome outcome :
+          List.of(ProgressEvent.Outcome.LOCKED, ProgressEvent.Outcome.BUILT)) {
         progress.onEvent(new ProgressEvent.WorkPlanned(1));
         progress.onEvent(new ProgressEvent.Finished("a 1", outcome, ""));
       }

@@ -22,7 +22,8 @@ final class BuildFailureExplanationTest {
     return explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().text();
   }
 
-  private static BuildFailureExplanation explain(String log, DistroPackageNames distro, BuildToolSource toolSource) {
+  private static BuildFailureExplanation explain(
+      String log, DistroPackageNames distro, BuildToolSource toolSource) {
     return BuildFailureExplanation.fromLog(
         log,
         new BuildFixAdvisor(
@@ -63,11 +64,15 @@ final class BuildFailureExplanationTest {
   void suggestsInstallCommandForEachDistro(String osRelease, String installCommand) {
     DistroPackageNames distro = DistroPackageNames.fromOsRelease(osRelease.replace("\\n", "\n"));
     assertThat(
-            explain("fatal error: ffi.h: No such file or directory", distro, BuildToolSource.PACKAGE)
+            explain(
+                    "fatal error: ffi.h: No such file or directory",
+                    distro,
+                    BuildToolSource.PACKAGE)
                 .hint()
                 .text())
         .isEqualTo(
-            "it needs the header ffi.h; get it with asaman lock --hermetic, or run: " + installCommand);
+            "it needs the header ffi.h; get it with asaman lock --hermetic, or run: "
+                + installCommand);
   }
 
   @Test
@@ -116,7 +121,8 @@ final class BuildFailureExplanationTest {
           error: command 'swig' failed: No such file or directory | swig
           """)
   void mapsMissingDependencyToDebianPackage(String logLine, String debianPackage) {
-    assertThat(hintFor("before\n" + logLine + "\nafter\n")).endsWith(": apt install " + debianPackage);
+    assertThat(hintFor("before\n" + logLine + "\nafter\n"))
+        .endsWith(": apt install " + debianPackage);
   }
 
   @Test
@@ -164,7 +170,10 @@ final class BuildFailureExplanationTest {
     assertThat(hintFor(log))
         .startsWith("it needs Rust 1.82 or newer, and 1.63.0 is installed: ")
         .contains("apt install rustc-web cargo-web");
-    assertThat(explain(log, DistroPackageNames.fromOsRelease("ID=fedora"), BuildToolSource.PACKAGE).hint().text())
+    assertThat(
+            explain(log, DistroPackageNames.fromOsRelease("ID=fedora"), BuildToolSource.PACKAGE)
+                .hint()
+                .text())
         .doesNotContain("apt");
     assertThat(
             hintFor(
@@ -210,7 +219,8 @@ final class BuildFailureExplanationTest {
 
   @Test
   void truncatesVeryLongLinesBeforeMatching() {
-    BuildFailureExplanation explanation = explain("cargo".repeat(10_000_000), DEBIAN, BuildToolSource.PACKAGE);
+    BuildFailureExplanation explanation =
+        explain("cargo".repeat(10_000_000), DEBIAN, BuildToolSource.PACKAGE);
     assertThat(explanation.lines()).singleElement().asString().hasSize(1000);
     assertThat(explanation.hint().text()).isEmpty();
   }

@@ -62,7 +62,8 @@ final class BuildFailurePatternTest {
             .toList();
     for (String prefix : literals) {
       for (String repeatedLiteral : literals) {
-        String line = prefix + (repeatedLiteral.isEmpty() ? "-" : repeatedLiteral).repeat(LINE_LENGTH);
+        String line =
+            prefix + (repeatedLiteral.isEmpty() ? "-" : repeatedLiteral).repeat(LINE_LENGTH);
         boolean _ = pattern.matcher(new ReadLimitedText(line.substring(0, LINE_LENGTH))).find();
       }
     }

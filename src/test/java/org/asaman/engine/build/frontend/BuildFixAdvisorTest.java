@@ -25,8 +25,11 @@ final class BuildFixAdvisorTest {
   private static final Path SETTINGS_FILE = Path.of("asaman.toml");
   private static final Release DEMO_RELEASE = Release.parse("demo==1.0");
 
-  private static Optional<SuggestedBuildSettings> suggestFix(String log, String settings, String... declaredRequirements) {
-    PackageConfig config = ConfigReader.parse(SETTINGS_FILE, settings).forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version());
+  private static Optional<SuggestedBuildSettings> suggestFix(
+      String log, String settings, String... declaredRequirements) {
+    PackageConfig config =
+        ConfigReader.parse(SETTINGS_FILE, settings)
+            .forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version());
     Map<ProjectName, SpecifierSet> applicationPackages =
         Map.of(
             DEMO_RELEASE.name(),
@@ -181,7 +184,10 @@ final class BuildFixAdvisorTest {
     assertThat(updatedSettings)
         .contains("A = '1'", "# The build calls libiconv")
         .contains(settings.lines().findFirst().orElseThrow());
-    assertThat(ConfigReader.parse(SETTINGS_FILE, updatedSettings).forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version()).environment())
+    assertThat(
+            ConfigReader.parse(SETTINGS_FILE, updatedSettings)
+                .forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version())
+                .environment())
         .containsOnlyKeys("A", "LDFLAGS");
   }
 }

@@ -78,7 +78,8 @@ class OutputFolderTest {
   void removesTempFilesOlderThanOneDay() throws IOException {
     Path staleFile = Files.writeString(wheels.resolve(tempFileName(1)), "whe");
     Path link = Files.createSymbolicLink(wheels.resolve(tempFileName(2)), folder);
-    Path folderWithOtherContent = Files.createDirectories(wheels.resolve(tempFileName(3) + "/full")).getParent();
+    Path folderWithOtherContent =
+        Files.createDirectories(wheels.resolve(tempFileName(3) + "/full")).getParent();
     Path recentFile = Files.writeString(wheels.resolve(tempFileName(4)), "whe");
     FileTime twoDaysAgo = FileTime.from(Instant.now().minus(Duration.ofDays(2)));
     Files.setLastModifiedTime(staleFile, twoDaysAgo);
@@ -88,7 +89,8 @@ class OutputFolderTest {
     Files.setLastModifiedTime(staleFolder, twoDaysAgo);
     OutputFolder _ = new OutputFolder(wheels, store);
     assertThat(wheels).isDirectoryNotContaining(file -> file.equals(staleFile));
-    assertThat(Files.list(wheels)).containsExactlyInAnyOrder(link, folderWithOtherContent, recentFile);
+    assertThat(Files.list(wheels))
+        .containsExactlyInAnyOrder(link, folderWithOtherContent, recentFile);
   }
 
   @Test

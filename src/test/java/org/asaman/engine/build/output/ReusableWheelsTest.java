@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -50,7 +50,8 @@ final class ReusableWheelsTest {
   }
 
   private static Supplier<Set<WheelTag>> tags(String... tags) {
-    return () -> Set.copyOf(List.of(tags).stream().map(tag -> WheelTag.parseSet(tag).first()).toList());
+    return () ->
+        Set.copyOf(List.of(tags).stream().map(tag -> WheelTag.parseSet(tag).first()).toList());
   }
 
   private static final Supplier<Set<WheelTag>> PYTHON_312_TAGS =

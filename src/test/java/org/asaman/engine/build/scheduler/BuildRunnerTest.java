@@ -6,10 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.BuildService;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -45,7 +45,8 @@ final class BuildRunnerTest {
 
     ProgressListener listener =
         event -> {
-          boolean failsWhileReading = event instanceof ProgressEvent.Waiting waiting && waiting.subject().contains("huge");
+          boolean failsWhileReading =
+              event instanceof ProgressEvent.Waiting waiting && waiting.subject().contains("huge");
           boolean failsWhileChecking =
               event instanceof ProgressEvent.Phase phaseEvent
                   && phaseEvent.subject().contains("large")
@@ -60,7 +61,9 @@ final class BuildRunnerTest {
             assertThat(outcome)
                 .isInstanceOfSatisfying(
                     PackageOutcome.Failed.class,
-                    failure -> assertThat(ProblemFormatter.oneLine(failure.problem())).contains("too large")));
+                    failure ->
+                        assertThat(ProblemFormatter.oneLine(failure.problem()))
+                            .contains("too large")));
     assertThat(outcomes.getLast()).isInstanceOf(PackageOutcome.Wheel.class);
   }
 

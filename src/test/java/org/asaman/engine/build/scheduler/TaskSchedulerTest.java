@@ -110,7 +110,8 @@ final class TaskSchedulerTest {
     assertThat(order).containsExactly(2, 1, 4, 3, 0);
   }
 
-  private static TaskScheduler readyScheduler(List<Set<Integer>> prerequisites, ToLongFunction<Integer> cost) {
+  private static TaskScheduler readyScheduler(
+      List<Set<Integer>> prerequisites, ToLongFunction<Integer> cost) {
     TaskScheduler scheduler = new TaskScheduler(prerequisites, 1);
     for (int task = 0; task < prerequisites.size(); task++) {
       scheduler.markReady(task, cost.applyAsLong(task), /* isMultiCore= */ false);

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,9 @@ final class BestWheelSelectorTest {
 
     assertThat(select("a-1.0-py3-none-any.whl", nativeWheel, "a-1.0-py2.py3-none-any.whl"))
         .contains(
-            ResolverFixture.PYTHON.platform().equals("linux-x86_64") ? nativeWheel : "a-1.0-py3-none-any.whl");
+            ResolverFixture.PYTHON.platform().equals("linux-x86_64")
+                ? nativeWheel
+                : "a-1.0-py3-none-any.whl");
     assertThat(
             select(
                 "a-1.0-9-py3-none-any.whl",
@@ -84,8 +86,10 @@ final class BestWheelSelectorTest {
     }
   }
 
-  private String selectWithPip(Path findLinks) throws IOException, java.util.concurrent.TimeoutException {
-    Path downloadFolder = Files.createDirectories(folder.resolve(findLinks.getFileName() + "-taken"));
+  private String selectWithPip(Path findLinks)
+      throws IOException, java.util.concurrent.TimeoutException {
+    Path downloadFolder =
+        Files.createDirectories(folder.resolve(findLinks.getFileName() + "-taken"));
     List<String> command =
         List.of(
             ResolverFixture.PYTHON.executable().toString(),

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -51,7 +51,8 @@ class BuildRequirementResolverTest {
   private BuildRequirementResolver resolver(IndexConfiguration indexes) {
     Path uv = folder.resolve("uv");
     try {
-      Files.writeString(uv, "#!/bin/sh\necho >> " + uvInvocationLog() + "\nexec " + Needed.uv() + " \"$@\"\n");
+      Files.writeString(
+          uv, "#!/bin/sh\necho >> " + uvInvocationLog() + "\nexec " + Needed.uv() + " \"$@\"\n");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -71,7 +72,10 @@ class BuildRequirementResolverTest {
             AsamanException.class,
             () ->
                 resolver.resolve(
-                    "foo 1.0", requirements(requirements), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS));
+                    "foo 1.0",
+                    requirements(requirements),
+                    () -> cutoffs,
+                    ResolverFixture.NO_CONSTRAINTS));
     return (Problem.UnresolvedBuildRequirements) e.problem();
   }
 
@@ -86,14 +90,19 @@ class BuildRequirementResolverTest {
   @Test
   void resolvesTransitiveDependenciesWithHashes() throws IOException {
     Path backendWheel =
-        writeWheel(findLinks, "back", "1.5", "Requires-Dist: low", "Requires-Dist: opt; extra == 'more'");
+        writeWheel(
+            findLinks, "back", "1.5", "Requires-Dist: low", "Requires-Dist: opt; extra == 'more'");
     writeWheel(findLinks, "back", "2.0");
     writeWheel(findLinks, "low", "3");
     writeWheel(findLinks, "opt", "4");
 
     var resolved =
         resolver(ResolverFixture.findLinksConfig(findLinks))
-            .resolve("foo 1.0", requirements("back[more]<2"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
+            .resolve(
+                "foo 1.0",
+                requirements("back[more]<2"),
+                () -> CUTOFF_NOW,
+                ResolverFixture.NO_CONSTRAINTS);
 
     assertThat(pinnedReleases(resolved)).containsExactly("back 1.5", "low 3", "opt 4");
     assertThat(resolved.pins().getFirst().hashes())
@@ -111,7 +120,8 @@ class BuildRequirementResolverTest {
             () -> {
               throw new AssertionError("asked for");
             });
-    BuildRequirementResolver resolver = ResolverFixture.resolver(missingUv, InstantSource.fixed(NOW));
+    BuildRequirementResolver resolver =
+        ResolverFixture.resolver(missingUv, InstantSource.fixed(NOW));
 
     var resolved =
         resolver.resolve(
@@ -131,18 +141,26 @@ class BuildRequirementResolverTest {
     IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
     var first =
         resolver(indexes)
-            .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
+            .resolve(
+                "foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
     BuildRequirementResolver resolverWithoutUv =
-        ResolverFixture.resolver(ResolverFixture.missingUv(store, () -> indexes), InstantSource.fixed(NOW));
+        ResolverFixture.resolver(
+            ResolverFixture.missingUv(store, () -> indexes), InstantSource.fixed(NOW));
 
-    assertThat(resolverWithoutUv.resolve("bar 2.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
+    assertThat(
+            resolverWithoutUv.resolve(
+                "bar 2.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
         .isEqualTo(first);
 
     writeWheel(findLinks, "back", "1.1");
     assertThat(
             pinnedReleases(
                 resolver(indexes)
-                    .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS)))
+                    .resolve(
+                        "foo 1.0",
+                        requirements("back"),
+                        () -> CUTOFF_NOW,
+                        ResolverFixture.NO_CONSTRAINTS)))
         .containsExactly("back 1.1");
   }
 
@@ -151,14 +169,18 @@ class BuildRequirementResolverTest {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
       index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
       index.add(writeWheel(findLinks, "back", "2.0"), "2024-06-01T12:00:00Z");
-      BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "dated")));
+      BuildRequirementResolver resolver =
+          resolver(ResolverFixture.indexConfig(index.url("", "dated")));
 
       assertThat(
               pinnedReleases(
                   resolver.resolve(
                       "foo 1.0",
                       requirements("back"),
-                      () -> List.of(cutoff("2024-06-01T11:59:59.5Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
+                      () ->
+                          List.of(
+                              cutoff(
+                                  "2024-06-01T11:59:59.5Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
                       ResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 1.0");
       assertThat(
@@ -166,7 +188,9 @@ class BuildRequirementResolverTest {
                   resolver.resolve(
                       "foo 1.0",
                       requirements("back"),
-                      () -> List.of(cutoff("2024-06-01T12:00:01Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
+                      () ->
+                          List.of(
+                              cutoff("2024-06-01T12:00:01Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
                       ResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 2.0");
     }
@@ -176,16 +200,23 @@ class BuildRequirementResolverTest {
   void triesNextCutoffWhenResolutionFails() throws IOException {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
       index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
-      ResolutionCutoff earlyCutoff = cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
-      ResolutionCutoff laterCutoff = cutoff("2021-01-01T00:00:00Z", ResolutionCutoff.Reason.NEWEST_IN_FILE);
-      BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "dated")));
+      ResolutionCutoff earlyCutoff =
+          cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
+      ResolutionCutoff laterCutoff =
+          cutoff("2021-01-01T00:00:00Z", ResolutionCutoff.Reason.NEWEST_IN_FILE);
+      BuildRequirementResolver resolver =
+          resolver(ResolverFixture.indexConfig(index.url("", "dated")));
 
       var resolved =
           resolver.resolve(
-              "foo 1.0", requirements("back"), () -> List.of(earlyCutoff, laterCutoff), ResolverFixture.NO_CONSTRAINTS);
+              "foo 1.0",
+              requirements("back"),
+              () -> List.of(earlyCutoff, laterCutoff),
+              ResolverFixture.NO_CONSTRAINTS);
 
       assertThat(resolved.cutoff()).contains(laterCutoff);
-      Problem.UnresolvedBuildRequirements problem = resolveExpectingFailure(resolver, List.of(earlyCutoff), "back");
+      Problem.UnresolvedBuildRequirements problem =
+          resolveExpectingFailure(resolver, List.of(earlyCutoff), "back");
       assertThat(problem.subject()).isEqualTo("foo 1.0");
       assertThat(problem.hint()).contains("--exclude-newer");
       assertThat(String.join("\n", problem.resolverOutput()))
@@ -203,15 +234,25 @@ class BuildRequirementResolverTest {
       IndexConfiguration indexes = ResolverFixture.indexConfig(index.url("", "undated"));
       var resolved =
           resolver(indexes)
-              .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
+              .resolve(
+                  "foo 1.0",
+                  requirements("back"),
+                  () -> CUTOFF_NOW,
+                  ResolverFixture.NO_CONSTRAINTS);
 
       assertThat(pinnedReleases(resolved)).containsExactly("back 1.0", "low 2.0");
-      assertThat(resolved.undatedProjects()).extracting(Object::toString).containsExactly("back", "low");
+      assertThat(resolved.undatedProjects())
+          .extracting(Object::toString)
+          .containsExactly("back", "low");
 
       int requestCount = index.requests().size();
       assertThat(
               resolver(indexes)
-                  .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
+                  .resolve(
+                      "foo 1.0",
+                      requirements("back"),
+                      () -> CUTOFF_NOW,
+                      ResolverFixture.NO_CONSTRAINTS))
           .isEqualTo(resolved);
       assertThat(index.requests()).hasSize(requestCount);
       InstantSource tomorrow = InstantSource.fixed(NOW.plus(Duration.ofDays(1)));
@@ -221,7 +262,11 @@ class BuildRequirementResolverTest {
               AsamanException.class,
               () ->
                   ResolverFixture.resolver(missingUv, tomorrow)
-                      .resolve("foo", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS));
+                      .resolve(
+                          "foo",
+                          requirements("back"),
+                          () -> CUTOFF_NOW,
+                          ResolverFixture.NO_CONSTRAINTS));
       assertThat(e.problem()).isInstanceOf(Problem.BadTool.class);
     }
   }
@@ -234,11 +279,16 @@ class BuildRequirementResolverTest {
       second.add(writeWheel(findLinks.resolve("2"), "back", "9.0"), "2020-01-01T00:00:00Z");
       second.add(writeWheel(findLinks.resolve("2"), "low", "2.0"), "2020-01-01T00:00:00Z");
       IndexConfiguration indexes =
-          ResolverFixture.indexConfig(first.url("", "dated"), first.url("", "no"), second.url("", "dated"));
+          ResolverFixture.indexConfig(
+              first.url("", "dated"), first.url("", "no"), second.url("", "dated"));
 
       var resolved =
           resolver(indexes)
-              .resolve("foo 1.0", requirements("back", "low"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
+              .resolve(
+                  "foo 1.0",
+                  requirements("back", "low"),
+                  () -> CUTOFF_NOW,
+                  ResolverFixture.NO_CONSTRAINTS);
 
       assertThat(pinnedReleases(resolved)).containsExactly("back 1.0", "low 2.0");
       assertThat(second.requests()).noneMatch(request -> request.contains("/back/"));
@@ -249,10 +299,13 @@ class BuildRequirementResolverTest {
   void skipsLaterCutoffsWhenIndexIsUnreachable() throws IOException {
     FakeWheelIndex index = new FakeWheelIndex();
     index.close();
-    ResolutionCutoff earlyCutoff = cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
-    BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "dated")));
+    ResolutionCutoff earlyCutoff =
+        cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
+    BuildRequirementResolver resolver =
+        resolver(ResolverFixture.indexConfig(index.url("", "dated")));
 
-    Problem.UnresolvedBuildRequirements problem = resolveExpectingFailure(resolver, List.of(earlyCutoff, CUTOFF_NOW.getFirst()), "back");
+    Problem.UnresolvedBuildRequirements problem =
+        resolveExpectingFailure(resolver, List.of(earlyCutoff, CUTOFF_NOW.getFirst()), "back");
 
     assertThat(problem.hint()).contains("network");
     assertThat(Files.readAllLines(uvInvocationLog())).hasSize(1);
@@ -261,14 +314,18 @@ class BuildRequirementResolverTest {
   @Test
   void suggestsCheckingCredentialsOnHttp403() throws IOException {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
-      BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("me:hunter2@", "forbidden")));
+      BuildRequirementResolver resolver =
+          resolver(ResolverFixture.indexConfig(index.url("me:hunter2@", "forbidden")));
 
       AsamanException error =
           catchThrowableOfType(
                   SetupException.class,
                   () ->
                       resolver.resolve(
-                          "foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
+                          "foo 1.0",
+                          requirements("back"),
+                          () -> CUTOFF_NOW,
+                          ResolverFixture.NO_CONSTRAINTS))
               .error();
       Problem.IndexFailed problem = (Problem.IndexFailed) error.problem();
 
@@ -284,11 +341,14 @@ class BuildRequirementResolverTest {
       index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
       IndexConfiguration indexes = ResolverFixture.indexConfig(index.url("me:hunter2@", "dated"));
 
-      resolver(indexes).resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
+      resolver(indexes)
+          .resolve(
+              "foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
 
       assertThat(index.requests()).anyMatch(request -> request.contains(" Basic "));
       index.close();
-      Problem.UnresolvedBuildRequirements problem = resolveExpectingFailure(resolver(indexes), CUTOFF_NOW, "low");
+      Problem.UnresolvedBuildRequirements problem =
+          resolveExpectingFailure(resolver(indexes), CUTOFF_NOW, "low");
       assertThat(problem.hint()).contains("network");
       assertThat(problem.isTransient()).isTrue();
       assertThat(problem.toString()).contains("Failed to fetch").doesNotContain("hunter2");
@@ -306,15 +366,19 @@ class BuildRequirementResolverTest {
     Files.writeString(findLinks.resolve("low-1.0.tar.gz"), "an sdist");
     BuildRequirementResolver resolver = resolver(ResolverFixture.findLinksConfig(findLinks));
 
-    Problem.UnresolvedBuildRequirements missingProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "nowhere");
-    Problem.UnresolvedBuildRequirements sdistOnlyProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "low");
-    Problem.UnresolvedBuildRequirements urlProblem = resolveExpectingFailure(resolver, CUTOFF_NOW, "low @ file:///low-1.0-py3-none-any.whl");
+    Problem.UnresolvedBuildRequirements missingProblem =
+        resolveExpectingFailure(resolver, CUTOFF_NOW, "nowhere");
+    Problem.UnresolvedBuildRequirements sdistOnlyProblem =
+        resolveExpectingFailure(resolver, CUTOFF_NOW, "low");
+    Problem.UnresolvedBuildRequirements urlProblem =
+        resolveExpectingFailure(resolver, CUTOFF_NOW, "low @ file:///low-1.0-py3-none-any.whl");
 
     assertThat(missingProblem.resolverOutput().getFirst()).startsWith("error: No solution found");
     assertThat(missingProblem.hint()).contains("--find-links");
     assertThat(sdistOnlyProblem.hint()).contains("has no wheel for this Python");
     assertThat(String.join("\n", sdistOnlyProblem.resolverOutput())).doesNotContain("--no-build");
-    assertThat(urlProblem.resolverOutput()).containsExactly("required from an address instead of an index: low");
+    assertThat(urlProblem.resolverOutput())
+        .containsExactly("required from an address instead of an index: low");
   }
 
   @Test
@@ -328,7 +392,10 @@ class BuildRequirementResolverTest {
               .mapToObj(i ->
                   executor.submit(() ->
                       resolver.resolve(
-                          "foo " + i, requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS)))
+                          "foo " + i,
+                          requirements("back"),
+                          () -> CUTOFF_NOW,
+                          ResolverFixture.NO_CONSTRAINTS)))
               .toList();
       for (Future<ResolvedBuildRequirements> result : results) {
         assertThat(pinnedReleases(result.get())).containsExactly("back 1.0");
@@ -351,14 +418,17 @@ class BuildRequirementResolverTest {
         }
         index.add(file, "");
       }
-      BuildRequirementResolver resolver = resolver(ResolverFixture.indexConfig(index.url("", "undated")));
+      BuildRequirementResolver resolver =
+          resolver(ResolverFixture.indexConfig(index.url("", "undated")));
       List<ResolutionCutoff> cutoffs = List.of(ResolutionCutoff.parse("2020-01-01"));
       assertThat(
               pinnedReleases(
-                  resolver.resolve("foo", requirements("back"), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS)))
+                  resolver.resolve(
+                      "foo", requirements("back"), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 2019.0");
       var resolvedPastCutoff =
-          resolver.resolve("foo", requirements("back>2021"), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS);
+          resolver.resolve(
+              "foo", requirements("back>2021"), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS);
       assertThat(resolvedPastCutoff.missingUploadTimeWarning().orElseThrow())
           .contains("back 2022.0", "--exclude-newer 2020-01-01");
     }

@@ -39,7 +39,13 @@ final class FakeWheelIndex implements AutoCloseable {
 
   /// Returns the URL of an index such as `dated`. `credentials` is empty or `user:password@`.
   String url(String credentials, String index) {
-    return "http://" + credentials + "127.0.0.1:" + server.getAddress().getPort() + "/" + index + "/";
+    return "http://"
+        + credentials
+        + "127.0.0.1:"
+        + server.getAddress().getPort()
+        + "/"
+        + index
+        + "/";
   }
 
   /// Returns the requested paths, each followed by its `Authorization` header if it had one.
@@ -75,7 +81,8 @@ final class FakeWheelIndex implements AutoCloseable {
     }
   }
 
-  private static String renderJson(String project, Map<String, HostedWheel> wheels) throws IOException {
+  private static String renderJson(String project, Map<String, HostedWheel> wheels)
+      throws IOException {
     StringBuilder files = new StringBuilder();
     for (var entry : wheels.entrySet()) {
       files
@@ -107,7 +114,8 @@ final class FakeWheelIndex implements AutoCloseable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static void send(HttpExchange exchange, String contentType, byte[] body) throws IOException {
+  private static void send(HttpExchange exchange, String contentType, byte[] body)
+      throws IOException {
     exchange.getResponseHeaders().set("Content-Type", contentType);
     exchange.sendResponseHeaders(200, body.length);
     exchange.getResponseBody().write(body);

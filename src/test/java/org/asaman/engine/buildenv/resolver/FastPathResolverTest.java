@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +80,9 @@ class FastPathResolverTest {
                   .limit(random.nextInt(1, 3))
                   .toList();
           Instant cutoff =
-              FIRST_UPLOAD_TIME.plusSeconds(random.nextInt(3, 10)).plusNanos(300_000L * random.nextInt(3));
+              FIRST_UPLOAD_TIME
+                  .plusSeconds(random.nextInt(3, 10))
+                  .plusNanos(300_000L * random.nextInt(3));
           Optional<List<PinnedBuildRequirement>> pins = fastPath.resolve(requirements, cutoff);
           if (pins.isPresent()) {
             fastPathHits++;
@@ -104,7 +106,8 @@ class FastPathResolverTest {
   void resolvesSimpleCaseWithoutUvOrRepeatedRequests() throws IOException {
     try (FakeWheelIndex server = new FakeWheelIndex()) {
       server.add(
-          ResolverFixture.writeWheel(folder, "back", "1.0", "Requires-Dist: low<2"), FIRST_UPLOAD_TIME.toString());
+          ResolverFixture.writeWheel(folder, "back", "1.0", "Requires-Dist: low<2"),
+          FIRST_UPLOAD_TIME.toString());
       server.add(ResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
       server.add(ResolverFixture.writeWheel(folder, "low", "2.0"), FIRST_UPLOAD_TIME.toString());
       IndexConfiguration indexes = ResolverFixture.indexConfig(server.url("", "dated"));
@@ -124,7 +127,9 @@ class FastPathResolverTest {
                 ResolverFixture.requirements(requirement),
                 () -> ResolverFixture.CUTOFF_NOW,
                 ResolverFixture.NO_CONSTRAINTS);
-        assertThat(new BuildToolDownloader(store, index, ResolverFixture.PYTHON).fetchAll("foo", resolved.pins()))
+        assertThat(
+                new BuildToolDownloader(store, index, ResolverFixture.PYTHON)
+                    .fetchAll("foo", resolved.pins()))
             .extracting(BuildToolWheel::fileName)
             .containsExactly("back-1.0-py3-none-any.whl", "low-1.0-py3-none-any.whl");
       }
@@ -137,19 +142,25 @@ class FastPathResolverTest {
     try (FakeWheelIndex server = new FakeWheelIndex()) {
       server.add(ResolverFixture.writeWheel(folder, "back", "1.0"), FIRST_UPLOAD_TIME.toString());
       server.add(ResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
-      Path findLinks = ResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
+      Path findLinks =
+          ResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
       IndexOptions options = IndexOptionsFixture.withFindLinks(findLinks.toUri());
       IndexClient index =
           new IndexClient(
-              options, () -> ResolverFixture.indexConfig(server.url("", "dated")).withOptions(options), Map.of());
+              options,
+              () -> ResolverFixture.indexConfig(server.url("", "dated")).withOptions(options),
+              Map.of());
       FastPathResolver fastPath = new FastPathResolver(index, store, ResolverFixture.PYTHON);
 
-      assertThat(fastPath.resolve(ResolverFixture.requirements("back"), ResolverFixture.NOW)).isPresent();
-      assertThat(fastPath.resolve(ResolverFixture.requirements("low"), ResolverFixture.NOW)).isEmpty();
+      assertThat(fastPath.resolve(ResolverFixture.requirements("back"), ResolverFixture.NOW))
+          .isPresent();
+      assertThat(fastPath.resolve(ResolverFixture.requirements("low"), ResolverFixture.NOW))
+          .isEmpty();
     }
   }
 
-  private void addRandomRelease(FakeIndex server, String name, String baseVersion, SplittableRandom random)
+  private void addRandomRelease(
+      FakeIndex server, String name, String baseVersion, SplittableRandom random)
       throws IOException {
     String version = baseVersion + pickOrEmpty(random, 40, "+local");
     List<String> metadataLines = new ArrayList<>(List.of("Provides-Extra: x-y"));
@@ -176,9 +187,12 @@ class FastPathResolverTest {
             "broken\nRequires-Dist: b<1",
             "Requires-Dist: b; os_name > 'a'"));
     byte[] wheel =
-        Files.readAllBytes(ResolverFixture.writeWheel(folder, name, version, metadataLines.toArray(String[]::new)));
+        Files.readAllBytes(
+            ResolverFixture.writeWheel(
+                folder, name, version, metadataLines.toArray(String[]::new)));
     boolean yanked = random.nextInt(8) == 0;
-    String requiresPython = pickOrEmpty(random, 4, ">=3.6", ">=3.99", ">=3.99,<4", "<3", ">=2.7,!=3.0.*");
+    String requiresPython =
+        pickOrEmpty(random, 4, ">=3.6", ">=3.99", ">=3.99,<4", "<3", ">=2.7,!=3.0.*");
     List<String> suffixes =
         new ArrayList<>(
             List.of(
@@ -201,7 +215,9 @@ class FastPathResolverTest {
       entry.put("yanked", yanked || random.nextInt(50) == 0);
       entry.put(
           "upload-time",
-          FIRST_UPLOAD_TIME.plusSeconds(VERSIONS.indexOf(baseVersion) + random.nextLong(2)).toString());
+          FIRST_UPLOAD_TIME
+              .plusSeconds(VERSIONS.indexOf(baseVersion) + random.nextLong(2))
+              .toString());
       if (!requiresPython.isEmpty()) {
         entry.put("requires-python", requiresPython);
       }

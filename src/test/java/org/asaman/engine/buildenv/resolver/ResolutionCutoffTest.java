@@ -16,9 +16,13 @@ class ResolutionCutoffTest {
   private static final Instant RECENT = Instant.parse("2024-03-04T05:06:07.89Z");
   private static final Instant NEWEST = Instant.parse("2025-01-01T00:00:00Z");
 
-  private static List<ResolutionCutoff> candidates(Instant uploadTime, Instant newestUploadTime, String pythonVersion) {
+  private static List<ResolutionCutoff> candidates(
+      Instant uploadTime, Instant newestUploadTime, String pythonVersion) {
     return ResolutionCutoff.candidates(
-        Optional.ofNullable(uploadTime), Optional.ofNullable(newestUploadTime), interpreterWithVersion(pythonVersion), ResolverFixture.NOW);
+        Optional.ofNullable(uploadTime),
+        Optional.ofNullable(newestUploadTime),
+        interpreterWithVersion(pythonVersion),
+        ResolverFixture.NOW);
   }
 
   private static Interpreter interpreterWithVersion(String pythonVersion) {
@@ -52,7 +56,8 @@ class ResolutionCutoffTest {
   void fallsBackToNewestUploadInRequirementsFile() {
     assertThat(candidates(RECENT, NEWEST, "3.11"))
         .containsExactly(
-            new ResolutionCutoff(RECENT, Reason.UPLOAD_TIME), new ResolutionCutoff(NEWEST, Reason.NEWEST_IN_FILE));
+            new ResolutionCutoff(RECENT, Reason.UPLOAD_TIME),
+            new ResolutionCutoff(NEWEST, Reason.NEWEST_IN_FILE));
   }
 
   @Test
@@ -66,7 +71,8 @@ class ResolutionCutoffTest {
 
   @Test
   void keepsUploadTimeForUnknownPythonVersion() {
-    assertThat(candidates(OLD, null, "3.99")).containsExactly(new ResolutionCutoff(OLD, Reason.UPLOAD_TIME));
+    assertThat(candidates(OLD, null, "3.99"))
+        .containsExactly(new ResolutionCutoff(OLD, Reason.UPLOAD_TIME));
   }
 
   @Test
@@ -79,8 +85,10 @@ class ResolutionCutoffTest {
   void parsesIsoDateOrTimestampWithOffset() {
     assertThat(ResolutionCutoff.parse("2024-01-31"))
         .isEqualTo(new ResolutionCutoff(Instant.parse("2024-01-31T00:00:00Z"), Reason.ASKED));
-    assertThat(ResolutionCutoff.parse("2024-01-31T12:00:00+02:00").instant()).isEqualTo("2024-01-31T10:00:00Z");
-    for (String invalidText : List.of("", "yesterday", "2024-13-01", "2024-01-31T12:00:00", "20240131")) {
+    assertThat(ResolutionCutoff.parse("2024-01-31T12:00:00+02:00").instant())
+        .isEqualTo("2024-01-31T10:00:00Z");
+    for (String invalidText :
+        List.of("", "yesterday", "2024-13-01", "2024-01-31T12:00:00", "20240131")) {
       assertThatThrownBy(() -> ResolutionCutoff.parse(invalidText))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("'" + invalidText + "' is neither a date");

@@ -17,7 +17,8 @@ class ResolvedBuildRequirementsTest {
       new ResolvedBuildRequirements(
           requirements("Setup-Tools[Core_x]>=61"),
           List.of(
-              PinnedBuildRequirement.parse("wheel==0.42" + HASH), PinnedBuildRequirement.parse("setup.tools==69.0rc1" + HASH)),
+              PinnedBuildRequirement.parse("wheel==0.42" + HASH),
+              PinnedBuildRequirement.parse("setup.tools==69.0rc1" + HASH)),
           Optional.empty(),
           new TreeSet<>());
 
@@ -57,7 +58,8 @@ class ResolvedBuildRequirementsTest {
         .extracting(pin -> pin.name().value())
         .containsExactly("setup-tools", "wheel");
     assertThat(resolved.pins().getFirst()).hasToString("setup-tools==69.0rc1" + HASH);
-    assertThatThrownBy(() -> PinnedBuildRequirement.parse("wheel==1")).hasMessageContaining("has no hash");
+    assertThatThrownBy(() -> PinnedBuildRequirement.parse("wheel==1"))
+        .hasMessageContaining("has no hash");
     assertThatThrownBy(() -> PinnedBuildRequirement.parse("wheel>=1" + HASH))
         .hasMessageContaining("is not NAME==VERSION");
   }

@@ -17,17 +17,17 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRouter;
-import org.asaman.engine.index.auth.Keyring;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.settings.IndexOptions;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.Needed;
@@ -37,7 +37,8 @@ import org.asaman.testing.Needed;
 public final class ResolverFixture {
   public static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
   public static final Instant NOW = Instant.parse("2030-06-15T13:14:15Z");
-  public static final List<ResolutionCutoff> CUTOFF_NOW = List.of(new ResolutionCutoff(NOW, ResolutionCutoff.Reason.ASKED));
+  public static final List<ResolutionCutoff> CUTOFF_NOW =
+      List.of(new ResolutionCutoff(NOW, ResolutionCutoff.Reason.ASKED));
 
   private ResolverFixture() {}
 
@@ -83,7 +84,8 @@ public final class ResolverFixture {
   }
 
   /// Downloads the wheels for the pins into the cache.
-  public static List<BuildToolWheel> downloadWheels(CacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
+  public static List<BuildToolWheel> downloadWheels(
+      CacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
     IndexOptions options =
         new IndexOptions(
             Optional.empty(),
@@ -135,7 +137,9 @@ public final class ResolverFixture {
           distInfo + "WHEEL",
           "Wheel-Version: 1.0\nGenerator: t\nRoot-Is-Purelib: true\nTag: py3-none-any\n");
       addEntry(
-          zip, distInfo + "entry_points.txt", "[console_scripts]\n" + name + " = " + name + ":main\n");
+          zip,
+          distInfo + "entry_points.txt",
+          "[console_scripts]\n" + name + " = " + name + ":main\n");
       addEntry(zip, distInfo + "RECORD", "");
     }
     return file;
@@ -151,7 +155,8 @@ public final class ResolverFixture {
 
   /// Returns a resolver with a new index client.
   public static BuildRequirementResolver resolver(UvRunner uv, InstantSource clock) {
-    IndexClient index = new IndexClient(IndexOptionsFixture.DEFAULT, uv.indexes(), uv.environment());
+    IndexClient index =
+        new IndexClient(IndexOptionsFixture.DEFAULT, uv.indexes(), uv.environment());
     return new BuildRequirementResolver(uv, index, PYTHON, clock, CachePolicy.USE);
   }
 

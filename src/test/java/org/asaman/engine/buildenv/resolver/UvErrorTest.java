@@ -3,8 +3,8 @@ package org.asaman.engine.buildenv.resolver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.settings.IndexRouter;
-import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.auth.Keyring;
+import org.asaman.engine.index.http.CaCertificates;
+import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.testing.FakeIndex;
@@ -49,7 +49,8 @@ class UvRunnerTest {
 
   private Map<String, String> variables(
       IndexConfiguration configuration, Map<String, String> userEnvironment) {
-    return new UvEnvironmentVariables(configuration, userEnvironment).forResolve(folder, folder.resolve("cache"));
+    return new UvEnvironmentVariables(configuration, userEnvironment)
+        .forResolve(folder, folder.resolve("cache"));
   }
 
   @Test
@@ -95,8 +96,10 @@ class UvRunnerTest {
   @Test
   void sendsNetrcCredentialsOnlyToIndexHost() throws Exception {
     Path netrc = Files.writeString(folder.resolve("n"), "default login me password se%c/r@t");
-    byte[] fooWheel = Files.readAllBytes(ResolverFixture.writeWheel(folder.resolve("offered"), "foo", "1.0"));
-    byte[] barWheel = Files.readAllBytes(ResolverFixture.writeWheel(folder.resolve("offered"), "bar", "1.0"));
+    byte[] fooWheel =
+        Files.readAllBytes(ResolverFixture.writeWheel(folder.resolve("offered"), "foo", "1.0"));
+    byte[] barWheel =
+        Files.readAllBytes(ResolverFixture.writeWheel(folder.resolve("offered"), "bar", "1.0"));
     String externalWheelName = "bar-1.0-py3-none-any.whl";
     Map<String, String> userEnvironment =
         Map.of("PATH", System.getenv("PATH"), "NETRC", netrc.toString(), "HOME", folder.toString());
@@ -106,7 +109,11 @@ class UvRunnerTest {
       URI externalUrl = otherHost.url("/files/" + externalWheelName);
       index
           .add("foo", "foo-1.0-py3-none-any.whl", fooWheel, Map.of("core-metadata", false))
-          .add("bar", externalWheelName, barWheel, Map.of("url", externalUrl.toString(), "core-metadata", false));
+          .add(
+              "bar",
+              externalWheelName,
+              barWheel,
+              Map.of("url", externalUrl.toString(), "core-metadata", false));
       UvRunner uv =
           new UvRunner(
               ResolverFixture.uvBinary(),
@@ -136,7 +143,8 @@ class UvRunnerTest {
           .allMatch(request -> request.header("authorization").isEmpty());
       try (Stream<Path> files = Files.walk(store.root())) {
         assertThat(files.filter(Files::isRegularFile).toList())
-            .noneMatch(file -> fileContains(file, "se%c/r@t") || fileContains(file, "se%25c%2Fr%40t"));
+            .noneMatch(
+                file -> fileContains(file, "se%c/r@t") || fileContains(file, "se%25c%2Fr%40t"));
       }
     }
   }

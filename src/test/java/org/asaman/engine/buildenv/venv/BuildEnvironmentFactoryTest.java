@@ -1,9 +1,5 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolverFixture;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.UvRunner;
 import static org.asaman.engine.buildenv.resolver.ResolverFixture.CUTOFF_NOW;
 import static org.asaman.engine.buildenv.resolver.ResolverFixture.NOW;
 import static org.asaman.engine.buildenv.resolver.ResolverFixture.PYTHON;
@@ -28,9 +24,13 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolverFixture;
+import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -57,13 +57,15 @@ class BuildEnvironmentFactoryTest {
 
   private List<PinnedBuildRequirement> resolvePins(CacheStore store) {
     IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
-    return ResolverFixture.resolver(ResolverFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
+    return ResolverFixture.resolver(
+            ResolverFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
         .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS)
         .pins();
   }
 
   private List<BuildToolWheel> downloadWheels(CacheStore store) {
-    return ResolverFixture.downloadWheels(store, ResolverFixture.findLinksConfig(findLinks), resolvePins(store));
+    return ResolverFixture.downloadWheels(
+        store, ResolverFixture.findLinksConfig(findLinks), resolvePins(store));
   }
 
   private static Path materialize(BuildEnvironmentFactory factory, List<BuildToolWheel> wheels) {
@@ -117,7 +119,9 @@ class BuildEnvironmentFactoryTest {
       BuildEnvironment environment = newFactory(store).create("foo 1.0", downloadWheels(store));
 
       BuildEnvironmentFactory factory = newFactory(store);
-      factory.asActionInput("foo 1.0", factory.prepare("foo 1.0", downloadWheels(store))).storeFiles();
+      factory
+          .asActionInput("foo 1.0", factory.prepare("foo 1.0", downloadWheels(store)))
+          .storeFiles();
       assertThat(environment.entries())
           .extracting(BuildEnvironment.Entry::path)
           .isSorted()
@@ -168,7 +172,8 @@ class BuildEnvironmentFactoryTest {
       String path = PYTHON.sitePackages() + "/a\n" + outsideModule;
       BuildEnvironment environment =
           new BuildEnvironment(
-              content, List.of(new BuildEnvironment.Entry.File(path, /* executable= */ false, content)));
+              content,
+              List.of(new BuildEnvironment.Entry.File(path, /* executable= */ false, content)));
       new BytecodeCache(store, PYTHON).writeBytecode(environment, new AppendOnlyDirectory(venv));
     }
     assertThat(folder.resolve("__pycache__")).doesNotExist();
@@ -258,7 +263,9 @@ class BuildEnvironmentFactoryTest {
       AsamanException e =
           catchThrowableOfType(
               AsamanException.class,
-              () -> ResolverFixture.downloadWheels(store, ResolverFixture.findLinksConfig(findLinks), pins));
+              () ->
+                  ResolverFixture.downloadWheels(
+                      store, ResolverFixture.findLinksConfig(findLinks), pins));
 
       assertThat(e.problem())
           .isInstanceOfSatisfying(
@@ -318,7 +325,8 @@ class BuildEnvironmentFactoryTest {
 
       assertThat(e.problem())
           .isInstanceOfSatisfying(
-              Problem.BadFile.class, problem -> assertThat(problem.message()).contains("was changed"));
+              Problem.BadFile.class,
+              problem -> assertThat(problem.message()).contains("was changed"));
     }
   }
 
@@ -365,7 +373,8 @@ class BuildEnvironmentFactoryTest {
                         sitePackages + "/module.py", /* executable= */ false, module),
                     new BuildEnvironment.Entry.File(
                         sitePackages + "/package/module.py", /* executable= */ false, module)));
-        assertThatThrownBy(() -> newFactoryWithoutUv(store).materialize("foo 1.0", environment, List.of()))
+        assertThatThrownBy(
+                () -> newFactoryWithoutUv(store).materialize("foo 1.0", environment, List.of()))
             .hasMessageContaining("cannot create a build environment there");
       }
       assertThat(outsideFolder).isEmptyDirectory();
@@ -394,12 +403,14 @@ class BuildEnvironmentFactoryTest {
       var plantedPyc =
           new BuildEnvironment.Entry.File(
               pyc.replace("pycache", "PYCACHE"), /* executable= */ false, module.content());
-      AppendOnlyDirectory maliciousFolder = new AppendOnlyDirectory(store.createTempFolder("hostile"));
+      AppendOnlyDirectory maliciousFolder =
+          new AppendOnlyDirectory(store.createTempFolder("hostile"));
       AppendOnlyDirectory cleanFolder = new AppendOnlyDirectory(store.createTempFolder("other"));
       Files.createFile(maliciousFolder.prepareFile(pyc));
       Files.createFile(cleanFolder.prepareFile(module.path()));
       BytecodeCache bytecodeCache = new BytecodeCache(store, PYTHON);
-      bytecodeCache.registerForReuse(BuildEnvironment.ofSubset(List.of(module, plantedPyc)), maliciousFolder.path());
+      bytecodeCache.registerForReuse(
+          BuildEnvironment.ofSubset(List.of(module, plantedPyc)), maliciousFolder.path());
       bytecodeCache.writeBytecode(BuildEnvironment.ofSubset(List.of(module)), cleanFolder);
       assertThat(cleanFolder.path().resolve(pyc)).isNotEmptyFile();
     }

@@ -1,6 +1,5 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.ResolverFixture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.asaman.engine.buildenv.resolver.ResolverFixture;
 import org.asaman.engine.host.cache.CacheStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,8 +48,12 @@ final class EnvironmentMaterializerTest {
   private Path materialize(EnvironmentMaterializer materializer, int version) {
     BuildEnvironment environment =
         BuildEnvironment.ofSubset(
-            List.of(file(SHARED_MODULE, SHARED_SOURCE), file(DUPLICATE_MODULE, SHARED_SOURCE), file(VERSION_MODULE, "v = " + version)));
-    try (EnvironmentFileReader reader = new EnvironmentFileReader(store, SITE_PACKAGES, List.of(), () -> {})) {
+            List.of(
+                file(SHARED_MODULE, SHARED_SOURCE),
+                file(DUPLICATE_MODULE, SHARED_SOURCE),
+                file(VERSION_MODULE, "v = " + version)));
+    try (EnvironmentFileReader reader =
+        new EnvironmentFileReader(store, SITE_PACKAGES, List.of(), () -> {})) {
       return materializer.materialize(environment, reader).folder();
     }
   }
@@ -60,9 +64,16 @@ final class EnvironmentMaterializerTest {
     Path firstFolder = materialize(materializer, 1);
     Path secondFolder = materialize(materializer, 2);
 
-    assertThat(Files.isSameFile(firstFolder.resolve(SHARED_MODULE), secondFolder.resolve(SHARED_MODULE))).isTrue();
-    assertThat(Files.isSameFile(firstFolder.resolve(SHARED_PYC), secondFolder.resolve(SHARED_PYC))).isTrue();
-    assertThat(Files.isSameFile(secondFolder.resolve(SHARED_MODULE), secondFolder.resolve(DUPLICATE_MODULE))).isFalse();
+    assertThat(
+            Files.isSameFile(
+                firstFolder.resolve(SHARED_MODULE), secondFolder.resolve(SHARED_MODULE)))
+        .isTrue();
+    assertThat(Files.isSameFile(firstFolder.resolve(SHARED_PYC), secondFolder.resolve(SHARED_PYC)))
+        .isTrue();
+    assertThat(
+            Files.isSameFile(
+                secondFolder.resolve(SHARED_MODULE), secondFolder.resolve(DUPLICATE_MODULE)))
+        .isFalse();
     assertThat(firstFolder.resolve(VERSION_MODULE)).hasContent("v = 1");
     assertThat(secondFolder.resolve(VERSION_MODULE)).hasContent("v = 2");
   }
@@ -76,7 +87,8 @@ final class EnvironmentMaterializerTest {
 
     EnvironmentMaterializer nextMaterializer = newMaterializer();
     for (int version : List.of(3, 1, 2)) {
-      assertThat(materialize(nextMaterializer, version).resolve(SHARED_MODULE)).hasContent(SHARED_SOURCE);
+      assertThat(materialize(nextMaterializer, version).resolve(SHARED_MODULE))
+          .hasContent(SHARED_SOURCE);
     }
   }
 
@@ -88,7 +100,8 @@ final class EnvironmentMaterializerTest {
     Files.writeString(venv.resolve(SHARED_PYC), "");
     assertThat(materialize(newMaterializer(), 1).resolve(SHARED_PYC)).isNotEmptyFile();
     Files.createFile(venv.resolve(SITE_PACKAGES + "/added.pth"));
-    assertThat(materialize(newMaterializer(), 1).resolve(SITE_PACKAGES + "/added.pth")).doesNotExist();
+    assertThat(materialize(newMaterializer(), 1).resolve(SITE_PACKAGES + "/added.pth"))
+        .doesNotExist();
   }
 
   @Test

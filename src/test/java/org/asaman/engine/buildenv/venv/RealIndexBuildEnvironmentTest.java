@@ -1,11 +1,5 @@
 package org.asaman.engine.buildenv.venv;
 
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
-import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
-import org.asaman.engine.buildenv.resolver.ResolverFixture;
-import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.UvRunner;
 import static org.asaman.engine.buildenv.resolver.ResolverFixture.PYTHON;
 import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,10 +11,16 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
+import org.asaman.engine.buildenv.resolver.ResolverFixture;
+import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Creates build environments from real packages. Needs access to the index that pip is configured
 /// to use.
 class RealIndexBuildEnvironmentTest {
-  private static final List<ResolutionCutoff> CUTOFF_2024 = List.of(ResolutionCutoff.parse("2024-01-01"));
+  private static final List<ResolutionCutoff> CUTOFF_2024 =
+      List.of(ResolutionCutoff.parse("2024-01-01"));
 
   @TempDir Path folder;
 
@@ -85,7 +86,8 @@ class RealIndexBuildEnvironmentTest {
         .filteredOn(pin -> pin.name().value().equals("hatchling"))
         .extracting(PinnedBuildRequirement::version)
         .containsExactly(Version.parse("1.21.0"));
-    assertThat(resolved.satisfiesAll(requirements("packaging", "wheel"), PYTHON.markers())).isFalse();
+    assertThat(resolved.satisfiesAll(requirements("packaging", "wheel"), PYTHON.markers()))
+        .isFalse();
     try (CacheStore store = CacheStore.open(folder.resolve("two"))) {
       UvRunner uv = ResolverFixture.uv(store, () -> indexes);
       BuildEnvironment second =
@@ -95,7 +97,9 @@ class RealIndexBuildEnvironmentTest {
       assertThat(second.digest()).isEqualTo(first.digest());
       List<BuildToolWheel> wheels = ResolverFixture.downloadWheels(store, indexes, resolved.pins());
       assertPackagesAreSharedAndRepaired(
-          new BuildEnvironmentFactory(ResolverFixture.missingUv(store, () -> indexes), PYTHON), store, wheels);
+          new BuildEnvironmentFactory(ResolverFixture.missingUv(store, () -> indexes), PYTHON),
+          store,
+          wheels);
       assertThat(new BuildToolInstaller(uv, PYTHON).installWithUv("foo 1.0", wheels))
           .as("what uv installs")
           .isEqualTo(second);
@@ -108,20 +112,33 @@ class RealIndexBuildEnvironmentTest {
     List<BuildToolWheel> setuptoolsOnly =
         wheels.stream().filter(wheel -> wheel.name().value().equals("setuptools")).toList();
     Path setuptoolsFolder =
-        factoryWithoutUv.materialize("a", factoryWithoutUv.create("a", setuptoolsOnly), setuptoolsOnly).mounts().get(setuptools);
+        factoryWithoutUv
+            .materialize("a", factoryWithoutUv.create("a", setuptoolsOnly), setuptoolsOnly)
+            .mounts()
+            .get(setuptools);
     BuildEnvironment fullEnvironment = factoryWithoutUv.create("b", wheels);
-    assertThat(factoryWithoutUv.materialize("b", fullEnvironment, wheels).mounts()).containsEntry(setuptools, setuptoolsFolder);
+    assertThat(factoryWithoutUv.materialize("b", fullEnvironment, wheels).mounts())
+        .containsEntry(setuptools, setuptoolsFolder);
     assertThat(fullEnvironment.entries())
         .filteredOn(entry -> entry.path().endsWith(".py"))
         .noneMatch(entry -> store.has(((BuildEnvironment.Entry.File) entry).content()));
 
     assertThat(setuptoolsFolder.resolve("dist.py").toFile().delete()).isTrue();
-    BuildEnvironmentFactory nextRunFactory = new BuildEnvironmentFactory(ResolverFixture.missingUv(store, () -> null), PYTHON);
-    assertThat(nextRunFactory.materialize("b", fullEnvironment, wheels).mounts().get(setuptools).resolve("dist.py"))
+    BuildEnvironmentFactory nextRunFactory =
+        new BuildEnvironmentFactory(ResolverFixture.missingUv(store, () -> null), PYTHON);
+    assertThat(
+            nextRunFactory
+                .materialize("b", fullEnvironment, wheels)
+                .mounts()
+                .get(setuptools)
+                .resolve("dist.py"))
         .isNotEmptyFile();
 
-    LazyInputDirectory input = nextRunFactory.asActionInput("b", nextRunFactory.prepare("b", wheels));
+    LazyInputDirectory input =
+        nextRunFactory.asActionInput("b", nextRunFactory.prepare("b", wheels));
     input.storeFiles();
-    assertThat(MerkleTreeBuilder.isFullyCached(input.directory(), store)).as("for a cluster").isTrue();
+    assertThat(MerkleTreeBuilder.isFullyCached(input.directory(), store))
+        .as("for a cluster")
+        .isTrue();
   }
 }

@@ -45,11 +45,19 @@ final class ActionTest {
 
   @Test
   void actionDigestIsStable() {
-    Action action = new Action(SAMPLE_DIGEST, EMPTY_DIGEST, "salt\nü", ExecutionProperties.DEFAULT, Duration.ofSeconds(4));
+    Action action =
+        new Action(
+            SAMPLE_DIGEST,
+            EMPTY_DIGEST,
+            "salt\nü",
+            ExecutionProperties.DEFAULT,
+            Duration.ofSeconds(4));
     assertThat(action.digest())
         .hasToString("d7168c09585fe52a14802578f1841751358aa8e256d93a1172b057944fcb2f6f/147");
-    ExecutionProperties properties = ExecutionProperties.DEFAULT.with("network", "").with("x", "true");
-    Action actionWithProperties = new Action(SAMPLE_DIGEST, SAMPLE_DIGEST, "", properties, Duration.ofSeconds(4));
+    ExecutionProperties properties =
+        ExecutionProperties.DEFAULT.with("network", "").with("x", "true");
+    Action actionWithProperties =
+        new Action(SAMPLE_DIGEST, SAMPLE_DIGEST, "", properties, Duration.ofSeconds(4));
     assertThat(actionWithProperties.digest())
         .hasToString("32ee5dfa4cbce715e70a7a5af0e5d31d6525f82a192ef08eea12c6c4e54f0518/166");
   }

@@ -47,7 +47,8 @@ final class ActionResultDownloaderTest {
     Digest wheel = fakeServer.cas.put("other".getBytes(UTF_8));
     fakeServer.work = _ -> RemoteServerFixture.resultWithFile(path, wheel);
     assertRejected("an output file that lies nowhere");
-    MerkleDirectory directory = new MerkleDirectory(new TreeMap<>(Map.of(path, new MerkleDirectory.Node.File(wheel))));
+    MerkleDirectory directory =
+        new MerkleDirectory(new TreeMap<>(Map.of(path, new MerkleDirectory.Node.File(wheel))));
     if (!path.equals("out//x") && !path.startsWith("out/")) {
       fakeServer.work = _ -> resultWithDirectory(directory.toBytes());
       assertRejected("an output file that lies nowhere");
@@ -105,7 +106,9 @@ final class ActionResultDownloaderTest {
     for (long size : List.of(5L << 30, Long.MAX_VALUE - 3, Long.MAX_VALUE)) {
       ActionResult oversizedResult =
           RemoteServerFixture.resultWithFile("out/a", smallBlob).toBuilder()
-              .addOutputFiles(RemoteServerFixture.resultWithFile("out/b", new Digest(smallBlob.hash(), size)).getOutputFiles(0))
+              .addOutputFiles(
+                  RemoteServerFixture.resultWithFile("out/b", new Digest(smallBlob.hash(), size))
+                      .getOutputFiles(0))
               .build();
       fakeServer.work = _ -> oversizedResult;
       assertRejected("more output than a build may write");
@@ -150,7 +153,8 @@ final class ActionResultDownloaderTest {
     byte[] tail = "the last words".getBytes(UTF_8);
     System.arraycopy(tail, 0, hugeLog, hugeLog.length - tail.length, tail.length);
     Digest digest = fakeServer.cas.put(hugeLog);
-    fakeServer.work = _ -> fixture.wheelResult().toBuilder().setStdoutDigest(FakeCas.message(digest)).build();
+    fakeServer.work =
+        _ -> fixture.wheelResult().toBuilder().setStdoutDigest(FakeCas.message(digest)).build();
     String log = fixture.readText(fixture.execute().log());
     assertThat(log).hasSize(16 << 20).endsWith("xthe last words");
     assertThat(fakeServer.cas.offsets).containsExactly("read 1000");

@@ -101,7 +101,11 @@ final class BlobTransferTest {
     Digest largeDigest = fakeServer.cas.put(LARGE_BLOB);
     java.util.concurrent.atomic.AtomicInteger remainingCorruptions =
         new java.util.concurrent.atomic.AtomicInteger(2);
-    fakeServer.cas.altered = content -> remainingCorruptions.getAndDecrement() > 0 ? corruption.transform.apply(content) : content;
+    fakeServer.cas.altered =
+        content ->
+            remainingCorruptions.getAndDecrement() > 0
+                ? corruption.transform.apply(content)
+                : content;
     newCasClient().download(List.of(smallDigest, largeDigest));
     assertThat(fixture.store.read(smallDigest)).isEqualTo(RemoteServerFixture.WHEEL_BYTES);
     assertThat(fixture.store.read(largeDigest)).isEqualTo(LARGE_BLOB);
@@ -130,7 +134,8 @@ final class BlobTransferTest {
   void reportsMissingBlobWithoutRetry() throws Exception {
     CasClient cas = newCasClient();
     for (Digest missingDigest : List.of(Digest.ofUtf8("gone"), Digest.of(LARGE_BLOB))) {
-      assertThatThrownBy(() -> cas.download(List.of(missingDigest))).isInstanceOf(MissingBlobException.class);
+      assertThatThrownBy(() -> cas.download(List.of(missingDigest)))
+          .isInstanceOf(MissingBlobException.class);
     }
     assertThat(fakeServer.count("BatchReadBlobs") + fakeServer.count("Read")).isEqualTo(2);
   }
@@ -146,7 +151,8 @@ final class BlobTransferTest {
   @Test
   void givesUpOnUploadAfterFiveAttempts() throws Exception {
     fakeServer.fail("Write", Status.UNAVAILABLE.withDescription("no"));
-    assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB))).contains("does not answer (no)");
+    assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
+        .contains("does not answer (no)");
     assertThat(fakeServer.count("Write")).isEqualTo(5);
   }
 
@@ -158,7 +164,8 @@ final class BlobTransferTest {
     assertThat(fixture.store.read(digest)).isEqualTo(LARGE_BLOB);
     assertThat(fakeServer.cas.offsets).first().isEqualTo("read 0");
     assertThat(fakeServer.cas.offsets).hasSize(2);
-    assertThat(Long.parseLong(fakeServer.cas.offsets.getLast().substring(5))).isBetween(1L, 3_000_000L);
+    assertThat(Long.parseLong(fakeServer.cas.offsets.getLast().substring(5)))
+        .isBetween(1L, 3_000_000L);
   }
 
   @Test
@@ -166,7 +173,8 @@ final class BlobTransferTest {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.breakReadAfter = 12;
     fakeServer.cas.silent = true;
-    CasClient cas = new CasClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    CasClient cas =
+        new CasClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
         .contains("gave no answer in time when asked for content");
     assertThat(fakeServer.count("Read")).isLessThanOrEqualTo(2);
@@ -175,8 +183,10 @@ final class BlobTransferTest {
   @Test
   void givesUpOnStalledUploadAfterTwoAttempts() throws Exception {
     fakeServer.cas.silent = true;
-    CasClient cas = new CasClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
-    assertThat(fixture.expectServerError(() -> cas.upload(List.of(blob(LARGE_BLOB))))).contains("no answer in time");
+    CasClient cas =
+        new CasClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    assertThat(fixture.expectServerError(() -> cas.upload(List.of(blob(LARGE_BLOB)))))
+        .contains("no answer in time");
     assertThat(fakeServer.count("Write")).isLessThanOrEqualTo(2);
   }
 
@@ -186,7 +196,8 @@ final class BlobTransferTest {
     fakeServer.results.put(action.digest(), fixture.resultWithWheel(LARGE_BLOB).build());
     fakeServer.cas.breakReadAfter = 12;
     fakeServer.cas.silent = true;
-    RemoteServer server = new RemoteServer(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    RemoteServer server =
+        new RemoteServer(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.optionalCache(server).get(action)).isEmpty();
     assertThat(fixture.warnings)
         .singleElement()
@@ -233,7 +244,8 @@ final class BlobTransferTest {
   void retriesPartiallyCommittedUpload() throws Exception {
     Digest _ = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.early = 17;
-    assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB))).contains("it kept 17 of 5000000 bytes");
+    assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
+        .contains("it kept 17 of 5000000 bytes");
     assertThat(fakeServer.count("Write")).isEqualTo(5);
   }
 
@@ -241,7 +253,9 @@ final class BlobTransferTest {
   void deduplicatesConcurrentUploads() throws Exception {
     RemoteServer server = fixture.server();
     List<UploadBlob> blobs =
-        IntStream.range(0, 300).mapToObj(i -> UploadBlob.of(("content " + i).getBytes(UTF_8))).toList();
+        IntStream.range(0, 300)
+            .mapToObj(i -> UploadBlob.of(("content " + i).getBytes(UTF_8)))
+            .toList();
     try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
       List<Future<?>> futures =
           IntStream.range(0, 8)
@@ -297,7 +311,8 @@ final class BlobTransferTest {
   @Test
   void rejectsOversizedBlobBeforeUpload() throws Exception {
     fakeServer.capabilities =
-        capabilitiesWith(FakeServer.usual().getCacheCapabilities().toBuilder().setMaxCasBlobSizeBytes(1000));
+        capabilitiesWith(
+            FakeServer.usual().getCacheCapabilities().toBuilder().setMaxCasBlobSizeBytes(1000));
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
         .contains("takes no content of 5000000 bytes, only up to 1000");
     assertThat(fakeServer.count("Write")).isZero();
@@ -350,7 +365,8 @@ final class BlobTransferTest {
     fakeServer.cas.altered = _ -> badZstd.bytes;
     assertThat(fixture.expectServerError(() -> cas.download(List.of(smallDigest))))
         .contains("it sends other bytes than those of " + smallDigest.hash());
-    assertThat(fixture.expectServerError(() -> cas.download(List.of(largeDigest)))).contains("content");
+    assertThat(fixture.expectServerError(() -> cas.download(List.of(largeDigest))))
+        .contains("content");
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);
     assertThat(fakeServer.count("Read")).isBetween(2L, 5L);
     assertThat(fixture.store.has(largeDigest)).isFalse();

@@ -46,16 +46,23 @@ final class RemoteActionCacheTest {
     ActionResult localResult = successfulResult();
     new ActionCache(fixture.store, Optional.of(fixture.optionalCache(fixture.server())))
         .put(action, localResult);
-    assertThat(fakeServer.cas.blobs).containsKeys(action.digest(), action.command(), localResult.log());
+    assertThat(fakeServer.cas.blobs)
+        .containsKeys(action.digest(), action.command(), localResult.log());
     try (CacheStore otherStore = CacheStore.open(folder.resolve("other"))) {
-      RemoteServer server = new RemoteServer(fixture.openConnection(RemoteServerFixture.FAST_RETRIES), fixture.server().capabilities, otherStore);
+      RemoteServer server =
+          new RemoteServer(
+              fixture.openConnection(RemoteServerFixture.FAST_RETRIES),
+              fixture.server().capabilities,
+              otherStore);
       ActionCache cache =
           new ActionCache(
               otherStore,
-              Optional.of(new RemoteActionCache(server, /* required= */ false, fixture.warnings::add)));
+              Optional.of(
+                  new RemoteActionCache(server, /* required= */ false, fixture.warnings::add)));
       ActionResult downloadedResult = cache.get(action).orElseThrow();
       assertThat(downloadedResult.outputs()).isEqualTo(localResult.outputs());
-      assertThat(otherStore.read(downloadedResult.outputs().getFirst().digest())).isEqualTo(RemoteServerFixture.WHEEL_BYTES);
+      assertThat(otherStore.read(downloadedResult.outputs().getFirst().digest()))
+          .isEqualTo(RemoteServerFixture.WHEEL_BYTES);
       long lookupCount = fakeServer.count("GetActionResult");
       assertThat(cache.get(action)).contains(downloadedResult); // The result is now cached locally.
       assertThat(fakeServer.count("GetActionResult")).isEqualTo(lookupCount);
@@ -66,7 +73,8 @@ final class RemoteActionCacheTest {
   @Test
   void treatsEvictedOutputAsCacheMiss() throws Exception {
     Action action = fixture.action();
-    fakeServer.results.put(action.digest(), RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
+    fakeServer.results.put(
+        action.digest(), RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
     assertThat(fixture.warnings).isEmpty();
   }
@@ -74,7 +82,8 @@ final class RemoteActionCacheTest {
   @Test
   void treatsCachedFailureAsCacheMiss() throws Exception {
     Action action = fixture.action();
-    fakeServer.results.put(action.digest(), fixture.wheelResult().toBuilder().setExitCode(1).build());
+    fakeServer.results.put(
+        action.digest(), fixture.wheelResult().toBuilder().setExitCode(1).build());
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
   }
 
@@ -89,7 +98,8 @@ final class RemoteActionCacheTest {
     assertThat(fixture.warnings)
         .singleElement()
         .asString()
-        .startsWith("building without shared results: " + fakeServer.address() + ": does not answer");
+        .startsWith(
+            "building without shared results: " + fakeServer.address() + ": does not answer");
   }
 
   @Test
@@ -106,7 +116,8 @@ final class RemoteActionCacheTest {
   void failsWhenRequiredServerIsUnavailable() throws Exception {
     RemoteActionCache remoteCache = fixture.requiredCache(fixture.server());
     fakeServer.fail("GetActionResult", Status.UNAVAILABLE);
-    assertThat(fixture.expectServerError(() -> remoteCache.get(fixture.action()))).contains("does not answer");
+    assertThat(fixture.expectServerError(() -> remoteCache.get(fixture.action())))
+        .contains("does not answer");
     assertThat(fakeServer.count("GetActionResult")).isEqualTo(5);
   }
 
@@ -150,7 +161,8 @@ final class RemoteActionCacheTest {
   @Test
   void rejectsServerWithoutRequiredCapabilities() {
     assertRejected(
-        capabilitiesWith(CacheCapabilities.newBuilder().addDigestFunctions(DigestFunction.Value.UNKNOWN)),
+        capabilitiesWith(
+            CacheCapabilities.newBuilder().addDigestFunctions(DigestFunction.Value.UNKNOWN)),
         "does not support SHA-256");
     assertRejected(
         FakeServer.usual().toBuilder().clearExecutionCapabilities().build(),
@@ -177,7 +189,10 @@ final class RemoteActionCacheTest {
   private void assertRejected(ServerCapabilities capabilities, String reason) {
     fakeServer.capabilities = capabilities;
     fakeServer.calls.clear();
-    assertThat(fixture.expectServerError(() -> fixture.connectForExecution(fixture.connectionOptions()).close())).contains(reason);
+    assertThat(
+            fixture.expectServerError(
+                () -> fixture.connectForExecution(fixture.connectionOptions()).close()))
+        .contains(reason);
     assertThat(fakeServer.calls).containsExactly("GetCapabilities");
   }
 
@@ -189,7 +204,9 @@ final class RemoteActionCacheTest {
     return new ActionResult(
         List.of(
             new ActionResult.OutputFile(
-                RemoteServerFixture.WHEEL_PATH, fixture.store.put(RemoteServerFixture.WHEEL_BYTES), /* executable= */ false)),
+                RemoteServerFixture.WHEEL_PATH,
+                fixture.store.put(RemoteServerFixture.WHEEL_BYTES),
+                /* executable= */ false)),
         0,
         fixture.store.put("log".getBytes(UTF_8)),
         "bwrap",

@@ -17,7 +17,8 @@ final class RemoteAddressTest {
     "grpc://[::1]:80, false, [::1], 80, ''",
     "grpc://127.0.0.1:65535/, false, 127.0.0.1, 65535, ''"
   })
-  void parsesAndRoundTripsValidUrl(String text, boolean tls, String host, int port, String instance) {
+  void parsesAndRoundTripsValidUrl(
+      String text, boolean tls, String host, int port, String instance) {
     RemoteAddress address = RemoteAddress.parse(text);
     assertThat(address).isEqualTo(new RemoteAddress(tls, host, port, instance));
     assertThat(RemoteAddress.parse(address.toString())).isEqualTo(address);

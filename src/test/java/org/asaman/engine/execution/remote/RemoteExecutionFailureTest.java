@@ -28,9 +28,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.MerkleDirectory;
-import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeServer;
 import org.junit.jupiter.api.AfterEach;
@@ -104,7 +104,8 @@ final class RemoteExecutionFailureTest {
           results.put(digest, threads.submit(() -> executor.execute(action, _ -> {}))));
     }
     for (var result : results.entrySet()) {
-      Digest wheel = result.getValue().get().findOutput(RemoteServerFixture.WHEEL_PATH).orElseThrow().digest();
+      Digest wheel =
+          result.getValue().get().findOutput(RemoteServerFixture.WHEEL_PATH).orElseThrow().digest();
       assertThat(fixture.readText(wheel)).isEqualTo(result.getKey().toString());
     }
     assertThat(fakeServer.count("Execute")).isEqualTo(200);
@@ -152,7 +153,8 @@ final class RemoteExecutionFailureTest {
   @Test
   void reportsTimeoutAfterTwoAttempts() {
     fakeServer.fail("GetCapabilities", Status.DEADLINE_EXCEEDED);
-    assertThat(fixture.expectServerError(() -> fixture.executor())).contains("gave no answer in time");
+    assertThat(fixture.expectServerError(() -> fixture.executor()))
+        .contains("gave no answer in time");
     assertThat(fakeServer.count("GetCapabilities")).isEqualTo(2);
   }
 
@@ -167,8 +169,9 @@ final class RemoteExecutionFailureTest {
         };
     Digest digest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
     assertThat(
-            fixture.expectServerError(
-                () -> new CasClient(server.connection, server.capabilities, fixture.store).download(List.of(digest))))
+            fixture.expectServerError(() ->
+                new CasClient(server.connection, server.capabilities, fixture.store)
+                    .download(List.of(digest))))
         .contains("gave no answer in time when asked for content");
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(2);
     unblockServer.countDown();
@@ -183,7 +186,8 @@ final class RemoteExecutionFailureTest {
             fakeServer.honestly(request, responses);
             return;
           }
-          responses.onNext(FakeServer.running(fakeServer.newName(), ExecutionStage.Value.EXECUTING));
+          responses.onNext(
+              FakeServer.running(fakeServer.newName(), ExecutionStage.Value.EXECUTING));
           // Restarting also drops the connection.
           Thread.ofPlatform().start(fakeServer::restart);
         };
@@ -219,7 +223,8 @@ final class RemoteExecutionFailureTest {
     ActionExecutor executor = fixture.executor();
     fakeServer.execute =
         (_, responses) -> {
-          responses.onNext(FakeServer.running(fakeServer.newName(), ExecutionStage.Value.EXECUTING));
+          responses.onNext(
+              FakeServer.running(fakeServer.newName(), ExecutionStage.Value.EXECUTING));
           responses.onError(Status.UNAVAILABLE.asException());
         };
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
@@ -347,7 +352,10 @@ final class RemoteExecutionFailureTest {
   @Test
   void givesUpWhenInputsAreAlwaysEvicted() throws Exception {
     ActionExecutor executor = fixture.executor();
-    fakeServer.execute = (_, responses) -> ErrorLocation.STREAM.sendError(fakeServer, responses, missingBlobStatus(Digest.ofUtf8("x")));
+    fakeServer.execute =
+        (_, responses) ->
+            ErrorLocation.STREAM.sendError(
+                fakeServer, responses, missingBlobStatus(Digest.ofUtf8("x")));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("content that it had a moment ago");
     assertThat(fakeServer.count("Execute")).isEqualTo(5);
@@ -364,7 +372,9 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void reexecutesWhenOutputWasEvicted() throws Exception {
-    fakeServer.results.put(fixture.action().digest(), RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
+    fakeServer.results.put(
+        fixture.action().digest(),
+        RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
     fixture.assertHasWheel(fixture.execute());
     assertThat(fakeServer.executed.stream().map(request -> request.getSkipCacheLookup()))
         .containsExactly(false, true);
@@ -405,8 +415,10 @@ final class RemoteExecutionFailureTest {
   @Test
   void cancelsOperationOnTimeout() throws Exception {
     fakeServer.execute =
-        (_, responses) -> responses.onNext(FakeServer.running("slow", ExecutionStage.Value.EXECUTING));
-    ActionResult result = fixture.executor().execute(fixture.action(Duration.ofSeconds(1)), _ -> {});
+        (_, responses) ->
+            responses.onNext(FakeServer.running("slow", ExecutionStage.Value.EXECUTING));
+    ActionResult result =
+        fixture.executor().execute(fixture.action(Duration.ofSeconds(1)), _ -> {});
     assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
     assertThat(fakeServer.cancelled).containsExactly("slow");
   }
@@ -445,14 +457,16 @@ final class RemoteExecutionFailureTest {
           sleep(Duration.ofSeconds(2));
           responses.onError(Status.UNAVAILABLE.asException());
         };
-    fixture.assertHasWheel(fixture.executor().execute(fixture.action(Duration.ofMillis(3500)), _ -> {}));
+    fixture.assertHasWheel(
+        fixture.executor().execute(fixture.action(Duration.ofMillis(3500)), _ -> {}));
   }
 
   @Test
   void cancelsOperationOnInterrupt() throws Exception {
     CountDownLatch executionStarted = new CountDownLatch(1);
     fakeServer.execute =
-        (_, responses) -> responses.onNext(FakeServer.running("left", ExecutionStage.Value.EXECUTING));
+        (_, responses) ->
+            responses.onNext(FakeServer.running("left", ExecutionStage.Value.EXECUTING));
     ActionExecutor executor = fixture.executor();
     CompletableFuture<Object> outcome = new CompletableFuture<>();
     Thread thread =
@@ -513,16 +527,20 @@ final class RemoteExecutionFailureTest {
         case NOTHING -> builder.build();
         case NO_RESULT -> FakeServer.done(name, ExecuteResponse.getDefaultInstance());
         case GARBAGE ->
-            builder.setResponse(
+            builder
+                .setResponse(
                     FakeServer.any(type, ExecuteResponse.getDefaultInstance()).toBuilder()
                         .setValue(ByteString.copyFrom(new byte[] {-1, -1, -1, 7})))
                 .build();
         case ANOTHER_TYPE ->
-            builder.setResponse(
+            builder
+                .setResponse(
                     FakeServer.any(
                         "google.rpc.Status",
                         ExecuteResponse.newBuilder()
-                            .setResult(RemoteServerFixture.resultWithFile("out/a", Digest.of(RemoteServerFixture.WHEEL_BYTES)))
+                            .setResult(
+                                RemoteServerFixture.resultWithFile(
+                                    "out/a", Digest.of(RemoteServerFixture.WHEEL_BYTES)))
                             .build()))
                 .build();
       };
@@ -544,7 +562,8 @@ final class RemoteExecutionFailureTest {
               java.util.Optional.empty(),
               java.util.Optional.empty(),
               new java.util.TreeMap<>());
-      String message = fixture.expectServerError(() -> fixture.connectForExecution(options).close());
+      String message =
+          fixture.expectServerError(() -> fixture.connectForExecution(options).close());
       assertThat(message)
           .contains("is not good here")
           .contains(
@@ -555,7 +574,8 @@ final class RemoteExecutionFailureTest {
       assertThat(options.toString()).doesNotContain("secret");
       assertThat(fakeServer.count("GetCapabilities")).isEqualTo(1);
       assertThat(
-              fakeServer.headers
+              fakeServer
+                  .headers
                   .getLast()
                   .get(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER)))
           .isEqualTo(secret);
@@ -577,7 +597,8 @@ final class RemoteExecutionFailureTest {
   void stripsControlCharactersFromServerErrors() throws Exception {
     fakeServer.fail(
         "GetCapabilities", Status.PERMISSION_DENIED.withDescription("a\u001b[2Jb\nsecond line"));
-    assertThat(fixture.expectServerError(() -> fixture.executor())).doesNotContain("\u001b", "\n", "second");
+    assertThat(fixture.expectServerError(() -> fixture.executor()))
+        .doesNotContain("\u001b", "\n", "second");
   }
 
   @Test
@@ -589,7 +610,8 @@ final class RemoteExecutionFailureTest {
           var stream = (io.grpc.stub.ServerCallStreamObserver<Operation>) responses;
           Operation largeUpdate =
               FakeServer.running("flood", ExecutionStage.Value.EXECUTING).toBuilder()
-                  .setResponse(com.google.protobuf.Any.newBuilder().setTypeUrl("x").setValue(payload))
+                  .setResponse(
+                      com.google.protobuf.Any.newBuilder().setTypeUrl("x").setValue(payload))
                   .build();
           while (sentCount.get() < 100 && !Thread.currentThread().isInterrupted()) {
             if (stream.isReady()) {
@@ -644,7 +666,8 @@ final class RemoteExecutionFailureTest {
                   }
                 }
               });
-      RemoteConnectionOptions options = FakeServer.access("grpc://127.0.0.1:" + socket.getLocalPort());
+      RemoteConnectionOptions options =
+          FakeServer.access("grpc://127.0.0.1:" + socket.getLocalPort());
       assertThat(fixture.expectServerError(() -> fixture.connectForExecution(options).close()))
           .containsAnyOf("does not answer", "failed when asked for its capabilities");
     }
@@ -653,7 +676,9 @@ final class RemoteExecutionFailureTest {
   @Test
   void reportsMalformedCapabilitiesResponse() {
     fakeServer.garbled.add("GetCapabilities");
-    assertThat(fixture.expectServerError(() -> fixture.connectForExecution(fixture.connectionOptions()).close()))
+    assertThat(
+            fixture.expectServerError(
+                () -> fixture.connectForExecution(fixture.connectionOptions()).close()))
         .contains("failed when asked for its capabilities");
     assertThat(fakeServer.calls).hasSize(3);
   }

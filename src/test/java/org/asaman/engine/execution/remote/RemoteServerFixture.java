@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleDirectory;
-import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -76,7 +76,8 @@ final class RemoteServerFixture implements AutoCloseable {
     Digest digest = fakeServer.cas.put(wheel);
     MerkleDirectory folder =
         new MerkleDirectory(
-            new TreeMap<>(Map.of("demo-1.0-py3-none-any.whl", new MerkleDirectory.Node.File(digest))));
+            new TreeMap<>(
+                Map.of("demo-1.0-py3-none-any.whl", new MerkleDirectory.Node.File(digest))));
     return Reapi.ActionResult.newBuilder()
         .addOutputDirectories(
             OutputDirectory.newBuilder()
@@ -112,7 +113,11 @@ final class RemoteServerFixture implements AutoCloseable {
         new ActionCommand(
             List.of("/bin/true"), new TreeMap<>(Map.of("A", "b")), "tmp/work", List.of("out"));
     return new Action(
-        store.put(command.toBytes()), tree.store(store), "salt", ExecutionProperties.DEFAULT, timeout);
+        store.put(command.toBytes()),
+        tree.store(store),
+        "salt",
+        ExecutionProperties.DEFAULT,
+        timeout);
   }
 
   static byte[] randomBytes(int size) {
@@ -143,8 +148,10 @@ final class RemoteServerFixture implements AutoCloseable {
     return server(openConnection(retryPolicy), /* executesActions= */ true);
   }
 
-  private RemoteServer server(GrpcConnection connection, boolean executesActions) throws InterruptedException {
-    return new RemoteServer(connection, RemoteCapabilities.query(connection, executesActions), store);
+  private RemoteServer server(GrpcConnection connection, boolean executesActions)
+      throws InterruptedException {
+    return new RemoteServer(
+        connection, RemoteCapabilities.query(connection, executesActions), store);
   }
 
   /// Returns an executor for the fake server that skips the worker probe.
@@ -176,7 +183,8 @@ final class RemoteServerFixture implements AutoCloseable {
     return connect(options, /* executesActions= */ false);
   }
 
-  private RemoteCluster connect(RemoteConnectionOptions options, boolean executesActions) throws InterruptedException {
+  private RemoteCluster connect(RemoteConnectionOptions options, boolean executesActions)
+      throws InterruptedException {
     return new RemoteCluster(
         server(openConnection(options, FAST_RETRIES), executesActions),
         new RemoteCluster.Usage(executesActions, CachePolicy.USE, 2),

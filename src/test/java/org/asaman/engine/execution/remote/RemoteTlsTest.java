@@ -52,7 +52,8 @@ final class RemoteTlsTest {
 
   /// Generates a key and a certificate signed by the test CA in `ca.pem`.
   private static void generateCertificate(String name, String subjectAltNames) throws Exception {
-    Files.writeString(certificateFolder.resolve(name + ".ext"), "subjectAltName=" + subjectAltNames + "\n");
+    Files.writeString(
+        certificateFolder.resolve(name + ".ext"), "subjectAltName=" + subjectAltNames + "\n");
     openssl(
         "req",
         "-newkey",
@@ -88,7 +89,10 @@ final class RemoteTlsTest {
     List<String> command = new java.util.ArrayList<>(List.of("openssl"));
     command.addAll(List.of(arguments));
     Process process =
-        new ProcessBuilder(command).directory(certificateFolder.toFile()).redirectErrorStream(true).start();
+        new ProcessBuilder(command)
+            .directory(certificateFolder.toFile())
+            .redirectErrorStream(true)
+            .start();
     String output = new String(process.getInputStream().readAllBytes());
     assertThat(process.waitFor()).as(output).isZero();
   }
@@ -97,7 +101,8 @@ final class RemoteTlsTest {
     TlsServerCredentials.Builder builder =
         TlsServerCredentials.newBuilder()
             .keyManager(
-                certificateFolder.resolve(name + ".pem").toFile(), certificateFolder.resolve(name + ".key").toFile());
+                certificateFolder.resolve(name + ".pem").toFile(),
+                certificateFolder.resolve(name + ".key").toFile());
     if (mutual) {
       builder
           .trustManager(certificateFolder.resolve("ca.pem").toFile())
@@ -122,10 +127,14 @@ final class RemoteTlsTest {
       String scheme,
       Optional<String> caName,
       Optional<String> clientName) {
-    try (RemoteServerFixture fixture = new RemoteServerFixture(workFolder, new FakeServer(credentials))) {
+    try (RemoteServerFixture fixture =
+        new RemoteServerFixture(workFolder, new FakeServer(credentials))) {
       String message =
-          fixture.expectServerError(
-              () -> fixture.connectForExecution(connectionOptions(fixture.fakeServer, scheme, caName, clientName)).close());
+          fixture.expectServerError(() ->
+              fixture
+                  .connectForExecution(
+                      connectionOptions(fixture.fakeServer, scheme, caName, clientName))
+                  .close());
       assertThat(fixture.fakeServer.count("GetCapabilities")).isZero();
       return message;
     }
@@ -133,10 +142,13 @@ final class RemoteTlsTest {
 
   @Test
   void connectsToServerSignedByTrustedCa() throws Exception {
-    try (RemoteServerFixture fixture = new RemoteServerFixture(workFolder, new FakeServer(serverCredentials("server", /* mutual= */ false)));
+    try (RemoteServerFixture fixture =
+            new RemoteServerFixture(
+                workFolder, new FakeServer(serverCredentials("server", /* mutual= */ false)));
         RemoteCluster cluster =
             fixture.connectForExecution(
-                connectionOptions(fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.empty()))) {
+                connectionOptions(
+                    fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.empty()))) {
       assertThat(cluster.name()).startsWith("grpcs://");
       assertThat(fixture.fakeServer.count("GetCapabilities")).isEqualTo(1);
     }
@@ -144,10 +156,13 @@ final class RemoteTlsTest {
 
   @Test
   void connectsWithMutualTls() throws Exception {
-    try (RemoteServerFixture fixture = new RemoteServerFixture(workFolder, new FakeServer(serverCredentials("server", /* mutual= */ true)));
+    try (RemoteServerFixture fixture =
+            new RemoteServerFixture(
+                workFolder, new FakeServer(serverCredentials("server", /* mutual= */ true)));
         RemoteCluster cluster =
             fixture.connectForExecution(
-                connectionOptions(fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.of("client")))) {
+                connectionOptions(
+                    fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.of("client")))) {
       assertThat(cluster.executesActions()).isTrue();
       assertThat(fixture.fakeServer.count("GetCapabilities")).isEqualTo(1);
     }
@@ -165,7 +180,10 @@ final class RemoteTlsTest {
         .contains("; name the authority of its certificate with --remote-ca");
     assertThat(
             connectionError(
-                serverCredentials("server", /* mutual= */ false), "grpcs", Optional.empty(), Optional.empty()))
+                serverCredentials("server", /* mutual= */ false),
+                "grpcs",
+                Optional.empty(),
+                Optional.empty()))
         .contains(": no trusted connection (");
   }
 
@@ -184,7 +202,10 @@ final class RemoteTlsTest {
   void failsWithoutRequiredClientCertificate() throws Exception {
     assertThat(
             connectionError(
-                serverCredentials("server", /* mutual= */ true), "grpcs", Optional.of("ca"), Optional.empty()))
+                serverCredentials("server", /* mutual= */ true),
+                "grpcs",
+                Optional.of("ca"),
+                Optional.empty()))
         .containsAnyOf(": no trusted connection", ": does not answer");
   }
 
@@ -192,7 +213,10 @@ final class RemoteTlsTest {
   void failsWhenOnlyOneSideUsesTls() throws Exception {
     assertThat(
             connectionError(
-                serverCredentials("server", /* mutual= */ false), "grpc", Optional.empty(), Optional.empty()))
+                serverCredentials("server", /* mutual= */ false),
+                "grpc",
+                Optional.empty(),
+                Optional.empty()))
         .contains(": does not answer (")
         .endsWith("; is it running, and is grpc or grpcs right?");
     assertThat(

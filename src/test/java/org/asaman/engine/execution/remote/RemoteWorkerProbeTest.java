@@ -9,13 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.DigestProtos;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.remote.RemoteCluster.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.toolchain.python.PythonLibraryPath;
-import org.asaman.engine.execution.remote.RemoteCluster.WorkerRequirements;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +35,8 @@ final class RemoteWorkerProbeTest {
     cluster = fixture.connectForExecution(fixture.connectionOptions());
     python = Files.writeString(folder.resolve("python"), "the interpreter");
     requirements =
-        new WorkerRequirements("/usr/bin/python3", PythonLibraryPath.NONE, List.of(python), Optional.empty());
+        new WorkerRequirements(
+            "/usr/bin/python3", PythonLibraryPath.NONE, List.of(python), Optional.empty());
   }
 
   @AfterEach
@@ -44,16 +45,22 @@ final class RemoteWorkerProbeTest {
     fixture.close();
   }
 
-  private void stubWorkerReport(String folder, String pythonContent, boolean network, String... toolOutputs) {
+  private void stubWorkerReport(
+      String folder, String pythonContent, boolean network, String... toolOutputs) {
     String hashesJson = "{\"%s\": \"%s\"}".formatted(python, Digest.ofUtf8(pythonContent).hash());
-    stubWorkerReport(folder, hashesJson, network, "[\"" + String.join("\", \"", toolOutputs) + "\"]");
+    stubWorkerReport(
+        folder, hashesJson, network, "[\"" + String.join("\", \"", toolOutputs) + "\"]");
   }
 
-  private void stubWorkerReport(String folder, String hashesJson, boolean network, String toolOutputsJson) {
+  private void stubWorkerReport(
+      String folder, String hashesJson, boolean network, String toolOutputsJson) {
     String json =
         "{\"folder\": \"%s\", \"files\": %s, \"network\": %s, \"answers\": %s}"
             .formatted(folder, hashesJson, network, toolOutputsJson);
-    fixture.fakeServer.work = _ -> RemoteServerFixture.resultWithFile("out/answer.json", fixture.fakeServer.cas.put(json.getBytes(UTF_8)));
+    fixture.fakeServer.work =
+        _ ->
+            RemoteServerFixture.resultWithFile(
+                "out/answer.json", fixture.fakeServer.cas.put(json.getBytes(UTF_8)));
   }
 
   private String probeError() {
@@ -90,7 +97,8 @@ final class RemoteWorkerProbeTest {
 
   @Test
   void rejectsWorkerWithInputsNotAtFileSystemRoot() {
-    stubWorkerReport("/worker/build/1/root/tmp/asaman-workers", "the interpreter", /* network= */ false);
+    stubWorkerReport(
+        "/worker/build/1/root/tmp/asaman-workers", "the interpreter", /* network= */ false);
     assertThat(probeError())
         .contains(
             "its workers show the files of a build in /worker/build/1/root/tmp/asaman-workers");
@@ -118,9 +126,12 @@ final class RemoteWorkerProbeTest {
   void rejectsMalformedOrMissingProbeOutput() {
     for (String report : List.of("", "[", "[]", "7")) {
       fixture.fakeServer.work =
-          _ -> RemoteServerFixture.resultWithFile("out/answer.json", fixture.fakeServer.cas.put(report.getBytes(UTF_8)));
+          _ ->
+              RemoteServerFixture.resultWithFile(
+                  "out/answer.json", fixture.fakeServer.cas.put(report.getBytes(UTF_8)));
       try (RemoteCluster freshCluster = fixture.connectForExecution(fixture.connectionOptions())) {
-        assertThat(fixture.expectServerError(() -> freshCluster.toolchain(requirements))).contains("its workers ");
+        assertThat(fixture.expectServerError(() -> freshCluster.toolchain(requirements)))
+            .contains("its workers ");
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
       }
@@ -148,22 +159,30 @@ final class RemoteWorkerProbeTest {
   @Test
   void uploadsRootfsAndAcceptsMatchingWorker(@TempDir Path folder) throws Exception {
     RootfsDirectory rootfs = createRootfs(folder);
-    requirements = new WorkerRequirements("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
-    stubWorkerReport("/tmp/asaman-workers", rootfsHashesJson("program 2"), /* network= */ false, "[]");
+    requirements =
+        new WorkerRequirements(
+            "/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+    stubWorkerReport(
+        "/tmp/asaman-workers", rootfsHashesJson("program 2"), /* network= */ false, "[]");
     assertThat(cluster.toolchain(requirements)).isEqualTo(SystemToolchain.NONE);
     assertThat(fixture.fakeServer.cas.blobs.get(rootfs.digest())).isNotNull();
     for (int i = 0; i < 3; i++) {
       assertThat(fixture.fakeServer.cas.blobs.get(Digest.ofUtf8("program " + i))).isNotNull();
     }
     byte[] actionBytes =
-        fixture.fakeServer.cas.blobs.get(DigestProtos.fromProto(fixture.fakeServer.executed.getFirst().getActionDigest()));
-    assertThat(new String(actionBytes, UTF_8)).contains(ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString());
+        fixture.fakeServer.cas.blobs.get(
+            DigestProtos.fromProto(fixture.fakeServer.executed.getFirst().getActionDigest()));
+    assertThat(new String(actionBytes, UTF_8))
+        .contains(ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString());
   }
 
   @Test
   void rejectsWorkerThatIgnoresRootfs(@TempDir Path folder) throws Exception {
-    requirements = new WorkerRequirements("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(createRootfs(folder)));
-    stubWorkerReport("/tmp/asaman-workers", rootfsHashesJson("the worker's own"), /* network= */ false, "[]");
+    requirements =
+        new WorkerRequirements(
+            "/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(createRootfs(folder)));
+    stubWorkerReport(
+        "/tmp/asaman-workers", rootfsHashesJson("the worker's own"), /* network= */ false, "[]");
     assertThat(probeError())
         .contains(
             "its workers have a different /usr/bin/p2; they have to support chrootRootDigest");
@@ -181,8 +200,11 @@ final class RemoteWorkerProbeTest {
   void rejectsRootfsModifiedInCache(@TempDir Path folder) throws Exception {
     RootfsDirectory rootfs = createRootfs(folder);
     Path _ = Files.writeString(folder.resolve("usr/bin/p1"), "altered");
-    requirements = new WorkerRequirements("/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
-    assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> cluster.toolchain(requirements)))
+    requirements =
+        new WorkerRequirements(
+            "/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+    assertThat(
+            org.assertj.core.api.Assertions.catchThrowable(() -> cluster.toolchain(requirements)))
         .hasMessageContaining("was changed in the cache");
     assertThat(fixture.fakeServer.count("Execute")).isZero();
   }
@@ -195,7 +217,9 @@ final class RemoteWorkerProbeTest {
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
       tree.addFile("program", Digest.ofUtf8(name));
       RootfsDirectory rootfs = new RootfsDirectory(folder.resolve(name), tree.digest());
-      requirements = new WorkerRequirements("/program", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+      requirements =
+          new WorkerRequirements(
+              "/program", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
       stubWorkerReport(
           "/tmp/asaman-workers",
           "{\"/program\": \"%s\"}".formatted(Digest.ofUtf8(name).hash()),

@@ -75,7 +75,8 @@ class ContainerImageTest {
 
   /// Writes an OCI image with the given layers and opens it as a rootfs.
   private RootfsDirectory openImage(String... layers) throws IOException {
-    String config = writeBlob("{\"config\": {\"Env\": [\"PATH=/opt/bin\", \"A=b c\"]}}".getBytes(UTF_8));
+    String config =
+        writeBlob("{\"config\": {\"Env\": [\"PATH=/opt/bin\", \"A=b c\"]}}".getBytes(UTF_8));
     String manifest =
         writeBlob(
             "{\"config\": %s, \"layers\": [%s]}"
@@ -89,7 +90,8 @@ class ContainerImageTest {
 
   private static Map<String, String> readFiles(Path directory) throws IOException {
     try (var paths = Files.walk(directory)) {
-      return paths.filter(Files::isRegularFile)
+      return paths
+          .filter(Files::isRegularFile)
           .collect(
               Collectors.toMap(
                   file -> directory.relativize(file).toString(),
@@ -151,7 +153,8 @@ class ContainerImageTest {
 
   @Test
   void distinguishesImagesWithSameConfigButDifferentLayers() throws IOException {
-    assertThat(readFiles(openImage(layer("etc/a=honest")).folder())).containsEntry("etc/a", "honest");
+    assertThat(readFiles(openImage(layer("etc/a=honest")).folder()))
+        .containsEntry("etc/a", "honest");
     assertThat(readFiles(openImage(layer("etc/a=evil")).folder())).containsEntry("etc/a", "evil");
   }
 
@@ -178,7 +181,8 @@ class ContainerImageTest {
             .replace("}", ", \"platform\": {\"os\": \"linux\", \"architecture\": \"s390x\"}}");
     Path imageFolder = folder.resolve("image");
     Files.writeString(imageFolder.resolve("oci-layout"), "{}");
-    Files.writeString(imageFolder.resolve("index.json"), "{\"manifests\": [" + s390xDescriptor + "]}");
+    Files.writeString(
+        imageFolder.resolve("index.json"), "{\"manifests\": [" + s390xDescriptor + "]}");
     assertThatThrownBy(() -> new RootfsCache(store).open(imageFolder.toString(), Map.of()))
         .hasMessageContaining("no image for linux/");
   }

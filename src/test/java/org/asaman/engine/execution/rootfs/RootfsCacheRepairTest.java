@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.ChildProcess;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +69,7 @@ final class RootfsCacheRepairTest {
   @Test
   void reusesIntactRootfsAfterDigestCacheIsDeleted() throws Exception {
     shell(openRootfs("root"), "ln bin/gcc ../../../gcc; rm -r ../../ac/*");
-    assertThat(Files.isSameFile(openRootfs("root").resolve("bin/gcc"), folder.resolve("gcc"))).isTrue();
+    assertThat(Files.isSameFile(openRootfs("root").resolve("bin/gcc"), folder.resolve("gcc")))
+        .isTrue();
   }
 }

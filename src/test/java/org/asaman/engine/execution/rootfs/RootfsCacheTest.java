@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,7 +189,8 @@ class RootfsCacheTest {
     shell("ln -s ../elsewhere \"$(printf 'z\\200')\"");
     shell("mkdir \"$(printf 'z\\201')\" && echo > \"$(printf 'z\\201')/file\"");
     try {
-      assertThatThrownBy(() -> open(sourceFolder)).hasMessageContaining("name or target that is not UTF-8");
+      assertThatThrownBy(() -> open(sourceFolder))
+          .hasMessageContaining("name or target that is not UTF-8");
       assertThat(outsideFolder).isEmptyDirectory();
     } finally {
       shell("rm -r z*"); // JUnit cannot delete files with non-UTF-8 names.
@@ -199,7 +200,8 @@ class RootfsCacheTest {
   private void shell(String script) throws IOException, TimeoutException {
     Map<String, String> environment = Map.of("PATH", "/usr/bin:/bin");
     ChildProcess.ProcessResult result =
-        new ChildProcess(List.of("sh", "-c", script), environment, sourceFolder, "", Duration.ofSeconds(20))
+        new ChildProcess(
+                List.of("sh", "-c", script), environment, sourceFolder, "", Duration.ofSeconds(20))
             .run();
     assertThat(result.exitCode()).as(result.stderr()).isZero();
   }

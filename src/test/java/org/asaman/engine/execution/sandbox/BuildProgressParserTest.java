@@ -1,10 +1,10 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.BuildStepCount;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.OptionalInt;
+import org.asaman.engine.execution.action.BuildStepCount;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +30,7 @@ final class BuildProgressParserTest {
     }
 
     assertThat(parser.progress())
-        .contains(new BuildStepCount(done, total == null ? OptionalInt.empty() : OptionalInt.of(total)));
+        .contains(
+            new BuildStepCount(done, total == null ? OptionalInt.empty() : OptionalInt.of(total)));
   }
 }

@@ -1,6 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.asaman.engine.host.process.OperatingSystem;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.OperatingSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +26,8 @@ class HostInputCopierTest {
       tree.addSymlink("input/tools/again", "run");
       tree.addSymlink("input/circle", ".");
       tree.addSymlink("input/outside", "../../store/CACHEDIR.TAG");
-      new HostInputCopier(store, buildDirectory, operatingSystem).copyInputs(tree.store(store), Map.of());
+      new HostInputCopier(store, buildDirectory, operatingSystem)
+          .copyInputs(tree.store(store), Map.of());
     }
     return buildDirectory;
   }
@@ -45,6 +46,8 @@ class HostInputCopierTest {
         .containsExactlyInAnyOrder("a", "data", "tools");
     assertThat(buildDirectory.resolve("input/a/again")).hasContent("run");
     assertThat(Files.isSymbolicLink(buildDirectory.resolve("input/a"))).isFalse();
-    assertThat(Files.readAllLines(buildDirectory.resolve("executables"))).hasSize(6).contains("input/a/again");
+    assertThat(Files.readAllLines(buildDirectory.resolve("executables")))
+        .hasSize(6)
+        .contains("input/a/again");
   }
 }

@@ -1,6 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ExecutionProperties;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
-import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
 import org.asaman.testing.Writable;
@@ -72,7 +72,8 @@ final class HostileBuildTest {
 
   @ParameterizedTest
   @CsvSource({"false, :", "false, rm big", "true, rm big"})
-  void landlockKillsBuildThatExceedsDiskLimit(boolean asRoot, String unlinkCommand) throws Exception {
+  void landlockKillsBuildThatExceedsDiskLimit(boolean asRoot, String unlinkCommand)
+      throws Exception {
     limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
     // Write far more than the limit, because other tests free space on the same disk.
     String script =
@@ -153,7 +154,8 @@ final class HostileBuildTest {
         // This is the build's UID on the host.
         Files.setAttribute(file, "unix:uid", 65534);
       }
-      Object originalAttributes = Files.readAttributes(file, "unix:mode,uid,nlink,ino,lastModifiedTime,ctime");
+      Object originalAttributes =
+          Files.readAttributes(file, "unix:mode,uid,nlink,ino,lastModifiedTime,ctime");
       binds.add(new BindMount(inputs, "/tmp/work/inputs"));
       runInSandbox(
           mode,
@@ -189,7 +191,8 @@ final class HostileBuildTest {
   @ParameterizedTest
   @MethodSource("launchModes")
   void cannotCreateUserNamespace(LaunchMode mode) throws Exception {
-    String cloneCommand = "perl -e '$r = syscall(56, 0x10000011, 0, 0, 0, 0); exit 0 if $r == 0; print $r'";
+    String cloneCommand =
+        "perl -e '$r = syscall(56, 0x10000011, 0, 0, 0, 0); exit 0 if $r == 0; print $r'";
     assertThat(runInSandbox(mode, "unshare --user true 2>/dev/null || echo none; " + cloneCommand))
         .containsExactly("none", "-1");
   }
@@ -234,7 +237,8 @@ final class HostileBuildTest {
         while ($n < 200) { my $p = fork; last unless defined $p; if (!$p) { sleep 60; exit } $n++ }
         print $n;
         """;
-    assertThat(Integer.parseInt(runInSandbox(mode, "perl -e '" + forkBomb + "'").getFirst())).isBetween(20, 50);
+    assertThat(Integer.parseInt(runInSandbox(mode, "perl -e '" + forkBomb + "'").getFirst()))
+        .isBetween(20, 50);
   }
 
   /// The exit of PID 1 kills all other processes in the sandbox. The script tries to delay that by
@@ -262,7 +266,8 @@ final class HostileBuildTest {
       survivors =
           process
               .descendants()
-              .filter(descendant -> descendant.info().commandLine().orElse("").contains(" " + marker))
+              .filter(
+                  descendant -> descendant.info().commandLine().orElse("").contains(" " + marker))
               .toList();
     }
     process.getOutputStream().close();
@@ -291,7 +296,8 @@ final class HostileBuildTest {
       // Under Landlock the process limit counts all processes of a user, so use a UID that no other
       // test has.
       int uid = mode.kind == SandboxKind.LANDLOCK ? 54_319 : 65_534;
-      command.addAll(List.of("setpriv", "--reuid=" + uid, "--regid=" + uid, "--clear-groups", "--"));
+      command.addAll(
+          List.of("setpriv", "--reuid=" + uid, "--regid=" + uid, "--clear-groups", "--"));
     }
     SandboxSpec spec =
         new SandboxSpec(
@@ -305,7 +311,8 @@ final class HostileBuildTest {
             /* outputDirectory= */ "",
             ExecutionProperties.DEFAULT);
     command.addAll(
-        new SandboxLauncher(HostMounts.forHost(List.of()), candidates.getFirst(), limits, mode.asRoot)
+        new SandboxLauncher(
+                HostMounts.forHost(List.of()), candidates.getFirst(), limits, mode.asRoot)
             .commandLine(spec, FilePermissions.createPublicFolder(scratch.resolve("it's a box"))));
     return command;
   }

@@ -1,10 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,9 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +44,8 @@ final class InterpreterPrefixMountTest {
       Path _ = Files.writeString(file, "secret\n");
     }
     runOnHost("mkfifo", project.resolve("pipe").toString());
-    Interpreter interpreter = Interpreter.probe(project.resolve("bin/python").toString(), System.getenv());
+    Interpreter interpreter =
+        Interpreter.probe(project.resolve("bin/python").toString(), System.getenv());
     assertThat(interpreter.prefix()).isEqualTo(project);
 
     String output =
@@ -64,17 +65,20 @@ final class InterpreterPrefixMountTest {
             """);
 
     assertThat(output.lines())
-        .containsExactly(interpreter.prefix() + " " + interpreter.basePrefix(), "True", "bin lib pyvenv.cfg");
+        .containsExactly(
+            interpreter.prefix() + " " + interpreter.basePrefix(), "True", "bin lib pyvenv.cfg");
   }
 
   private static void runOnHost(String... arguments) throws Exception {
     ChildProcess.ProcessResult result =
-        new ChildProcess(List.of(arguments), System.getenv(), Path.of("/"), "", Duration.ofMinutes(2))
+        new ChildProcess(
+                List.of(arguments), System.getenv(), Path.of("/"), "", Duration.ofMinutes(2))
             .run();
     assertThat(result.exitCode()).as(result.stdout()).isZero();
   }
 
-  private String runInSandbox(SandboxKind kind, Interpreter python, String script) throws Exception {
+  private String runInSandbox(SandboxKind kind, Interpreter python, String script)
+      throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
       tree.addFile("tmp/work/script.py", store.put(script.getBytes(UTF_8)));
@@ -94,7 +98,12 @@ final class InterpreterPrefixMountTest {
               System.getenv());
       ActionResult result =
           executor.execute(
-              new Action(commandDigest, tree.store(store), "", ExecutionProperties.DEFAULT, Duration.ofMinutes(1)),
+              new Action(
+                  commandDigest,
+                  tree.store(store),
+                  "",
+                  ExecutionProperties.DEFAULT,
+                  Duration.ofMinutes(1)),
               "");
       return new String(store.read(result.log()), UTF_8);
     }

@@ -1,6 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.ExecutionProperties;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -17,8 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.resource.Resource;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
@@ -44,14 +44,17 @@ final class LandlockSandboxTest {
   static Stream<LaunchMode> launchModes() {
     return Stream.of(2, 3, 4, 5, 7, Integer.MAX_VALUE)
         .flatMap(abiVersion ->
-            Stream.of(new LaunchMode(abiVersion, /* asRoot= */ false), new LaunchMode(abiVersion, /* asRoot= */ true)))
+            Stream.of(
+                new LaunchMode(abiVersion, /* asRoot= */ false),
+                new LaunchMode(abiVersion, /* asRoot= */ true)))
         .filter(mode -> !mode.asRoot || SandboxLauncher.isRoot());
   }
 
   @ParameterizedTest
   @MethodSource("launchModes")
   void restrictsBuildToItsOwnFilesAndProcesses(LaunchMode mode) throws Exception {
-    assertThat(findPermittedOperations(Optional.of(mode))).containsExactlyElementsOf(ALLOWED_OPERATIONS);
+    assertThat(findPermittedOperations(Optional.of(mode)))
+        .containsExactlyElementsOf(ALLOWED_OPERATIONS);
     assertThat(folder.resolve("outside/secret")).hasContent("secret");
     assertThat(folder.resolve("outside/shown/file")).hasContent("shown");
   }
@@ -68,15 +71,20 @@ final class LandlockSandboxTest {
   @Test
   void rejectsLandlockAbiVersion1() throws Exception {
     ChildProcess.ProcessResult result =
-        run(sandboxCommand(new LaunchMode(1, /* asRoot= */ false), folder, List.of(), List.of("true")), folder);
+        run(
+            sandboxCommand(
+                new LaunchMode(1, /* asRoot= */ false), folder, List.of(), List.of("true")),
+            folder);
     assertThat(result.exitCode()).isNotZero();
     assertThat(result.stderr()).contains("version 1 cannot rename files");
   }
 
   @Test
   void usesRandomDirectoryWhenPathIsUnavailable() throws Exception {
-    try (HostBuildDirectory first = HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0");
-        HostBuildDirectory second = HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0")) {
+    try (HostBuildDirectory first =
+            HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0");
+        HostBuildDirectory second =
+            HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0")) {
       assertThat(first.folder()).isEmptyDirectory().isNotEqualTo(second.folder());
     }
   }
@@ -90,8 +98,10 @@ final class LandlockSandboxTest {
     Path workingDirectory = Files.createDirectory(folder.resolve("work"));
     Files.writeString(outsideDirectory.resolve("secret"), "secret");
     Files.writeString(readableDirectory.resolve("file"), "shown");
-    Files.writeString(workingDirectory.resolve("attempts.py"), Resource.text("engine/exec/attempts.py"));
-    Process outsideProcess = new ProcessBuilder(asUser(asRoot, List.of("setsid", "sleep", "60"))).start();
+    Files.writeString(
+        workingDirectory.resolve("attempts.py"), Resource.text("engine/exec/attempts.py"));
+    Process outsideProcess =
+        new ProcessBuilder(asUser(asRoot, List.of("setsid", "sleep", "60"))).start();
     try (ServerSocket tcpSocket = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"));
         ServerSocketChannel unixSocket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       unixSocket.bind(UnixDomainSocketAddress.of(outsideDirectory.resolve("socket")));
@@ -116,7 +126,8 @@ final class LandlockSandboxTest {
       ChildProcess.ProcessResult result =
           run(
               mode.isPresent()
-                  ? sandboxCommand(mode.get(), workingDirectory, List.of(readableDirectory), command)
+                  ? sandboxCommand(
+                      mode.get(), workingDirectory, List.of(readableDirectory), command)
                   : asUser(/* asRoot= */ false, command),
               workingDirectory);
       assertThat(result.exitCode()).as(result.stderr()).isZero();
@@ -126,7 +137,8 @@ final class LandlockSandboxTest {
     }
   }
 
-  private List<String> sandboxCommand(LaunchMode mode, Path workingDirectory, List<Path> readablePaths, List<String> command)
+  private List<String> sandboxCommand(
+      LaunchMode mode, Path workingDirectory, List<Path> readablePaths, List<String> command)
       throws IOException {
     FilePermissions.makeTraversable(folder);
     SandboxLimits limits = SandboxLimits.forHost();
@@ -136,7 +148,10 @@ final class LandlockSandboxTest {
                 new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
                 command,
                 ExecutionProperties.DEFAULT)
-            .withSystemBinds(readablePaths.stream().map(path -> new SandboxSpec.BindMount(path, path.toString())).toList());
+            .withSystemBinds(
+                readablePaths.stream()
+                    .map(path -> new SandboxSpec.BindMount(path, path.toString()))
+                    .toList());
     LandlockSandbox sandbox =
         new LandlockSandbox(
             Path.of("/usr/bin/python3"),
@@ -153,15 +168,21 @@ final class LandlockSandboxTest {
 
   private static List<String> asUser(boolean asRoot, List<String> command) {
     List<String> dropPrivileges =
-        List.of("setpriv", "--reuid=" + UNUSED_UID, "--regid=" + UNUSED_UID, "--clear-groups", "--");
+        List.of(
+            "setpriv", "--reuid=" + UNUSED_UID, "--regid=" + UNUSED_UID, "--clear-groups", "--");
     return asRoot || !SandboxLauncher.isRoot()
         ? command
         : Stream.concat(dropPrivileges.stream(), command.stream()).toList();
   }
 
-  private static ChildProcess.ProcessResult run(List<String> command, Path workingDirectory) throws Exception {
+  private static ChildProcess.ProcessResult run(List<String> command, Path workingDirectory)
+      throws Exception {
     return new ChildProcess(
-            command, Map.of("PATH", Sandbox.TRUSTED_PATH), workingDirectory, "", Duration.ofMinutes(1))
+            command,
+            Map.of("PATH", Sandbox.TRUSTED_PATH),
+            workingDirectory,
+            "",
+            Duration.ofMinutes(1))
         .run();
   }
 }

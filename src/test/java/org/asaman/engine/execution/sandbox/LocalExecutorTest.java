@@ -1,12 +1,5 @@
 package org.asaman.engine.execution.sandbox;
 
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionTimeout;
-import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.ExecutionProperties;
+import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.remote.ActionCache;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
@@ -112,7 +112,8 @@ final class LocalExecutorTest {
   @EnumSource
   void passesStdinWithoutCachingIt(SandboxKind kind) throws Exception {
     ActionResult result =
-        execute(kind, "tr a-z A-Z", Duration.ofSeconds(60), ExecutionProperties.DEFAULT, "password\n");
+        execute(
+            kind, "tr a-z A-Z", Duration.ofSeconds(60), ExecutionProperties.DEFAULT, "password\n");
     assertThat(readText(result.log())).isEqualTo("PASSWORD\n");
     try (Stream<Path> files = Files.walk(store.root())) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -133,7 +134,8 @@ final class LocalExecutorTest {
     assertThat(result.outputs())
         .singleElement()
         .satisfies(file -> assertThat(file.executable()).isTrue());
-    assertThat(result.findOutput("out/made").map(file -> readText(file.digest()))).contains("made\n");
+    assertThat(result.findOutput("out/made").map(file -> readText(file.digest())))
+        .contains("made\n");
   }
 
   @Test
@@ -141,7 +143,8 @@ final class LocalExecutorTest {
     ActionTimeout timeout = new ActionTimeout(Duration.ofSeconds(4), Duration.ofMinutes(5));
     String script = "for step in $(seq 25); do echo $step; sleep 0.2; done; sleep 200";
 
-    ActionResult result = execute(SandboxKind.NONE, script, timeout, ExecutionProperties.DEFAULT, "");
+    ActionResult result =
+        execute(SandboxKind.NONE, script, timeout, ExecutionProperties.DEFAULT, "");
 
     assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
     assertThat(readText(result.log())).contains("25\n");
@@ -158,8 +161,7 @@ final class LocalExecutorTest {
 
   @ParameterizedTest
   @EnumSource
-  void enforcesOutputLimitsEvenIfBuildExitsQuickly(SandboxKind kind)
-      throws Exception {
+  void enforcesOutputLimitsEvenIfBuildExitsQuickly(SandboxKind kind) throws Exception {
     limits = new SandboxLimits(limits.memoryBytes(), limits.fileBytes(), 4096, 1 << 20, 1 << 20);
     ActionResult largeFilesResult =
         execute(kind, "truncate -s 700K out/a; truncate -s 700K out/b", Duration.ofMinutes(1));
@@ -216,8 +218,7 @@ final class LocalExecutorTest {
 
   @Test
   void ignoresOutputDirectoryReplacedBySymlink() throws Exception {
-    assertThat(
-            execute(SandboxKind.LANDLOCK, "rmdir out && ln -s /etc out", Duration.ofMinutes(1)))
+    assertThat(execute(SandboxKind.LANDLOCK, "rmdir out && ln -s /etc out", Duration.ofMinutes(1)))
         .satisfies(result -> {
           assertThat(result.exitCode()).isZero();
           assertThat(result.outputs()).isEmpty();
@@ -312,7 +313,8 @@ final class LocalExecutorTest {
   void actionCacheMissesWhenBlobIsDeleted() throws IOException, InterruptedException {
     ActionCache cache = new ActionCache(store, Optional.empty());
     Digest emptyTree = new MerkleTreeBuilder().store(store);
-    Action action = new Action(emptyTree, emptyTree, "", ExecutionProperties.DEFAULT, Duration.ZERO);
+    Action action =
+        new Action(emptyTree, emptyTree, "", ExecutionProperties.DEFAULT, Duration.ZERO);
     ActionResult result =
         new ActionResult(List.of(), 0, store.put("log".getBytes(UTF_8)), "none", 7);
     cache.put(action, result);
@@ -348,7 +350,8 @@ final class LocalExecutorTest {
             echo "/usr/bin/env: $(/usr/bin/env | sort | tr '\n' ' ')"
             """,
             properties);
-    String defaultEnvironment = run(kind, "echo \"/usr/bin/env: $(/usr/bin/env | sort | tr '\n' ' ')\"");
+    String defaultEnvironment =
+        run(kind, "echo \"/usr/bin/env: $(/usr/bin/env | sort | tr '\n' ' ')\"");
     assertThat(output.lines())
         .startsWith("elsewhere", "someone", "4321", "1", "1", "2.6.")
         .endsWith(defaultEnvironment.replace("\n", ""));
@@ -369,21 +372,27 @@ final class LocalExecutorTest {
         Libfaketime.findOnHost().isPresent() || "true".equals(System.getenv("CI")),
         "install libfaketime");
     assertThat(
-            run(kind, "date +%Y; sleep 0.1", ExecutionProperties.DEFAULT.with(ExecutionProperties.CLOCK, "+36500d")))
+            run(
+                kind,
+                "date +%Y; sleep 0.1",
+                ExecutionProperties.DEFAULT.with(ExecutionProperties.CLOCK, "+36500d")))
         .startsWith("21");
     List<String> frozenTimestamps =
         run(kind, "date +%s; sleep 1; date +%s", withClock("2027-03-01 12:34:56")).lines().toList();
     assertThat(frozenTimestamps).containsExactly("1803904496", "1803904496");
     // Landlock has no mounts, so it must load libfaketime through environment variables.
-    String addedVariables = kind == SandboxKind.LANDLOCK ? "FAKETIME|LD_PRELOAD" : "FAKETIME_SHARED";
-    assertThat(run(kind, "/usr/bin/env | grep -Ev '" + addedVariables + "' | sort", withClock("+1d")))
+    String addedVariables =
+        kind == SandboxKind.LANDLOCK ? "FAKETIME|LD_PRELOAD" : "FAKETIME_SHARED";
+    assertThat(
+            run(kind, "/usr/bin/env | grep -Ev '" + addedVariables + "' | sort", withClock("+1d")))
         .isEqualTo(run(kind, "/usr/bin/env | sort"));
   }
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "AUTO")
   void supportsSpecialCharactersAndSymlinksInCachePath(SandboxKind kind) throws Exception {
-    Path unusualDirectory = Files.createDirectory(folder.resolve("a b #c,d\\e\\040'f\"$g%s\th\ni\rj=k"));
+    Path unusualDirectory =
+        Files.createDirectory(folder.resolve("a b #c,d\\e\\040'f\"$g%s\th\ni\rj=k"));
     Path link = Files.createSymbolicLink(folder.resolve("link"), unusualDirectory);
     for (Path parent : List.of(unusualDirectory, link)) {
       store.close();
@@ -396,7 +405,8 @@ final class LocalExecutorTest {
     return ExecutionProperties.DEFAULT.with(ExecutionProperties.CLOCK, clock);
   }
 
-  private String run(SandboxKind kind, String script, ExecutionProperties properties) throws Exception {
+  private String run(SandboxKind kind, String script, ExecutionProperties properties)
+      throws Exception {
     ActionResult result = execute(kind, script, Duration.ofSeconds(60), properties, "");
     assertThat(result.exitCode()).as(readText(result.log())).isZero();
     return readText(result.log());
@@ -408,19 +418,26 @@ final class LocalExecutorTest {
     return readText(result.log());
   }
 
-  private ActionResult execute(SandboxKind kind, String script, Duration timeout)
-      throws Exception {
+  private ActionResult execute(SandboxKind kind, String script, Duration timeout) throws Exception {
     return execute(kind, script, timeout, ExecutionProperties.DEFAULT, "");
   }
 
   private ActionResult execute(
-      SandboxKind kind, String script, Duration timeout, ExecutionProperties properties, String stdin)
+      SandboxKind kind,
+      String script,
+      Duration timeout,
+      ExecutionProperties properties,
+      String stdin)
       throws Exception {
     return execute(kind, script, ActionTimeout.of(timeout), properties, stdin);
   }
 
   private ActionResult execute(
-      SandboxKind kind, String script, ActionTimeout timeout, ExecutionProperties properties, String stdin)
+      SandboxKind kind,
+      String script,
+      ActionTimeout timeout,
+      ExecutionProperties properties,
+      String stdin)
       throws Exception {
     Optional<Path> bwrap =
         Stream.of(System.getenv("PATH").split(":"))
@@ -442,7 +459,11 @@ final class LocalExecutorTest {
         new ActionCommand(
             List.of("/bin/sh", "run.sh"),
             new TreeMap<>(
-                Map.of("GREETING", "hello", "PATH", "/" + WORKING_DIRECTORY + "/env/bin:/usr/bin:/bin")),
+                Map.of(
+                    "GREETING",
+                    "hello",
+                    "PATH",
+                    "/" + WORKING_DIRECTORY + "/env/bin:/usr/bin:/bin")),
             WORKING_DIRECTORY,
             List.of("out"));
     Action action =
@@ -452,7 +473,8 @@ final class LocalExecutorTest {
 
   private LocalExecutor createExecutor(SandboxKind kind, Map<String, String> environment)
       throws InterruptedException {
-    return LocalExecutor.create(store, kind, interpreterPrefixes, SystemToolchain.NONE, environment, limits);
+    return LocalExecutor.create(
+        store, kind, interpreterPrefixes, SystemToolchain.NONE, environment, limits);
   }
 
   private String readText(Digest digest) {

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutionContext.Mount;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.HostRoot;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +50,8 @@ class RootfsExecutionContextTest {
   }
 
   private ChildProcess.ProcessResult run(String script) throws IOException, TimeoutException {
-    Map<String, String> environment = Map.of("HERE", context.toGuestPath(sharedDirectory).toString());
+    Map<String, String> environment =
+        Map.of("HERE", context.toGuestPath(sharedDirectory).toString());
     ChildProcess process =
         new ChildProcess(
             List.of("sh", "-euc", "cd $HERE\n" + script),
@@ -88,7 +89,8 @@ class RootfsExecutionContextTest {
 
   @Test
   void ignoresSharedDirectoryReplacedBySymlink() throws Exception {
-    ChildProcess.ProcessResult result = run("cd /tmp; mv $HERE /tmp/away; cp -P /tmp/away/link $HERE");
+    ChildProcess.ProcessResult result =
+        run("cd /tmp; mv $HERE /tmp/away; cp -P /tmp/away/link $HERE");
     assertThat(result.exitCode()).as(result.stderr()).isZero();
     assertThat(sharedDirectory.resolve("old")).hasContent("of the host");
   }

@@ -31,21 +31,27 @@ class SandboxDiagnosticsTest {
       Files.createDirectories(fileSystemRoot.resolve(pathAndContent[0]).getParent());
       Files.writeString(fileSystemRoot.resolve(pathAndContent[0]), pathAndContent[1] + "\n");
     }
-    assertThat(new SandboxDiagnostics(fileSystemRoot, Map.of()).suggestFix()).startsWith(expectedHint);
-    assertThat(new SandboxDiagnostics(fileSystemRoot, Map.of("KUBERNETES_SERVICE_HOST", "set")).suggestFix())
+    assertThat(new SandboxDiagnostics(fileSystemRoot, Map.of()).suggestFix())
+        .startsWith(expectedHint);
+    assertThat(
+            new SandboxDiagnostics(fileSystemRoot, Map.of("KUBERNETES_SERVICE_HOST", "set"))
+                .suggestFix())
         .endsWith("securityContext");
     Files.delete(fileSystemRoot.resolve("usr"));
-    assertThat(new SandboxDiagnostics(fileSystemRoot, Map.of()).suggestFix()).isEqualTo("install util-linux and tar");
+    assertThat(new SandboxDiagnostics(fileSystemRoot, Map.of()).suggestFix())
+        .isEqualTo("install util-linux and tar");
   }
 
   @Test
   void rejectsOutdatedBubblewrapOnlyForRootfsBuilds() throws IOException {
     Path outdatedBwrap =
         Files.writeString(
-            fileSystemRoot.resolve("bwrap"), "#!/bin/sh\n[ $1 = --version ] && echo bubblewrap 0.6.1\n");
+            fileSystemRoot.resolve("bwrap"),
+            "#!/bin/sh\n[ $1 = --version ] && echo bubblewrap 0.6.1\n");
     assertThat(outdatedBwrap.toFile().setExecutable(true, false)).isTrue();
     try (CacheStore store = CacheStore.open(fileSystemRoot.resolve("store"))) {
-      SandboxPreflightCheck check = new SandboxPreflightCheck(store, Map.of("PATH", fileSystemRoot.toString()));
+      SandboxPreflightCheck check =
+          new SandboxPreflightCheck(store, Map.of("PATH", fileSystemRoot.toString()));
       check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ false);
       assertThatThrownBy(() -> check.requireAvailable(SandboxKind.AUTO, /* forRootfs= */ true))
           .hasMessage(

@@ -81,7 +81,10 @@ final class CacheCleanerTest {
       Digest usedBlob = put(activeStore, "used");
       for (Path lockFile : FolderListing.globUntracked(folder.resolve("tmp"), "*.lock")) {
         Process _ =
-            new ProcessBuilder("touch", "-d", "tomorrow", lockFile.toString()).start().onExit().get();
+            new ProcessBuilder("touch", "-d", "tomorrow", lockFile.toString())
+                .start()
+                .onExit()
+                .get();
       }
       assertThat(store.cleaner().prune(Duration.ZERO, 0)).isEqualTo(Size.NONE);
       assertThat(activeStore.has(usedBlob)).isTrue();
@@ -175,7 +178,8 @@ final class CacheCleanerTest {
     try (CacheStore store = CacheStore.open(folder)) {
       Path packageFolder = Files.createDirectory(folder.resolve("trees/package"));
       Path root = Files.createDirectory(folder.resolve("roots/root"));
-      Files.createLink(root.resolve("cc"), Files.writeString(packageFolder.resolve("cc"), "shared"));
+      Files.createLink(
+          root.resolve("cc"), Files.writeString(packageFolder.resolve("cc"), "shared"));
 
       assertThat(store.cleaner().prune(Duration.ofDays(1), BLOCK_BYTES / 2))
           .isEqualTo(new Size(2, BLOCK_BYTES));
@@ -187,7 +191,8 @@ final class CacheCleanerTest {
     try (CacheStore store = CacheStore.open(folder)) {
       Path firstTree = Files.createDirectory(folder.resolve("trees/one"));
       Path secondTree = Files.createDirectory(folder.resolve("trees/two"));
-      Files.createLink(secondTree.resolve("a.py"), Files.writeString(firstTree.resolve("a.py"), "shared"));
+      Files.createLink(
+          secondTree.resolve("a.py"), Files.writeString(firstTree.resolve("a.py"), "shared"));
       store.materialize(put(store, "blob"), firstTree.resolve("b.py"));
 
       assertThat(store.cleaner().sizesBySection())

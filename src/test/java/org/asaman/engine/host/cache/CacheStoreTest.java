@@ -1,8 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.files.AtomicFile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,6 +22,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.AtomicFile;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.OtherUser;
@@ -47,7 +47,9 @@ final class CacheStoreTest {
           .isEqualTo("2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824");
       assertThat(store.verifiedPath(digest)).isEqualTo(folder.resolve("cas/2c/" + digest.hash()));
       assertThat(store.read(digest)).asString().isEqualTo("hello");
-      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(store.verifiedPath(digest))))
+      assertThat(
+              PosixFilePermissions.toString(
+                  Files.getPosixFilePermissions(store.verifiedPath(digest))))
           .isEqualTo("r--r--r--");
     }
   }
@@ -141,7 +143,8 @@ final class CacheStoreTest {
         out -> {
           Path tempFolder;
           try (Stream<Path> entries = Files.list(sharedFolder)) {
-            tempFolder = entries.filter(entry -> !entry.equals(victimFolder)).findFirst().orElseThrow();
+            tempFolder =
+                entries.filter(entry -> !entry.equals(victimFolder)).findFirst().orElseThrow();
           }
           Files.move(tempFolder, folder.resolve("aside"));
           Files.move(victimFolder, tempFolder);
@@ -268,7 +271,8 @@ final class CacheStoreTest {
       Path tempFolder = store.createTempFolder("build");
       Path nestedFolder = Files.createDirectories(tempFolder.resolve("a/b/c"));
       Files.createFile(nestedFolder.resolve("file"));
-      for (Path path : List.of(nestedFolder, tempFolder.resolve("a/b"), tempFolder.resolve("a"), tempFolder)) {
+      for (Path path :
+          List.of(nestedFolder, tempFolder.resolve("a/b"), tempFolder.resolve("a"), tempFolder)) {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("r-xr-xr-x"));
       }
       store.discard(tempFolder);
@@ -297,7 +301,8 @@ final class CacheStoreTest {
       server.bind(UnixDomainSocketAddress.of(socket));
       Path link =
           Files.createSymbolicLink(
-              folder.resolve("link"), store.verifiedPath(store.put(folder.toString().getBytes(UTF_8))));
+              folder.resolve("link"),
+              store.verifiedPath(store.put(folder.toString().getBytes(UTF_8))));
       for (Path path : List.of(pipe, socket, link, Path.of("/dev/zero"), folder)) {
         assertTimeoutPreemptively(
             Duration.ofMinutes(1),
@@ -395,7 +400,8 @@ final class CacheStoreTest {
     for (int mode : new int[] {0777, 01777, 02777}) {
       Files.setAttribute(cacheRoot, "unix:mode", mode);
       assertRejected(
-          cacheRoot, "other users can write to it); if you trust them, run chmod go-w " + cacheRoot + ";");
+          cacheRoot,
+          "other users can write to it); if you trust them, run chmod go-w " + cacheRoot + ";");
     }
     assertThat(canaryFile).exists();
   }

@@ -27,7 +27,11 @@ public record JavaProcess(Path classesFolder) {
     Path classesFolder = folder.resolve("classes");
     for (Class<?> type :
         List.of(
-            CacheStore.class, Digest.class, Problem.class, OperatingSystem.class, JavaProcess.class)) {
+            CacheStore.class,
+            Digest.class,
+            Problem.class,
+            OperatingSystem.class,
+            JavaProcess.class)) {
       Path root = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
       copyPackage(root, root.resolve(type.getPackageName().replace('.', '/')), classesFolder);
     }
@@ -37,7 +41,8 @@ public record JavaProcess(Path classesFolder) {
     return new JavaProcess(classesFolder);
   }
 
-  private static void copyPackage(Path root, Path packageFolder, Path targetRoot) throws IOException {
+  private static void copyPackage(Path root, Path packageFolder, Path targetRoot)
+      throws IOException {
     try (Stream<Path> files = Files.walk(packageFolder)) {
       for (Path file :
           files.filter(Files::isRegularFile).sorted(Comparator.naturalOrder()).toList()) {
@@ -51,14 +56,19 @@ public record JavaProcess(Path classesFolder) {
   /// Starts a JVM that runs `mainClass`.
   ///
   /// @param unprivileged true to run as `nobody` if the tests are running as root
-  public Process start(boolean unprivileged, Class<?> mainClass, Object... arguments) throws IOException {
+  public Process start(boolean unprivileged, Class<?> mainClass, Object... arguments)
+      throws IOException {
     List<String> command = new ArrayList<>();
     if (unprivileged && Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
       command.addAll(RUN_AS_NOBODY);
     }
     command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
     command.addAll(List.of("-Xmx256m", "--enable-native-access=ALL-UNNAMED"));
-    command.addAll(List.of("-cp", classesFolder + ":" + classesFolder.resolve(COMMONS_IO_JAR), mainClass.getName()));
+    command.addAll(
+        List.of(
+            "-cp",
+            classesFolder + ":" + classesFolder.resolve(COMMONS_IO_JAR),
+            mainClass.getName()));
     Stream.of(arguments).map(Object::toString).forEach(command::add);
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }

@@ -19,7 +19,8 @@ final class RunTempDirectoryTest {
       Path activeFolder = store.createTempFolder("used");
       try (CacheStore _ = CacheStore.open(cacheRoot)) {}
       JavaProcess.assertSucceeds(
-          JavaProcess.prepareIn(folder).start(/* unprivileged= */ false, CacheStressProgram.class, cacheRoot, 1));
+          JavaProcess.prepareIn(folder)
+              .start(/* unprivileged= */ false, CacheStressProgram.class, cacheRoot, 1));
       assertThat(activeFolder).isDirectory();
     }
     assertThat(cacheRoot.resolve("tmp")).isEmptyDirectory();
@@ -30,7 +31,9 @@ final class RunTempDirectoryTest {
     JavaProcess launcher = JavaProcess.prepareIn(folder);
     List<Process> clients = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      clients.add(launcher.start(/* unprivileged= */ false, CacheStressProgram.class, folder.resolve("store"), 100));
+      clients.add(
+          launcher.start(
+              /* unprivileged= */ false, CacheStressProgram.class, folder.resolve("store"), 100));
     }
     for (Process client : clients) {
       JavaProcess.assertSucceeds(client);

@@ -1,7 +1,5 @@
 package org.asaman.engine.host.cache;
 
-import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.host.files.FilePermissions;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -13,6 +11,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.asaman.engine.host.files.FilePermissions;
+import org.asaman.engine.host.files.RecursiveDeleter;
 
 /// Simulates a process that outlives its build and swaps folders for symlinks while they are being
 /// deleted. The symlinks point to a decoy folder, which stands in for host files and must stay
@@ -116,7 +116,10 @@ public final class SymlinkRaceSimulator {
           chmod 555 closed/within/closed closed/within closed no* .
           """;
       Process shell =
-          new ProcessBuilder("sh", "-euc", script).directory(tempFolder.toFile()).inheritIO().start();
+          new ProcessBuilder("sh", "-euc", script)
+              .directory(tempFolder.toFile())
+              .inheritIO()
+              .start();
       if (shell.waitFor() != 0) {
         throw new IllegalStateException("the shell failed");
       }

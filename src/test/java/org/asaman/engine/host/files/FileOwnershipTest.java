@@ -33,9 +33,11 @@ final class FileOwnershipTest {
     Files.setAttribute(folder, "unix:mode", mode);
     Files.setAttribute(configFile, "unix:mode", 0666);
     OtherUser.owns(configFile);
-    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
+    assertThatNoException()
+        .isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
     OtherUser.owns(folder);
-    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
+    assertThatNoException()
+        .isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
   }
 
   @Test
@@ -43,10 +45,12 @@ final class FileOwnershipTest {
     Path otherUsersFolder = Files.createDirectory(folder.resolve("theirs"));
     Path nestedFile = Files.createFile(otherUsersFolder.resolve("file"));
     OtherUser.owns(otherUsersFolder);
-    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(nestedFile, requirementsFile));
+    assertThatNoException()
+        .isThrownBy(() -> FileOwnership.requireTrusted(nestedFile, requirementsFile));
     Files.setAttribute(folder, "unix:mode", 01777);
     assertRejected(nestedFile, "lies in " + otherUsersFolder + ", which belongs to ");
-    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(nestedFile, otherUsersFolder));
+    assertThatNoException()
+        .isThrownBy(() -> FileOwnership.requireTrusted(nestedFile, otherUsersFolder));
   }
 
   /// Anyone who can write to a file can also plant a hard link to it, and that link has the file's
@@ -54,7 +58,8 @@ final class FileOwnershipTest {
   @Test
   void rejectsWorldWritableFileInStickyFolder() throws IOException {
     Files.setAttribute(folder, "unix:mode", 01777);
-    assertThatNoException().isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
+    assertThatNoException()
+        .isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
     Files.setAttribute(configFile, "unix:mode", 0666);
     assertRejected(configFile, "other users can write to it");
   }

@@ -1,8 +1,8 @@
 package org.asaman.engine.host.files;
 
+import java.nio.file.Path;
 import org.asaman.engine.host.cache.JavaProcess;
 import org.asaman.engine.host.cache.SymlinkRaceSimulator;
-import java.nio.file.Path;
 import org.asaman.testing.Writable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +19,9 @@ final class RecursiveDeleterTest {
   void doesNotFollowSymlinkSwappedInDuringDeletion(boolean unprivileged) throws Exception {
     FilePermissions.makeTraversable(folder);
     Path workFolder = Writable.folder(folder.resolve("work"));
-    Process process = JavaProcess.prepareIn(folder).start(unprivileged, SymlinkRaceSimulator.class, workFolder, ROUNDS);
+    Process process =
+        JavaProcess.prepareIn(folder)
+            .start(unprivileged, SymlinkRaceSimulator.class, workFolder, ROUNDS);
     JavaProcess.assertSucceeds(process);
   }
 }

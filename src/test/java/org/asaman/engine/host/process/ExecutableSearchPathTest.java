@@ -20,12 +20,15 @@ class ExecutableSearchPathTest {
     Path tool = Files.createDirectory(folder.resolve("programs")).resolve("tool");
     assertThat(Files.writeString(tool, "").toFile().setExecutable(true)).isTrue();
     Path relativeFolder = Path.of("").toAbsolutePath().relativize(folder.resolve("programs"));
-    String unusableEntries = relativeFolder + "::no\0folder:" + folder + "/text:" + folder + "/folders";
+    String unusableEntries =
+        relativeFolder + "::no\0folder:" + folder + "/text:" + folder + "/folders";
 
     assertThat(ExecutableSearchPath.of(Map.of("PATH", unusableEntries)).find("tool")).isEmpty();
     assertThat(ExecutableSearchPath.of(Map.of("PATH", unusableEntries)).candidates("tool"))
         .contains(relativeFolder.resolve("tool"));
-    assertThat(ExecutableSearchPath.of(Map.of("PATH", unusableEntries + ":" + folder + "/programs")).find("tool"))
+    assertThat(
+            ExecutableSearchPath.of(Map.of("PATH", unusableEntries + ":" + folder + "/programs"))
+                .find("tool"))
         .contains(tool);
     assertThat(ExecutableSearchPath.of(Map.of()).find("tool")).isEmpty();
   }
@@ -37,7 +40,8 @@ class ExecutableSearchPathTest {
     Path tool = Files.createFile(binFolder.resolve("Tool.CMD"));
     Files.createFile(binFolder.resolve("text"));
     ExecutableSearchPath searchPath =
-        ExecutableSearchPath.of(Map.of("PATH", "C:\\nowhere;" + binFolder + ";sub"), binFolder.getFileSystem());
+        ExecutableSearchPath.of(
+            Map.of("PATH", "C:\\nowhere;" + binFolder + ";sub"), binFolder.getFileSystem());
 
     assertThat(searchPath.find("python3")).contains(python);
     assertThat(searchPath.find("tool.cmd")).contains(tool);

@@ -12,7 +12,8 @@ class OperatingSystemTest {
   @Test
   void uppercasesVariableNamesOnlyOnWindows() {
     Map<String, String> environment = Map.of("Path", "C:\\Windows");
-    assertThat(OperatingSystem.WINDOWS.normalizeEnvironment(environment)).containsEntry("PATH", "C:\\Windows");
+    assertThat(OperatingSystem.WINDOWS.normalizeEnvironment(environment))
+        .containsEntry("PATH", "C:\\Windows");
     assertThat(OperatingSystem.LINUX.normalizeEnvironment(environment)).isEqualTo(environment);
   }
 

@@ -25,7 +25,11 @@ final class WorkerProcessPoolTest {
     String script = "echo $$ >> workers; while read -r task; do eval \"$task\"; echo; done";
     return new WorkerProcessPool(
         new ChildProcess(
-            List.of("/bin/sh", "-c", script), Map.of("PATH", "/usr/bin:/bin"), folder, "", timeout));
+            List.of("/bin/sh", "-c", script),
+            Map.of("PATH", "/usr/bin:/bin"),
+            folder,
+            "",
+            timeout));
   }
 
   private List<String> readWorkerPids() throws IOException {

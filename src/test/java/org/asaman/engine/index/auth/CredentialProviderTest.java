@@ -1,9 +1,5 @@
 package org.asaman.engine.index.auth;
 
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.engine.index.http.HttpProxy;
-import org.asaman.engine.index.settings.IndexUrl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,6 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
+import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,12 +41,14 @@ class CredentialProviderTest {
     "https://files.example:8443/foo.whl,",
     "https://stranger.example/foo.whl,",
   })
-  void sendsCredentialsOnlyToConfiguredOrNetrcHosts(String url, String expectedCredentials) throws IOException {
+  void sendsCredentialsOnlyToConfiguredOrNetrcHosts(String url, String expectedCredentials)
+      throws IOException {
     Path netrc =
         Files.writeString(folder.resolve("netrc"), NETRC.replace("3:/@ +%", "\"3:/@ +%\""));
     IndexConfiguration configuration =
         IndexConfiguration.of(
-                IndexUrl.of("https://index.example/simple"), IndexUrl.of("http://localhost:8080/simple"))
+                IndexUrl.of("https://index.example/simple"),
+                IndexUrl.of("http://localhost:8080/simple"))
             .withOptions(
                 IndexOptionsFixture.withFindLinks(
                     URI.create("https://own:4@links.example/"), folder.toUri()));

@@ -47,7 +47,8 @@ class NetrcTest {
   @Test
   void skipsMacros() throws IOException {
     Netrc netrc =
-        parseNetrc("macdef init\nmachine evil login a password b\n\nmachine good login c password d\n");
+        parseNetrc(
+            "macdef init\nmachine evil login a password b\n\nmachine good login c password d\n");
 
     assertThat(netrc.credentialsOrDefault("evil")).isEmpty();
     assertThat(netrc.credentialsOrDefault("good")).contains("c:d");
@@ -57,7 +58,8 @@ class NetrcTest {
   void findsNetrcInHomeFolder() throws IOException {
     Files.writeString(folder.resolve(".netrc"), "machine h login a password b");
 
-    assertThat(Netrc.load(Map.of("HOME", folder.toString())).credentialsOrDefault("h")).contains("a:b");
+    assertThat(Netrc.load(Map.of("HOME", folder.toString())).credentialsOrDefault("h"))
+        .contains("a:b");
     assertThat(Netrc.load(Map.of()).credentialsOrDefault("h")).isEmpty();
   }
 

@@ -41,7 +41,10 @@ class CaCertificatesTest {
 
   private static List<X509Certificate> acceptedIssuers(
       CaCertificates caCertificates, Map<String, String> environment, Path folder) {
-    return List.of(caCertificates.createTrustManager(environment, folder.getFileSystem()).getAcceptedIssuers());
+    return List.of(
+        caCertificates
+            .createTrustManager(environment, folder.getFileSystem())
+            .getAcceptedIssuers());
   }
 
   @ParameterizedTest
@@ -53,9 +56,11 @@ class CaCertificatesTest {
     Files.writeString(systemBundle, secondPem);
     Path environmentBundle = Files.writeString(folder.resolve("named.pem"), firstPem);
     Map<String, String> environment = Map.of("REQUESTS_CA_BUNDLE", environmentBundle.toString());
-    CaCertificates pipCertificates = new CaCertificates(Optional.of(systemBundle), Optional.empty());
+    CaCertificates pipCertificates =
+        new CaCertificates(Optional.of(systemBundle), Optional.empty());
 
-    assertThat(acceptedIssuers(pipCertificates, environment, folder)).containsExactly(parseCertificate(secondPem));
+    assertThat(acceptedIssuers(pipCertificates, environment, folder))
+        .containsExactly(parseCertificate(secondPem));
     assertThat(acceptedIssuers(CaCertificates.DEFAULT, environment, folder))
         .containsExactly(parseCertificate(firstPem));
     assertThat(acceptedIssuers(CaCertificates.DEFAULT, Map.of(), folder))
@@ -68,9 +73,13 @@ class CaCertificatesTest {
     Path pipBundle = Files.writeString(folder.resolve("cacert.pem"), secondPem);
     CaCertificates caCertificates = new CaCertificates(Optional.empty(), Optional.of(pipBundle));
 
-    assertThat(acceptedIssuers(caCertificates, Map.of(), folder)).containsExactly(parseCertificate(secondPem));
+    assertThat(acceptedIssuers(caCertificates, Map.of(), folder))
+        .containsExactly(parseCertificate(secondPem));
     List<Certificate> systemStore = List.of(parseCertificate(firstPem));
-    assertThat(caCertificates.createTrustManager(Map.of(), folder.getFileSystem(), () -> systemStore).getAcceptedIssuers())
+    assertThat(
+            caCertificates
+                .createTrustManager(Map.of(), folder.getFileSystem(), () -> systemStore)
+                .getAcceptedIssuers())
         .containsExactlyInAnyOrder(parseCertificate(firstPem), parseCertificate(secondPem));
     assertThat(
             caCertificates
@@ -87,7 +96,8 @@ class CaCertificatesTest {
     Path emptyFolder = PathStyle.LINUX.newFolder();
     TrustedHosts trustManager =
         new TrustedHosts(
-            Optional.of(CaCertificates.DEFAULT.createTrustManager(Map.of(), emptyFolder.getFileSystem())));
+            Optional.of(
+                CaCertificates.DEFAULT.createTrustManager(Map.of(), emptyFolder.getFileSystem())));
     X509Certificate[] chain = {parseCertificate(firstPem)};
 
     assertThatThrownBy(() ->

@@ -65,7 +65,8 @@ class HttpProxyTest {
 
   @Test
   void readsCredentialsFromProxyUrl() {
-    assertThat(Urls.credentials(URI.create("http://u:p%40ss@proxy")).map(HttpProxy::basicAuthHeader))
+    assertThat(
+            Urls.credentials(URI.create("http://u:p%40ss@proxy")).map(HttpProxy::basicAuthHeader))
         .contains("Basic dTpwQHNz");
     assertThat(Urls.credentials(PROXY)).isEmpty();
   }

@@ -1,13 +1,13 @@
 package org.asaman.engine.index.http;
 
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.settings.IndexUrl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.settings.IndexUrl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,7 +85,8 @@ class UrlsTest {
 
   @Test
   void convertsLocalPathToFileUrl() {
-    assertThat(Urls.parseUrlOrPath("/srv/simple index")).isEqualTo(Path.of("/srv/simple index").toUri());
+    assertThat(Urls.parseUrlOrPath("/srv/simple index"))
+        .isEqualTo(Path.of("/srv/simple index").toUri());
     assertThat(Urls.parseUrlOrPath("rel")).isEqualTo(Path.of("rel").toAbsolutePath().toUri());
   }
 

@@ -1,8 +1,5 @@
 package org.asaman.engine.index.registry;
 
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.LoopbackServer;
-import org.asaman.engine.index.http.HttpProxy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +13,9 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.LoopbackServer;
+import org.asaman.engine.index.http.HttpProxy;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,9 @@ final class CondaChannelClientTest {
       String shardsUrl = urlTemplate.replace("%s", mirror.authority());
       ByteArrayOutputStream index = new ByteArrayOutputStream();
       try (OutputStream out = new ZstdOutputStream(index)) {
-        out.write((ENCODED_URL_KEY + "\u00d9" + (char) shardsUrl.length() + shardsUrl + "rest").getBytes(ISO_8859_1));
+        out.write(
+            (ENCODED_URL_KEY + "\u00d9" + (char) shardsUrl.length() + shardsUrl + "rest")
+                .getBytes(ISO_8859_1));
       }
       mirror.add("any", CondaShardIndex.FILE_NAME, index.toByteArray());
       mirror.page("/elsewhere/abc.msgpack.zst", "text/plain", "a shard");
@@ -49,7 +51,8 @@ final class CondaChannelClientTest {
       try (LoopbackServer relay = channel.startRelay()) {
         URI baseUrl = relay.indexUrl().url().resolve("files/");
         try (InputStream relayedIndex =
-                new ZstdInputStream(baseUrl.resolve(CondaShardIndex.FILE_NAME).toURL().openStream());
+                new ZstdInputStream(
+                    baseUrl.resolve(CondaShardIndex.FILE_NAME).toURL().openStream());
             InputStream shard =
                 baseUrl.resolve("relayed-shards/abc.msgpack.zst").toURL().openStream()) {
           assertThat(new String(relayedIndex.readAllBytes(), ISO_8859_1))

@@ -36,7 +36,8 @@ class OciRegistryClientTest {
     blobServer.createContext(
         "/",
         exchange -> {
-          blobServerAuthHeaders.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+          blobServerAuthHeaders.add(
+              String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
           respond(exchange, 200, CONTENT);
         });
     registry = startServer();
@@ -107,7 +108,8 @@ class OciRegistryClientTest {
     String wrongHash = "0".repeat(64);
     assertThatThrownBy(() ->
             createClient("@sha256:" + wrongHash)
-                .download(wrongHash, OciRegistryClient.PartKind.MANIFEST, folder.resolve("manifest")))
+                .download(
+                    wrongHash, OciRegistryClient.PartKind.MANIFEST, folder.resolve("manifest")))
         .hasMessageContaining(SHA256);
     assertThat(folder).isEmptyDirectory();
   }
@@ -115,6 +117,7 @@ class OciRegistryClientTest {
   @Test
   void rejectsTagAndSuggestsItsCurrentDigest() {
     assertThatThrownBy(() -> createClient(":1")).hasMessageContaining("a/b@sha256:" + SHA256);
-    assertThatThrownBy(() -> createClient(" no")).hasMessageContaining("is not the address of an image");
+    assertThatThrownBy(() -> createClient(" no"))
+        .hasMessageContaining("is not the address of an image");
   }
 }

@@ -1,8 +1,5 @@
 package org.asaman.engine.index.settings;
 
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.PipConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,9 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.cache.HostFileCache;
+import org.asaman.engine.host.process.ChildProcess;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PipConfiguration;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
@@ -39,7 +39,8 @@ class ManagerSettingsReaderTest {
       new FakeIndex().add("foo", "foo-1.tar.gz", new byte[1]).requiring("Basic bWU6c2VjcmV0");
   private final Map<String, String> environment =
       new HashMap<>(
-          Map.of("PIP_CONFIG_FILE", "/dev/null", "UV_DEFAULT_INDEX", publicIndex.index().toString()));
+          Map.of(
+              "PIP_CONFIG_FILE", "/dev/null", "UV_DEFAULT_INDEX", publicIndex.index().toString()));
 
   @AfterEach
   void close() {
@@ -55,7 +56,8 @@ class ManagerSettingsReaderTest {
             List.of(),
             /* noIndex= */ false,
             List.of(),
-            PackageManagerSettings.readIndexes(folder.resolve(lockName), environment, Map.of(), publicIndex::index));
+            PackageManagerSettings.readIndexes(
+                folder.resolve(lockName), environment, Map.of(), publicIndex::index));
     return new IndexClient(
         options,
         () ->
@@ -79,7 +81,8 @@ class ManagerSettingsReaderTest {
       throws IOException {
     Files.writeString(
         folder.resolve(settingsFile),
-        settings.replace(';', '\n')
+        settings
+            .replace(';', '\n')
             .replace("OWN", privateIndex.authority() + "/simple")
             .replace("OPEN", publicIndex.index().toString()));
     environment.put("TOKEN", "secret");
@@ -94,8 +97,11 @@ class ManagerSettingsReaderTest {
         .containsExactly("foo-1.tar.gz");
     assertThat(index.findProject(BAR)).isPresent();
     assertThat(publicIndex.requestsFor("/simple/foo/")).isZero();
-    assertThat(publicIndex.requests()).allMatch(request -> request.header("Authorization").isEmpty());
-    assertThat(index.describeLocations()).contains(privateIndex.index() + " for f").doesNotContain("secret");
+    assertThat(publicIndex.requests())
+        .allMatch(request -> request.header("Authorization").isEmpty());
+    assertThat(index.describeLocations())
+        .contains(privateIndex.index() + " for f")
+        .doesNotContain("secret");
   }
 
   @Test
@@ -153,9 +159,11 @@ class ManagerSettingsReaderTest {
         privateIndex.index().toString(),
         "me");
 
-    assertThat(createClient("uv.lock").findProject(FOO).orElseThrow().location()).contains(privateIndex.authority());
+    assertThat(createClient("uv.lock").findProject(FOO).orElseThrow().location())
+        .contains(privateIndex.authority());
     environment.put("VIRTUAL_ENV", tools.toString());
-    assertThatThrownBy(() -> createClient("uv.lock").findProject(FOO)).isInstanceOf(SetupException.class);
+    assertThatThrownBy(() -> createClient("uv.lock").findProject(FOO))
+        .isInstanceOf(SetupException.class);
   }
 
   private void run(Map<String, String> variables, String input, String... command)

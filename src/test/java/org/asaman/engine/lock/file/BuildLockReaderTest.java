@@ -18,12 +18,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.source.crates.Crate;
-import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
+import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.request.BuildDepsMode;
+import org.asaman.engine.source.crates.Crate;
+import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.config.InstallerSettings;
@@ -58,10 +58,13 @@ final class BuildLockReaderTest {
     return new LockedPackage(
         release,
         Optional.of(
-            file(release.name() + "-1.0.tar.gz", "https://h.invalid/" + release.name() + ".tar.gz")),
+            file(
+                release.name() + "-1.0.tar.gz", "https://h.invalid/" + release.name() + ".tar.gz")),
         /* requested= */ false,
         Optional.of(
-            new ResolutionCutoff(Instant.parse("2024-01-02T03:04:05Z"), ResolutionCutoff.Reason.INTERPRETER_RELEASE)),
+            new ResolutionCutoff(
+                Instant.parse("2024-01-02T03:04:05Z"),
+                ResolutionCutoff.Reason.INTERPRETER_RELEASE)),
         new TreeSet<>(Set.of(ProjectName.of("undated"))),
         "back.end:obj",
         List.of("."),
@@ -83,7 +86,9 @@ final class BuildLockReaderTest {
         List.of(
             file(release.name() + "-1.0-py3-none-any.whl", "https://h.invalid/x"),
             file(release.name() + "-1.0.tar.gz", "https://h.invalid/y")),
-        List.of(binaryOrigin).stream().map(origin -> BuildToolWheel.Origin.valueOf(origin)).findFirst());
+        List.of(binaryOrigin).stream()
+            .map(origin -> BuildToolWheel.Origin.valueOf(origin))
+            .findFirst());
   }
 
   private static BuildLock lock(
@@ -91,9 +96,11 @@ final class BuildLockReaderTest {
     return new BuildLock(
         CPYTHON,
         buildDeps == BuildDepsMode.SOURCE,
-        new TreeMap<>(packages.stream().collect(Collectors.toMap(LockedPackage::release, entry -> entry))),
         new TreeMap<>(
-            requirements.stream().collect(Collectors.toMap(LockedRequirement::release, tool -> tool))));
+            packages.stream().collect(Collectors.toMap(LockedPackage::release, entry -> entry))),
+        new TreeMap<>(
+            requirements.stream()
+                .collect(Collectors.toMap(LockedRequirement::release, tool -> tool))));
   }
 
   private static BuildLock cyclicLockWithSeed() {
@@ -149,7 +156,9 @@ final class BuildLockReaderTest {
                     PackagePins.NONE,
                     InstallerSettings.NONE)),
             List.of());
-    String text = BuildLockWriter.render(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder);
+    String text =
+        BuildLockWriter.render(
+            new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder);
 
     assertThat(text).contains("path = \"sub/p-1.tar.gz\"");
     assertThat(BuildLockReader.read("shown", text, folder).first()).isEqualTo(lock);
@@ -165,7 +174,9 @@ final class BuildLockReaderTest {
 
     BuildLock parsedLock = BuildLockReader.read("shown", text, folder).first();
 
-    assertThat(BuildLockWriter.render(new MultiTargetLock(List.of(parsedLock)), PackageSelection.DEFAULT, folder))
+    assertThat(
+            BuildLockWriter.render(
+                new MultiTargetLock(List.of(parsedLock)), PackageSelection.DEFAULT, folder))
         .isEqualTo(text);
     assertThat(parsedLock.packages().firstEntry().getValue().settings())
         .containsExactly("environment A=\"quoted\"\nand more");
@@ -181,12 +192,15 @@ final class BuildLockReaderTest {
                 BuildLockReader.read(
                     "shown",
                     BuildLockWriter.render(
-                        new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, folder),
+                        new MultiTargetLock(List.of(cyclicLockWithSeed())),
+                        PackageSelection.DEFAULT,
+                        folder),
                     folder));
 
     assertThat(e.problem())
         .isInstanceOfSatisfying(
-            Problem.InvalidInput.class, problem -> assertThat(problem.message()).startsWith("'requires': '\"odd"));
+            Problem.InvalidInput.class,
+            problem -> assertThat(problem.message()).startsWith("'requires': '\"odd"));
   }
 
   @Test
@@ -200,13 +214,18 @@ final class BuildLockReaderTest {
         .isEqualTo(BuildToolWheel.Origin.SOURCE);
     assertThat(graph.origin(Release.parse("a==1"), Release.parse("d==4")))
         .isEqualTo(BuildToolWheel.Origin.ALLOWED);
-    assertThat(graph.sourceDependencies(Release.parse("a==1"))).containsExactly(Release.parse("b==1"));
+    assertThat(graph.sourceDependencies(Release.parse("a==1")))
+        .containsExactly(Release.parse("b==1"));
     assertThat(new BuildDependencyGraph(cyclicLockWithoutSeed()).findCycle())
         .containsExactlyInAnyOrder(Release.parse("b==1"), Release.parse("c==1"));
     assertThat(BuildLockAssembler.findUnbrokenCycles(cyclicLockWithoutSeed(), Set.of())).hasSize(1);
-    assertThat(BuildLockAssembler.findUnbrokenCycles(cyclicLockWithoutSeed(), Set.of(ProjectName.of("c")))).isEmpty();
     assertThat(
-            BuildLockAssembler.markSeeds(cyclicLockWithoutSeed(), Set.of(ProjectName.of("d"), ProjectName.of("b"))))
+            BuildLockAssembler.findUnbrokenCycles(
+                cyclicLockWithoutSeed(), Set.of(ProjectName.of("c"))))
+        .isEmpty();
+    assertThat(
+            BuildLockAssembler.markSeeds(
+                cyclicLockWithoutSeed(), Set.of(ProjectName.of("d"), ProjectName.of("b"))))
         .isEqualTo(cyclicLockWithSeed());
   }
 
@@ -224,9 +243,12 @@ final class BuildLockReaderTest {
     }
     BuildLock chainLock = lock(BuildDepsMode.SOURCE, packages, requirements);
     assertThat(new BuildDependencyGraph(chainLock).findCycle()).isEmpty();
-    assertThat(DependencyGraphFormat.TEXT.render(chainLock)).startsWith("p0 1 (requested)\n  p1 1\n");
+    assertThat(DependencyGraphFormat.TEXT.render(chainLock))
+        .startsWith("p0 1 (requested)\n  p1 1\n");
     packages.set(length - 1, lockedPackage("p" + (length - 1) + "==1", "p0==1"));
-    assertThat(new BuildDependencyGraph(lock(BuildDepsMode.SOURCE, packages, requirements)).findCycle())
+    assertThat(
+            new BuildDependencyGraph(lock(BuildDepsMode.SOURCE, packages, requirements))
+                .findCycle())
         .hasSize(length);
   }
 
@@ -234,9 +256,13 @@ final class BuildLockReaderTest {
   void doesNotRewriteUnchangedLock() throws Exception {
     Path file = folder.resolve("x.build.toml");
 
-    assertThat(BuildLockFile.write(new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
+    assertThat(
+            BuildLockFile.write(
+                new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
         .isTrue();
-    assertThat(BuildLockFile.write(new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
+    assertThat(
+            BuildLockFile.write(
+                new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
         .isFalse();
     try (var files = Files.list(folder)) {
       assertThat(files).containsExactly(file);
@@ -271,11 +297,12 @@ final class BuildLockReaderTest {
     String text = BuildLockWriter.renderPortable(emptyLock.withToolchain(toolchain));
     assertThat(BuildLockReader.read("lock", text, folder).first().toolchain()).isEqualTo(toolchain);
     assertThat(BuildLockWriter.renderPortable(emptyLock)).doesNotContain("toolchain");
-    assertThatThrownBy(
-            () -> BuildLockReader.read("lock", text.replace("noarch/", "noarch/../../other/"), folder))
+    assertThatThrownBy(() ->
+            BuildLockReader.read("lock", text.replace("noarch/", "noarch/../../other/"), folder))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("PLATFORM/FILE");
-    assertThatThrownBy(() -> BuildLockReader.read("lock", text.replace("14.2.0", "14.20.0"), folder))
+    assertThatThrownBy(
+            () -> BuildLockReader.read("lock", text.replace("14.2.0", "14.20.0"), folder))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("no package for gcc 14.2");
   }

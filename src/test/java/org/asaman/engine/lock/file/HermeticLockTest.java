@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
-import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.CondaPackage;
+import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,8 @@ public class HermeticLockTest {
     assertThat(lock.hermeticToolchain().orElseThrow().with(lock.projectEntry().pins()).packages())
         .extracting(CondaPackage::displayName)
         .containsExactly("openssl 3.6", "python 3.11.17", "sysroot_linux-64 2.28");
-    assertThat(BuildLockReader.readProject(BuildLockWriter.renderPortable(lock)).first()).isEqualTo(lock);
+    assertThat(BuildLockReader.readProject(BuildLockWriter.renderPortable(lock)).first())
+        .isEqualTo(lock);
   }
 
   @Test
@@ -73,7 +74,8 @@ public class HermeticLockTest {
     BuildLock lock = read(text);
     assertThat(lock.rules()).isEqualTo(HermeticBuildRules.SECOND);
     assertThat(lock.projectEntry().buildRequirements()).containsExactly(Release.parse("tool==1"));
-    assertThat(BuildLockReader.readProject(BuildLockWriter.renderPortable(lock)).first()).isEqualTo(lock);
+    assertThat(BuildLockReader.readProject(BuildLockWriter.renderPortable(lock)).first())
+        .isEqualTo(lock);
     Map.of(
             text.replace("rules = 2", "rules = 4"),
             "not 4; upgrade asaman",
@@ -87,6 +89,7 @@ public class HermeticLockTest {
             "only hermetic builds",
             LOCK + "wraps = [\"a.zip @\"]",
             "has no 'wraps'")
-        .forEach((invalidText, expectedMessage) -> assertThatThrownBy(() -> read(invalidText)).hasMessageContaining(expectedMessage));
+        .forEach((invalidText, expectedMessage) ->
+            assertThatThrownBy(() -> read(invalidText)).hasMessageContaining(expectedMessage));
   }
 }

@@ -15,10 +15,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.source.crates.Crate;
-import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.testing.LockField;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,8 @@ final class LockFieldsTest {
         Stream.of(table.keys.split(" ")).map(prefix::concat).forEach(fields::add);
       }
     }
-    fieldsEncodedInStrings().forEach((key, parts) -> parts.forEach(part -> fields.add(key + "." + part)));
+    fieldsEncodedInStrings()
+        .forEach((key, parts) -> parts.forEach(part -> fields.add(key + "." + part)));
     List<String> leaves =
         fields.stream()
             .filter(field -> fields.stream().noneMatch(other -> other.startsWith(field + ".")))
@@ -98,8 +99,11 @@ final class LockFieldsTest {
         Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", className + ".java"));
     Set<String> allowedStrings =
         new HashSet<>(Set.of("source", "seed", "allowed", "true", "file", "python"));
-    Stream.of(LockTableSchema.values()).forEach(table -> allowedStrings.addAll(List.of(table.keys.split(" "))));
-    assertThat(findAll("\"(?:# )?([a-z][\\w-]*)(?:\"| = )", source)).isNotEmpty().isSubsetOf(allowedStrings);
+    Stream.of(LockTableSchema.values())
+        .forEach(table -> allowedStrings.addAll(List.of(table.keys.split(" "))));
+    assertThat(findAll("\"(?:# )?([a-z][\\w-]*)(?:\"| = )", source))
+        .isNotEmpty()
+        .isSubsetOf(allowedStrings);
     assertThat(source).doesNotContain("allowOnly");
   }
 

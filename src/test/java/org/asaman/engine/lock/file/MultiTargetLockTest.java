@@ -78,7 +78,8 @@ class MultiTargetLockTest {
           platform = "linux-aarch64"    | platform = "linux-x86_64"   | not that of its toolchain
           """)
   void rejectsInconsistentArmPins(String original, String replacement, String expectedMessage) {
-    assertThatThrownBy(() -> read(armTarget("3.11").replace(original, replacement))).hasMessageContaining(expectedMessage);
+    assertThatThrownBy(() -> read(armTarget("3.11").replace(original, replacement)))
+        .hasMessageContaining(expectedMessage);
   }
 
   private static String entry(String name, String version, String library) {
@@ -164,8 +165,7 @@ class MultiTargetLockTest {
   }
 
   @Test
-  void diffListsBundledLibrariesBeforeBuildTools(@TempDir Path folder)
-      throws IOException {
+  void diffListsBundledLibrariesBeforeBuildTools(@TempDir Path folder) throws IOException {
     MultiTargetLock oldLock =
         read(
             target("3.11", "3.5.1-0")
@@ -189,13 +189,16 @@ class MultiTargetLockTest {
                 CanonicalZipWriter.Content.of(sbom.getBytes(UTF_8)))),
         315532800);
     BundledLibraries bundledLibraries = new BundledLibraries(List.of(wheel));
-    assertThat(ChangeText.of(BuildLockDiff.between(Optional.of(oldLock), newLock, bundledLibraries)))
+    assertThat(
+            ChangeText.of(BuildLockDiff.between(Optional.of(oldLock), newLock, bundledLibraries)))
         .containsExactly(
             " - idna==3.9",
             " + idna==3.10",
             "   openssl 3.5.1 -> 3.5.2 in psycopg2",
             "   build tools in all builds: libpq 17 -> 18, openssl 3.5.1 -> 3.5.2");
-    assertThat(ChangeText.of(BuildLockDiff.between(Optional.of(newLock), newLock, bundledLibraries))).isEmpty();
+    assertThat(
+            ChangeText.of(BuildLockDiff.between(Optional.of(newLock), newLock, bundledLibraries)))
+        .isEmpty();
   }
 
   @Test

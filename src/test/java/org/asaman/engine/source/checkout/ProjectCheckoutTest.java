@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -146,10 +146,14 @@ final class ProjectCheckoutTest {
       linuxFiles
           .entries()
           .forEach((path, entry) ->
-              assertThat(path.startsWith(".git/") || entry.equals(checkout.files().entries().get(path)))
+              assertThat(
+                      path.startsWith(".git/")
+                          || entry.equals(checkout.files().entries().get(path)))
                   .as(path)
                   .isTrue());
-      assertThat(gitDescribe(extractAndAssertNoSecret(checkout.files(), store))).startsWith("v1.3").doesNotContain("dirty");
+      assertThat(gitDescribe(extractAndAssertNoSecret(checkout.files(), store)))
+          .startsWith("v1.3")
+          .doesNotContain("dirty");
 
       Files.writeString(windowsClone.resolve("module.py"), "a = 2\r\n");
       assertThat(checkout.findUncommittedChanges()).containsExactly("module.py");
@@ -215,7 +219,9 @@ final class ProjectCheckoutTest {
     Path credentialsFile = project.resolve("mirror").resolve(file);
     Files.createDirectories(credentialsFile.getParent());
     Files.writeString(credentialsFile, "fetch " + URL_WITH_CREDENTIALS);
-    assertThat(createSnapshot(project, GIT_ENVIRONMENT).resolve("mirror/packed-refs")).content().contains("v1.3");
+    assertThat(createSnapshot(project, GIT_ENVIRONMENT).resolve("mirror/packed-refs"))
+        .content()
+        .contains("v1.3");
   }
 
   @Test
@@ -243,7 +249,8 @@ final class ProjectCheckoutTest {
         new SdistListing.Member(Digest.ofUtf8("").hash(), Optional.empty(), Optional.empty());
     var sdist =
         new SdistListing(
-            new TreeMap<>(Map.of("module.py", emptyMember, "new.py", emptyMember, "PKG-INFO", emptyMember)),
+            new TreeMap<>(
+                Map.of("module.py", emptyMember, "new.py", emptyMember, "PKG-INFO", emptyMember)),
             Set.of("link.py"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       assertThat(

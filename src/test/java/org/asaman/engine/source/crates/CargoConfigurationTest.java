@@ -25,12 +25,10 @@ class CargoConfigurationTest {
   @Test
   void detectsTargetCpuNative() {
     assertThat(
-            parse(
-                    "[target.x86_64-unknown-linux-gnu]\nrustflags = ['-C', 'target-cpu=native']")
+            parse("[target.x86_64-unknown-linux-gnu]\nrustflags = ['-C', 'target-cpu=native']")
                 .targetsNativeCpu())
         .isTrue();
-    assertThat(parse("[build]\nrustflags = ['-Ctarget-cpu=haswell']").targetsNativeCpu())
-        .isFalse();
+    assertThat(parse("[build]\nrustflags = ['-Ctarget-cpu=haswell']").targetsNativeCpu()).isFalse();
   }
 
   private static String render(String sourceConfig) {

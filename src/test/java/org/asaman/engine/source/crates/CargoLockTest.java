@@ -97,6 +97,7 @@ class CargoLockTest {
                 CargoLock.parseRegistryCrates("p.tar.gz: Cargo.lock", lockText),
                 CargoLock.parseGitCrates("p.tar.gz: Cargo.lock", lockText)))
         .isInstanceOfSatisfying(
-            AsamanException.class, e -> assertThat(ProblemFormatter.oneLine(e.problem())).contains(messageParts));
+            AsamanException.class,
+            e -> assertThat(ProblemFormatter.oneLine(e.problem())).contains(messageParts));
   }
 }

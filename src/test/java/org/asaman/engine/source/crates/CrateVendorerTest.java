@@ -27,12 +27,12 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
@@ -95,7 +95,8 @@ class CrateVendorerTest {
                 "src/lib.rs",
                 "",
                 "inner/Cargo.toml",
-                MANIFEST_TEMPLATE.formatted("inner") + "[dependencies]\nevil = { git = 'http://AT/evil' }",
+                MANIFEST_TEMPLATE.formatted("inner")
+                    + "[dependencies]\nevil = { git = 'http://AT/evil' }",
                 "inner/src/lib.rs",
                 ""));
 
@@ -167,7 +168,9 @@ class CrateVendorerTest {
                 "a/Cargo.lock",
                 lock,
                 "b/Cargo.toml",
-                MANIFEST_TEMPLATE.formatted("b") + "[dependencies]\n" + dependency.replace("CRATE", nestedCratePath),
+                MANIFEST_TEMPLATE.formatted("b")
+                    + "[dependencies]\n"
+                    + dependency.replace("CRATE", nestedCratePath),
                 "b/src/lib.rs",
                 "",
                 "b/Cargo.lock",
@@ -256,7 +259,8 @@ class CrateVendorerTest {
                     "src/lib.rs",
                     "",
                     "fuzz/Cargo.toml",
-                    MANIFEST_TEMPLATE.formatted("fuzz") + "[dependencies]\nevil = { git = 'http://AT/evil' }",
+                    MANIFEST_TEMPLATE.formatted("fuzz")
+                        + "[dependencies]\nevil = { git = 'http://AT/evil' }",
                     "template/Cargo.toml",
                     "{{ name }}")))
         .isEmpty();
@@ -288,7 +292,8 @@ class CrateVendorerTest {
       assertThat(proxy.leakingCommandLines).isEmpty();
     }
     try (Stream<Path> files = Files.walk(folder.resolve("store"))) {
-      assertThat(files.filter(Files::isRegularFile)).noneMatch(file -> readOrEmpty(file).contains("hush"));
+      assertThat(files.filter(Files::isRegularFile))
+          .noneMatch(file -> readOrEmpty(file).contains("hush"));
     }
   }
 
@@ -311,19 +316,24 @@ class CrateVendorerTest {
   }
 
   private static CrateVersionConstraints preferring(String... versions) {
-    return new CrateVersionConstraints(List.of(versions), Optional.of(Instant.parse("2024-06-01T00:00:00Z")));
+    return new CrateVersionConstraints(
+        List.of(versions), Optional.of(Instant.parse("2024-06-01T00:00:00Z")));
   }
 
   /// Vendors the crates for `files` and returns the error, if any. `AT` in a file is replaced with
   /// the host and port of `untrustedServer`.
-  private Optional<AsamanException> vendorAndCatch(Map<String, String> extraEnvironment, Map<String, String> files) {
+  private Optional<AsamanException> vendorAndCatch(
+      Map<String, String> extraEnvironment, Map<String, String> files) {
     return Optional.ofNullable(
         catchThrowableOfType(
-            AsamanException.class, () -> vendor(extraEnvironment, files, CrateVersionConstraints.NEWEST)));
+            AsamanException.class,
+            () -> vendor(extraEnvironment, files, CrateVersionConstraints.NEWEST)));
   }
 
   private VendoredCrates vendor(
-      Map<String, String> extraEnvironment, Map<String, String> files, CrateVersionConstraints constraints)
+      Map<String, String> extraEnvironment,
+      Map<String, String> files,
+      CrateVersionConstraints constraints)
       throws InterruptedException {
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.putAll(extraEnvironment);
@@ -368,7 +378,11 @@ class CrateVendorerTest {
   private byte[] createMaliciousCrate() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(bytes))) {
-      addEntry(tar, "trap-1.0.0/Cargo.toml", MANIFEST_TEMPLATE.formatted("trap").replace("0.1.0", "1.0.0"), 0644);
+      addEntry(
+          tar,
+          "trap-1.0.0/Cargo.toml",
+          MANIFEST_TEMPLATE.formatted("trap").replace("0.1.0", "1.0.0"),
+          0644);
       addEntry(tar, "trap-1.0.0/src/lib.rs", "", 0644);
       addEntry(
           tar,
@@ -424,10 +438,12 @@ class CrateVendorerTest {
           while (!headers.toString().endsWith("\r\n\r\n")) {
             headers.append((char) client.getInputStream().read());
           }
-          headers.toString()
+          headers
+              .toString()
               .lines()
               .filter(line -> line.startsWith("Proxy-Authorization: "))
-              .forEach(line -> authorizationHeaders.add(line.substring("Proxy-Authorization: ".length())));
+              .forEach(line ->
+                  authorizationHeaders.add(line.substring("Proxy-Authorization: ".length())));
           ProcessHandle.allProcesses()
               .map(process -> readOrEmpty(Path.of("/proc/" + process.pid() + "/cmdline")))
               .filter(line -> line.contains("hush"))

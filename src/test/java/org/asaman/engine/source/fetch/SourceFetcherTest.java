@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
@@ -44,8 +44,10 @@ class SourceFetcherTest {
   void setUp() throws IOException {
     store = CacheStore.open(folder.resolve("store"));
     sdist = Files.readAllBytes(new SdistBuilder("foo", "1.0").write(folder));
-    honestIndex.add("foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", REAL_UPLOAD_TIME.toString()));
-    hostileIndex.add("foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", FORGED_UPLOAD_TIME.toString()));
+    honestIndex.add(
+        "foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", REAL_UPLOAD_TIME.toString()));
+    hostileIndex.add(
+        "foo", "foo-1.0.tar.gz", sdist, Map.of("upload-time", FORGED_UPLOAD_TIME.toString()));
   }
 
   @AfterEach

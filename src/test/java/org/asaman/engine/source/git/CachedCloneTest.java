@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CachedCloneTest {
   private static final GitRemote REMOTE = GitRemote.fromPackage("https://github.com/o/demo");
-  private static final GitHostAllowlist ALLOWED_HOSTS = new GitHostAllowlist(List.of("code.example:8443"));
+  private static final GitHostAllowlist ALLOWED_HOSTS =
+      new GitHostAllowlist(List.of("code.example:8443"));
   @TempDir Path folder;
   private FakeGitServer server;
   private CacheStore store;
@@ -51,18 +52,21 @@ class CachedCloneTest {
   private static CommitTree fetchMainTree(CachedClone clone) {
     List<GitRefs.Ref> mainBranches = clone.refs().mainBranches();
     clone.fetchHistory(mainBranches);
-    return clone.openTree(clone.findCommit(mainBranches.getFirst().commit()).orElseThrow(), Optional.empty());
+    return clone.openTree(
+        clone.findCommit(mainBranches.getFirst().commit()).orElseThrow(), Optional.empty());
   }
 
   private static String readText(CommitTree tree, String path) {
-    return new String(tree.readBlob(tree.findEntry(path).orElseThrow(), 1 << 20).orElseThrow(), UTF_8);
+    return new String(
+        tree.readBlob(tree.findEntry(path).orElseThrow(), 1 << 20).orElseThrow(), UTF_8);
   }
 
   @Test
   void fetchesBlobsLazilyAndEnforcesSizeLimit() throws Exception {
     byte[] randomBytes = new byte[200_000];
     new Random(1).nextBytes(randomBytes);
-    server.commit("o/demo", Map.of("a/b.py", "small", "large", HexFormat.of().formatHex(randomBytes)));
+    server.commit(
+        "o/demo", Map.of("a/b.py", "small", "large", HexFormat.of().formatHex(randomBytes)));
     GitCache smallCache =
         new GitCache(
             store,
@@ -71,12 +75,14 @@ class CachedCloneTest {
             Duration.ofMinutes(1),
             50_000,
             new GitRemoteState(new GitHostTokens(server.createEnvironment(""))));
-    for (GitRemote remote : List.of(REMOTE, GitRemote.fromUser(folder.resolve("o/demo").toString()))) {
+    for (GitRemote remote :
+        List.of(REMOTE, GitRemote.fromUser(folder.resolve("o/demo").toString()))) {
       try (CachedClone clone = smallCache.open(remote)) {
         CommitTree tree = fetchMainTree(clone);
         assertThat(tree.readBlob(tree.findEntry("a/b.py").orElseThrow(), 4)).isEmpty();
         assertThat(readText(tree, "a/b.py")).isEqualTo("small");
-        assertThatThrownBy(() -> readText(tree, "large")).hasMessageContaining("more than 50000 bytes");
+        assertThatThrownBy(() -> readText(tree, "large"))
+            .hasMessageContaining("more than 50000 bytes");
       }
     }
   }
@@ -125,7 +131,8 @@ url = %s
 """
                 .formatted(folder.resolve("o/lib"))));
     for (String path : List.of("vendor/lib", "local")) {
-      server.git("o/demo", "update-index", "--add", "--cacheinfo", "160000," + pinnedCommit + "," + path);
+      server.git(
+          "o/demo", "update-index", "--add", "--cacheinfo", "160000," + pinnedCommit + "," + path);
     }
     Files.createSymbolicLink(folder.resolve("o/demo/link"), Path.of("vendor/lib/lib.c"));
     server.commit("o/demo", Map.of());
@@ -134,12 +141,14 @@ url = %s
             folder.resolve("reference-transaction"), "#!/bin/sh\ntouch " + folder.resolve("ran"));
     assertThat(hook.toFile().setExecutable(true)).isTrue();
     try (CachedClone clone =
-        createCache("[core]\nhooksPath=" + folder + "\n[filter \"mark\"]\nsmudge=" + hook).open(REMOTE)) {
+        createCache("[core]\nhooksPath=" + folder + "\n[filter \"mark\"]\nsmudge=" + hook)
+            .open(REMOTE)) {
       CommitTree tree = fetchMainTree(clone);
       assertThat(tree.findEntry("link")).isPresent();
       assertThat(server.requests).noneMatch(path -> path.startsWith("/o/lib"));
       tree.export(Files.createDirectory(folder.resolve("out")));
-      assertThat(tree.findSubmodule("vendor/lib/other.c").orElseThrow().unavailableReason()).isEmpty();
+      assertThat(tree.findSubmodule("vendor/lib/other.c").orElseThrow().unavailableReason())
+          .isEmpty();
       assertThat(tree.findSubmodule("local/lib.c").orElseThrow().unavailableReason().orElseThrow())
           .contains("not on a known code host");
     }
@@ -212,7 +221,8 @@ url = %s
     server.commit("o/new", Map.of("a", "moved"));
     try (FakeGitServer otherServer = new FakeGitServer(folder);
         CachedClone clone =
-            createCache("[url \"%1$s\"]\ninsteadOf = %1$s\n".formatted(otherServer.url())).open(REMOTE)) {
+            createCache("[url \"%1$s\"]\ninsteadOf = %1$s\n".formatted(otherServer.url()))
+                .open(REMOTE)) {
       server.redirects.put("/o/demo", otherServer.url() + "o/new");
       assertThatThrownBy(clone::refs).hasMessageContaining("not on a known code host");
       assertThat(otherServer.requests).isEmpty();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.git.GitRefs.Ref;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,10 @@ class CommitHistoryTest {
         fetchAllRefs(clone);
         assertThat(clone.isAncestor(taggedCommit, tip)).isTrue();
         assertThat(clone.mayBeAncestor(tip, taggedCommit)).isFalse();
-        assertThat(clone.openTree(clone.findCommit(taggedCommit).orElseThrow(), Optional.empty()).findEntry("a/b"))
+        assertThat(
+                clone
+                    .openTree(clone.findCommit(taggedCommit).orElseThrow(), Optional.empty())
+                    .findEntry("a/b"))
             .isPresent();
         assertThat(clone.findCommit(firstCommit)).isEmpty();
       }
@@ -86,7 +89,10 @@ class CommitHistoryTest {
     try (CachedClone clone = cache.open(HTTP_REMOTE)) {
       List<String> commitIds = new ArrayList<>();
       clone.walkHistory(
-          clone.refs().branches(), Optional.empty(), 1000, (commit, _) -> commitIds.add(commit.id()));
+          clone.refs().branches(),
+          Optional.empty(),
+          1000,
+          (commit, _) -> commitIds.add(commit.id()));
       assertThat(commitIds).hasSize(73).contains(firstCommit);
     }
   }
@@ -143,7 +149,9 @@ class CommitHistoryTest {
       assertThat(userClone.refs().branches())
           .extracting(Ref::name)
           .containsExactly("origin/1.x", "origin/main", "HEAD");
-      assertThat(userClone.refs().mainBranches()).extracting(Ref::name).containsExactly("origin/main");
+      assertThat(userClone.refs().mainBranches())
+          .extracting(Ref::name)
+          .containsExactly("origin/main");
       assertThat(httpClone.refs().branches()).isEmpty();
       assertThat(packageClone.refs().branches()).isEmpty();
       server.commit("o/clone", Map.of("a", "proposed"));
@@ -162,7 +170,8 @@ class CommitHistoryTest {
     git("", "init -q -b main --object-format=sha256 " + REPO);
     String firstCommit = server.commit(REPO, Map.of("a/b", "one"));
     String tip = server.commit(REPO, Map.of("a/b", "two"));
-    for (CachedClone openClone : List.of(cache.open(HTTP_REMOTE), openLocal(REPO, /* fromUser= */ true))) {
+    for (CachedClone openClone :
+        List.of(cache.open(HTTP_REMOTE), openLocal(REPO, /* fromUser= */ true))) {
       try (CachedClone clone = openClone) {
         fetchAllRefs(clone);
         CommitTree tree = clone.openTree(clone.findCommit(tip).orElseThrow(), Optional.empty());
@@ -180,7 +189,9 @@ class CommitHistoryTest {
   @Test
   void killsGitWhenItStartsTooManyProcesses() throws Exception {
     server.commit(REPO, Map.of());
-    GitRunner git = new GitRunner(folder.resolve(REPO), server.createEnvironment(""), Duration.ofSeconds(20), 1000);
+    GitRunner git =
+        new GitRunner(
+            folder.resolve(REPO), server.createEnvironment(""), Duration.ofSeconds(20), 1000);
     assertThatThrownBy(() ->
             git.run(
                 "ls-remote", "--upload-pack=for i in $(seq 30); do sleep 30 & done; wait; :", "."))

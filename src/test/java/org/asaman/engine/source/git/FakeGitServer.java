@@ -129,7 +129,9 @@ insteadOf = ssh://
       }
       if (repository.startsWith("/api/")) {
         handleApiRequest(exchange, repository);
-      } else if ((!isWebPage || servesApiAndThrottlesPages) && authorization == null && requestsToThrottle.getAndDecrement() > 0) {
+      } else if ((!isWebPage || servesApiAndThrottlesPages)
+          && authorization == null
+          && requestsToThrottle.getAndDecrement() > 0) {
         sendThrottleResponse(exchange);
       } else if (redirectTarget != null) {
         exchange
@@ -154,11 +156,15 @@ insteadOf = ssh://
     List<String> repositoriesById = redirects.values().stream().sorted().toList();
     String pathSuffix = path.replaceFirst("/api/\\w+", "");
     String repository =
-        path.startsWith("/api/repos/") ? pathSuffix : repositoriesById.get(Integer.parseInt(pathSuffix.substring(1)));
+        path.startsWith("/api/repos/")
+            ? pathSuffix
+            : repositoriesById.get(Integer.parseInt(pathSuffix.substring(1)));
     if (redirects.containsKey(repository)) {
       exchange
           .getResponseHeaders()
-          .add("Location", url() + "api/repositories/" + repositoriesById.indexOf(redirects.get(repository)));
+          .add(
+              "Location",
+              url() + "api/repositories/" + repositoriesById.indexOf(redirects.get(repository)));
       send(exchange, 301, "application/json", "{}");
     } else {
       send(
@@ -191,7 +197,8 @@ insteadOf = ssh://
 
   private void runHttpBackend(HttpExchange exchange, URI url) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder("git", "-c", "uploadpack.allowFilter=" + supportsFilters, "http-backend");
+        new ProcessBuilder(
+            "git", "-c", "uploadpack.allowFilter=" + supportsFilters, "http-backend");
     Map<String, String> environment = builder.environment();
     environment.putAll(
         Map.of(

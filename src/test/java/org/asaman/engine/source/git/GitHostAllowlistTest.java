@@ -14,9 +14,11 @@ class GitHostAllowlistTest {
     "https://own/a/b, https://own:x@other/a/c,",
     "https://own/a/b, file:///a,"
   })
-  void allowsSubmoduleOnParentServerButNotUnknownHosts(String parentUrl, String submoduleUrl, String expectedUrl) {
+  void allowsSubmoduleOnParentServerButNotUnknownHosts(
+      String parentUrl, String submoduleUrl, String expectedUrl) {
     Optional<GitRemote> remote =
-        GitHostAllowlist.includingParentServer().resolveSubmodule(GitRemote.fromUser(parentUrl), submoduleUrl);
+        GitHostAllowlist.includingParentServer()
+            .resolveSubmodule(GitRemote.fromUser(parentUrl), submoduleUrl);
     assertThat(remote.map(GitRemote::url)).isEqualTo(Optional.ofNullable(expectedUrl));
   }
 }

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.testing.Tls;
@@ -85,7 +85,8 @@ class GitRemoteClientTest {
   private static CommitTree fetchMainTree(CachedClone clone) {
     List<GitRefs.Ref> mainBranches = clone.refs().mainBranches();
     clone.fetchHistory(mainBranches);
-    return clone.openTree(clone.findCommit(mainBranches.getFirst().commit()).orElseThrow(), Optional.empty());
+    return clone.openTree(
+        clone.findCommit(mainBranches.getFirst().commit()).orElseThrow(), Optional.empty());
   }
 
   private static String fetchTestFile(GitCache cache, GitRemote remote) {
@@ -113,7 +114,8 @@ class GitRemoteClientTest {
         .hasMessageContainingAll("is limiting", GitHostTokens.ENVIRONMENT_VARIABLE);
     assertThat(server.requestsToThrottle).hasValue(96);
     server.requests.clear();
-    assertThatThrownBy(() -> fetchTestFile(cache, fromUser("third"))).isInstanceOf(SetupException.class);
+    assertThatThrownBy(() -> fetchTestFile(cache, fromUser("third")))
+        .isInstanceOf(SetupException.class);
     assertThat(server.requests).isEmpty();
   }
 
@@ -182,7 +184,9 @@ class GitRemoteClientTest {
       }
       assertThat(fetchTestFile(cache, fromPackage("old"))).isEqualTo("public");
     }
-    assertThat(server.authorizationByPath.keySet()).isNotEmpty().allMatch(path -> path.startsWith("/o/demo/"));
+    assertThat(server.authorizationByPath.keySet())
+        .isNotEmpty()
+        .allMatch(path -> path.startsWith("/o/demo/"));
     assertThat(server.authorizationByPath.values()).containsOnly("Basic " + BASIC_CREDENTIALS);
     assertThat(fetchTestFile(createCacheWithToken(), fromUser("secret"))).isEqualTo("secret");
     try (Stream<Path> files = Files.walk(folder)) {
@@ -209,7 +213,12 @@ class GitRemoteClientTest {
     server.privateRepositories.add("/o/secret");
     server.commit("o/demo", Map.of(".gitmodules", gitmodules.toString()));
     try (CachedClone clone = createCacheWithToken().open(fromUser("demo"))) {
-      assertThat(fetchMainTree(clone).findSubmodule("secret").orElseThrow().unavailableReason().orElseThrow())
+      assertThat(
+              fetchMainTree(clone)
+                  .findSubmodule("secret")
+                  .orElseThrow()
+                  .unavailableReason()
+                  .orElseThrow())
           .contains("needs a login");
     }
     assertThat(server.authorizationByPath.keySet()).allMatch(path -> path.startsWith("/o/demo/"));
@@ -222,10 +231,14 @@ class GitRemoteClientTest {
 
   @Test
   void sendsNoTokenToAnotherHostOrWithoutTls() throws Exception {
-    assertThat(fetchTestFile(createCache(server, "github.com=" + TOKEN), fromUser("demo"))).isEqualTo("public");
+    assertThat(fetchTestFile(createCache(server, "github.com=" + TOKEN), fromUser("demo")))
+        .isEqualTo("public");
     assertThat(server.authorizationByPath).isEmpty();
     try (FakeGitServer httpServer = new FakeGitServer(folder)) {
-      assertThat(fetchTestFile(createCache(httpServer, httpServer.hostAndPort() + "=" + TOKEN), fromUser("demo")))
+      assertThat(
+              fetchTestFile(
+                  createCache(httpServer, httpServer.hostAndPort() + "=" + TOKEN),
+                  fromUser("demo")))
           .isEqualTo("public");
       assertThat(httpServer.authorizationByPath).isEmpty();
     }
@@ -266,7 +279,8 @@ class GitRemoteClientTest {
   void distinguishesTagsThatDifferByUnicodeWhitespace() throws Exception {
     server.git("o/demo", "tag", "1.0");
     String otherCommit = server.commit("o/demo", Map.of("a", "marker"));
-    Files.writeString(folder.resolve("o/demo/.git/packed-refs"), otherCommit + " refs/tags/1.0\u2003\n");
+    Files.writeString(
+        folder.resolve("o/demo/.git/packed-refs"), otherCommit + " refs/tags/1.0\u2003\n");
     try (CachedClone clone = createCache(server, "").open(fromPackage("demo"))) {
       assertThat(clone.refs().tags())
           .extracting(GitRefs.Ref::commit)

@@ -31,7 +31,9 @@ class GitRunnerTest {
   void copiesCommittedBytesWithoutFilters() throws Exception {
     GitFixtures.git(repository, "config", "filter.upper.smudge", "tr x X");
     LocalGitRevision.findMergeBase(repository, "HEAD", GIT_HOOK_ENVIRONMENT)
-        .extractFiles(Stream.of("absent", "outside", "link").map(targetFolder::resolve).toList(), targetFolder);
+        .extractFiles(
+            Stream.of("absent", "outside", "link").map(targetFolder::resolve).toList(),
+            targetFolder);
     assertThat(targetFolder.toFile().list()).containsExactly("link");
     assertThat(targetFolder.resolve("link")).hasContent("x".repeat(200_000));
   }
@@ -40,7 +42,8 @@ class GitRunnerTest {
   void doesNotRunGitHooks() throws Exception {
     Path hook =
         Files.writeString(
-            Files.createDirectories(repository.resolve(".git/hooks")).resolve("reference-transaction"),
+            Files.createDirectories(repository.resolve(".git/hooks"))
+                .resolve("reference-transaction"),
             "#!/bin/sh\nexit 1\n");
     assertThat(hook.toFile().setExecutable(true)).isTrue();
     assertThat(git().run("fetch", ".", "HEAD:copy")).isEmpty();
@@ -57,9 +60,11 @@ class GitRunnerTest {
   void reportsRevisionMissingFromShallowClone() throws Exception {
     GitFixtures.commitAll(repository);
     GitFixtures.git(targetFolder, "clone", "--depth=1", repository.toUri().toString(), ".");
-    assertThatThrownBy(() -> LocalGitRevision.findMergeBase(targetFolder, "HEAD~1", GIT_HOOK_ENVIRONMENT))
+    assertThatThrownBy(
+            () -> LocalGitRevision.findMergeBase(targetFolder, "HEAD~1", GIT_HOOK_ENVIRONMENT))
         .hasMessageContaining("shallow clone lacks 'HEAD~1'");
-    assertThatThrownBy(() -> LocalGitRevision.findMergeBase(repository, "--all", GIT_HOOK_ENVIRONMENT))
+    assertThatThrownBy(
+            () -> LocalGitRevision.findMergeBase(repository, "--all", GIT_HOOK_ENVIRONMENT))
         .hasMessageContaining("does not know '--all'");
   }
 

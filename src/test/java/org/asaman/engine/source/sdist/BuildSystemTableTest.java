@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
-import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.junit.jupiter.api.AfterEach;
@@ -152,7 +152,9 @@ class BuildSystemTableTest {
           """)
   void reportsLineAndColumnOfErrors(String text, String location, String message) {
     assertRejected(
-        treeWithFile("pyproject.toml", text.replace("\\n", "\n")), "pyproject.toml" + location, message);
+        treeWithFile("pyproject.toml", text.replace("\\n", "\n")),
+        "pyproject.toml" + location,
+        message);
   }
 
   @ParameterizedTest
@@ -179,9 +181,13 @@ class BuildSystemTableTest {
   @Test
   void rejectsOversizedOrDeeplyNestedToml() {
     assertRejected(
-        treeWithFile("pyproject.toml", "#".repeat((1 << 20) + 1)), "pyproject.toml", "larger than 1 MiB");
+        treeWithFile("pyproject.toml", "#".repeat((1 << 20) + 1)),
+        "pyproject.toml",
+        "larger than 1 MiB");
     assertRejected(
-        treeWithFile("pyproject.toml", "a = " + "[".repeat(100_000)), "pyproject.toml:1:134", "deep");
+        treeWithFile("pyproject.toml", "a = " + "[".repeat(100_000)),
+        "pyproject.toml:1:134",
+        "deep");
   }
 
   private void assertRejected(SourceTree tree, String member, String message) {

@@ -29,7 +29,9 @@ class CargoFilePathsTest {
 
   @Test
   void isEmptyWithoutCargoToml() {
-    assertThat(findCargoFiles("setup.py", "Cargo.lock", ".cargo/config.toml", "NotCargo.toml").isEmpty())
+    assertThat(
+            findCargoFiles("setup.py", "Cargo.lock", ".cargo/config.toml", "NotCargo.toml")
+                .isEmpty())
         .isTrue();
   }
 

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -105,7 +105,8 @@ class PkgInfoTest {
   }
 
   private Optional<Release> read(String text) {
-    return PkgInfo.readRelease(treeWithPkgInfo(text.getBytes(StandardCharsets.UTF_8)), store, "a.zip");
+    return PkgInfo.readRelease(
+        treeWithPkgInfo(text.getBytes(StandardCharsets.UTF_8)), store, "a.zip");
   }
 
   private SourceTree treeWithPkgInfo(byte[] content) {

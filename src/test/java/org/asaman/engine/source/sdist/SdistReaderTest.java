@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.archive.CanonicalZipWriter.Content;
 import org.asaman.formats.archive.CanonicalZipWriter.Item;
@@ -72,7 +72,8 @@ class SdistReaderTest {
     Path styledFolder = style.newFolder();
     Path sdist = new SdistBuilder("demo", "1.0").file("sub/folder/file", "x").write(styledFolder);
     try (CacheStore styledStore = CacheStore.open(styledFolder.resolve("store"))) {
-      SourceTree tree = SdistReader.read("demo-1.0.tar.gz", "demo", styledStore.putFile(sdist), styledStore);
+      SourceTree tree =
+          SdistReader.read("demo-1.0.tar.gz", "demo", styledStore.putFile(sdist), styledStore);
 
       assertThat(tree.entries().keySet()).contains("backend/own.py", "sub/folder/file");
       assertThat(BuildSystemTable.read(tree, styledStore, "demo").backend()).isEqualTo("own");

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
-import org.asaman.engine.host.cache.CacheStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +98,8 @@ final class SourceTreeEditorTest {
 
   @Test
   void acceptsPatchWithUtf8PathAndEmailSignature() {
-    SourceTreeEditor editor = new SourceTreeEditor(createTree(Map.of("na\u00efve.py", "1\n")), store);
+    SourceTreeEditor editor =
+        new SourceTreeEditor(createTree(Map.of("na\u00efve.py", "1\n")), store);
 
     editor.applyPatch(
         "--- a/na\u00efve.py\n+++ b/na\u00efve.py\n@@ -1 +1 @@\n-1\n+2\n-- \n2.39.5\n"
@@ -146,7 +147,8 @@ final class SourceTreeEditorTest {
           """)
   void rejectsMalformedOrConflictingPatches(String patch, String expectedMessage) {
     assertThat(
-            errorMessageOf(() -> applyPatch(Map.of("f", "one\nmore\n"), patch.replace("\\n", "\n") + "\n")))
+            errorMessageOf(
+                () -> applyPatch(Map.of("f", "one\nmore\n"), patch.replace("\\n", "\n") + "\n")))
         .startsWith(expectedMessage);
   }
 
@@ -154,10 +156,14 @@ final class SourceTreeEditorTest {
   void rejectsAddingOverExistingPaths() {
     SourceTreeEditor editor = new SourceTreeEditor(createTree(Map.of("a/b", "1")), store);
 
-    assertThat(errorMessageOf(() -> editor.addFile("a/b", store.put(new byte[0])))).contains("there already");
-    assertThat(errorMessageOf(() -> editor.addFile("a", store.put(new byte[0])))).contains("there already");
-    assertThat(errorMessageOf(() -> editor.addFile("a/b/c", store.put(new byte[0])))).contains("in the way");
-    assertThat(errorMessageOf(() -> editor.addTree("a", createTree(Map.of("x", "2"))))).contains("there already");
+    assertThat(errorMessageOf(() -> editor.addFile("a/b", store.put(new byte[0]))))
+        .contains("there already");
+    assertThat(errorMessageOf(() -> editor.addFile("a", store.put(new byte[0]))))
+        .contains("there already");
+    assertThat(errorMessageOf(() -> editor.addFile("a/b/c", store.put(new byte[0]))))
+        .contains("in the way");
+    assertThat(errorMessageOf(() -> editor.addTree("a", createTree(Map.of("x", "2")))))
+        .contains("there already");
     editor.addTree("a/sub", createTree(Map.of("x/y", "2")));
     assertThat(readFiles(editor.build())).isEqualTo(Map.of("a/b", "1", "a/sub/x/y", "2"));
   }

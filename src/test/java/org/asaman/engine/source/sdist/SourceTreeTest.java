@@ -44,7 +44,13 @@ class SourceTreeTest {
   void returnsEmptyForSymlinkCycles() {
     SourceTree tree =
         tree(
-            Map.of("a", new Entry.Symlink("b"), "b", new Entry.Symlink("a"), "c", new Entry.Symlink("c/c")));
+            Map.of(
+                "a",
+                new Entry.Symlink("b"),
+                "b",
+                new Entry.Symlink("a"),
+                "c",
+                new Entry.Symlink("c/c")));
 
     assertThat(tree.findFile("a")).isEmpty();
     assertThat(tree.findFile("c")).isEmpty();

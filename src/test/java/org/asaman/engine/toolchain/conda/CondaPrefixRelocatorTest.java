@@ -15,7 +15,8 @@ class CondaPrefixRelocatorTest {
 
   private static String relocate(String text, boolean binary) throws IOException {
     CondaPrefixRelocator relocator =
-        new CondaPrefixRelocator(Map.of("file", new CondaPrefixRelocator.Placeholder(PLACEHOLDER, binary)));
+        new CondaPrefixRelocator(
+            Map.of("file", new CondaPrefixRelocator.Placeholder(PLACEHOLDER, binary)));
     ByteArrayOutputStream result = new ByteArrayOutputStream();
     relocator.relocate(
         "file",
@@ -46,7 +47,6 @@ class CondaPrefixRelocatorTest {
 
   @Test
   void replacesPlaceholderWithUsrInTextFiles() throws IOException {
-    assertThat(relocate("prefix=@\n@/etc", /* binary= */ false))
-        .isEqualTo("prefix=/usr\n/usr/etc");
+    assertThat(relocate("prefix=@\n@/etc", /* binary= */ false)).isEqualTo("prefix=/usr\n/usr/etc");
   }
 }

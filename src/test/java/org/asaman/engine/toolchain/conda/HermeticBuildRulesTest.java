@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageSettings;
@@ -24,13 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HermeticBuildRulesTest {
   @TempDir Path folder;
 
-  private PackageConfig effectiveSettings(HermeticBuildRules rules, String releaseSpec, String userSettings) throws IOException {
+  private PackageConfig effectiveSettings(
+      HermeticBuildRules rules, String releaseSpec, String userSettings) throws IOException {
     Release release = Release.parse(releaseSpec);
-    Files.writeString(folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + userSettings);
+    Files.writeString(
+        folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + userSettings);
     return rules
         .defaults(Platform.BUILD_HOST)
         .mergeWithUserConfig(
-            FileOwnership.readConfigBeside(folder.resolve("r.txt")).forPackage(release.name(), release.version()),
+            FileOwnership.readConfigBeside(folder.resolve("r.txt"))
+                .forPackage(release.name(), release.version()),
             InstallerSettings.NONE,
             release);
   }
@@ -53,19 +56,30 @@ final class HermeticBuildRulesTest {
             effectiveSettings(HermeticBuildRules.SECOND, "pyodbc==5", "system-libraries = []")
                 .get(PackageSettings.SYSTEM_LIBRARIES))
         .contains(List.of());
-    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []").lockLines())
+    assertThat(
+            effectiveSettings(HermeticBuildRules.SECOND, "rtree==1", "include = {}\nlibraries = []")
+                .lockLines())
         .containsExactly("libraries []");
-    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "libraries = ['libxml2=2.15']").libraries())
+    assertThat(
+            effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "libraries = ['libxml2=2.15']")
+                .libraries())
         .contains(List.of("libxslt", "libxml2=2.15"));
   }
 
   @Test
   void revision3ExtendsDefaultsOfRevision2() throws IOException {
-    assertThat(effectiveSettings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
+    assertThat(
+            effectiveSettings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
         .contains("libavif", "zlib-ng");
-    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "pillow==13", "").libraries().orElseThrow())
+    assertThat(
+            effectiveSettings(HermeticBuildRules.SECOND, "pillow==13", "")
+                .libraries()
+                .orElseThrow())
         .doesNotContain("zlib-ng");
-    assertThat(effectiveSettings(HermeticBuildRules.THIRD, "pyarrow==25.0.1+own", "").libraries().orElseThrow())
+    assertThat(
+            effectiveSettings(HermeticBuildRules.THIRD, "pyarrow==25.0.1+own", "")
+                .libraries()
+                .orElseThrow())
         .contains("libarrow==25.0.1", "libparquet==25.0.1");
   }
 
@@ -74,7 +88,8 @@ final class HermeticBuildRulesTest {
     assertThat(effectiveSettings(HermeticBuildRules.THIRD, "numpy==2.6", "").libraries())
         .contains(List.of("openblas-ilp64", "!openblas"));
     assertThat(
-            effectiveSettings(HermeticBuildRules.THIRD, "numpy==2.6", "config-settings.setup-args = '-Da=b'")
+            effectiveSettings(
+                    HermeticBuildRules.THIRD, "numpy==2.6", "config-settings.setup-args = '-Da=b'")
                 .lockLines())
         .containsExactly("config-settings setup-args = [\"-Da=b\"]");
     assertThat(
@@ -96,8 +111,12 @@ final class HermeticBuildRulesTest {
           pillow==13 | []
           """)
   void dropsDefaultOptionsOfOverriddenLibrary(String release, String libraries) throws IOException {
-    assertThat(effectiveSettings(HermeticBuildRules.THIRD, release, "libraries = " + libraries).lockLines())
-        .isEqualTo(effectiveSettings(HermeticBuildRules.SECOND, release, "libraries = " + libraries).lockLines());
+    assertThat(
+            effectiveSettings(HermeticBuildRules.THIRD, release, "libraries = " + libraries)
+                .lockLines())
+        .isEqualTo(
+            effectiveSettings(HermeticBuildRules.SECOND, release, "libraries = " + libraries)
+                .lockLines());
   }
 
   @Test
@@ -109,7 +128,10 @@ final class HermeticBuildRulesTest {
 
   @Test
   void hintPointsToUserSettingsFile() throws IOException {
-    assertThat(effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "").file().formatHint("lxml", "a = 1"))
+    assertThat(
+            effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "")
+                .file()
+                .formatHint("lxml", "a = 1"))
         .contains("asaman.toml, merged with")
         .endsWith("\n  [packages.lxml]\n  a = 1");
   }

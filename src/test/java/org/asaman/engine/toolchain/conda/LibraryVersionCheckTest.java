@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
+import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,13 +37,14 @@ final class LibraryVersionCheckTest {
           user-1        | lib/libuser.so     | libdb >=1 | ''
           sysroot_linux-64-1 | x86_64-conda-linux-gnu/sysroot/usr/include/db/db.h | '' | ''
           """)
-  void detectsShadowedFilesAndOutdatedSubpackages(String release, String file, String dependency, String expectedViolation)
-      throws IOException {
+  void detectsShadowedFilesAndOutdatedSubpackages(
+      String release, String file, String dependency, String expectedViolation) throws IOException {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       SequencedMap<CondaPackage, Digest> trees = new LinkedHashMap<>();
       trees.put(
           pin("libdb-2"),
-          storePackageTree(store, "libdb-core 2 0", "lib/libdb.so.2", "include/db/db.h", "bin/db-config"));
+          storePackageTree(
+              store, "libdb-core 2 0", "lib/libdb.so.2", "include/db/db.h", "bin/db-config"));
       trees.put(pin(release), storePackageTree(store, dependency, file));
       LibraryVersionCheck versionCheck =
           new LibraryVersionCheck(

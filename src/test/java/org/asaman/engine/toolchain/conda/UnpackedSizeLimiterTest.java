@@ -34,6 +34,7 @@ class UnpackedSizeLimiterTest {
     for (int i = 0; i < 4; i++) {
       limiter.add(PACKAGE, folder);
     }
-    assertThatThrownBy(() -> limiter.add(PACKAGE, folder)).hasMessageContaining("a toolchain 8 GiB");
+    assertThatThrownBy(() -> limiter.add(PACKAGE, folder))
+        .hasMessageContaining("a toolchain 8 GiB");
   }
 }

@@ -68,14 +68,17 @@ class CrossBuildStrategyTest {
         }
       }
     }
-    assertThat(ARM.findPlatformMismatch(WheelName.parse(name), folder.resolve(name), sdistBinaries).orElse(""))
+    assertThat(
+            ARM.findPlatformMismatch(WheelName.parse(name), folder.resolve(name), sdistBinaries)
+                .orElse(""))
         .isEqualTo(expectedError);
   }
 
   @Test
   void acceptsOnlyPureWheelsAsBuildTools() {
     assertThat(ARM.findBuildToolProblem(WheelName.parse("a-1-py3-none-any.whl"))).isEmpty();
-    assertThat(ARM.findBuildToolProblem(WheelName.parse("a-1-cp311-abi3-linux_aarch64.whl"))).isPresent();
+    assertThat(ARM.findBuildToolProblem(WheelName.parse("a-1-cp311-abi3-linux_aarch64.whl")))
+        .isPresent();
   }
 
   @ParameterizedTest

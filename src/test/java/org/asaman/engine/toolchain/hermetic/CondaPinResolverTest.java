@@ -19,31 +19,31 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.index.registry.CondaChannelClient;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.plan.IndexClients;
-import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.registry.CondaChannelClient;
+import org.asaman.engine.plan.BuildPlanner;
+import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.BuildContext;
-import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
+import org.asaman.engine.toolchain.conda.CondaSolution;
+import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.RattlerClient;
-import org.asaman.engine.toolchain.conda.CondaSolution;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.formats.digest.Digest;
+import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.Version;
@@ -107,7 +107,8 @@ final class CondaPinResolverTest {
         COMPILER_PACKAGES.replace(" gxx_impl_linux-64", "")
             + " python_abi libstdcxx bash coreutils findutils grep libfaketime sed tar gfortran_impl_linux-64 libone libtwo ";
     Map<String, Object> packages = new TreeMap<>();
-    for (String line : (CHANNEL_PACKAGES + emptyPackages.replace(" ", "|1.0||\n")).lines().toList()) {
+    for (String line :
+        (CHANNEL_PACKAGES + emptyPackages.replace(" ", "|1.0||\n")).lines().toList()) {
       String[] row = line.split("\\|", -1);
       String[] file = (row[3].isEmpty() ? "nothing=" : row[3]).split("=", 2);
       String build = row.length > 4 ? "lean" : "0_cp311";
@@ -148,9 +149,11 @@ final class CondaPinResolverTest {
       entry.put("constrains", List.of(row).subList(4, row.length));
       packages.put(archive.getFileName().toString(), entry);
     }
-    JsonMapper.shared().writeValue(linuxSubdir.resolve("repodata.json"), Map.of("packages", packages));
+    JsonMapper.shared()
+        .writeValue(linuxSubdir.resolve("repodata.json"), Map.of("packages", packages));
     Files.writeString(
-        Files.createDirectories(linuxSubdir.resolveSibling("noarch")).resolve("repodata.json"), "{}");
+        Files.createDirectories(linuxSubdir.resolveSibling("noarch")).resolve("repodata.json"),
+        "{}");
   }
 
   /// Resolves the pins for an sdist that contains `file`, asserts that [CondaPinCheck] accepts
@@ -173,8 +176,11 @@ final class CondaPinResolverTest {
       IndexClient index = createIndex(store, "--no-index --find-links " + folder);
       SourcePackage source =
           new SourceFetcher(store, index, _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"))
-              .fetch(new SdistRequest.LocalFile(sdist, FileOwnership.readConfigBeside(folder.resolve("r.txt"))));
-      PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+              .fetch(
+                  new SdistRequest.LocalFile(
+                      sdist, FileOwnership.readConfigBeside(folder.resolve("r.txt"))));
+      PinnedToolchain sharedToolchain =
+          toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       PackagePins pins =
           new CondaPinResolver(
                   store,
@@ -218,11 +224,15 @@ final class CondaPinResolverTest {
   }
 
   private static PinnedToolchain resolveWithOldLibxml(CondaToolchainProvider toolchainProvider) {
-    PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+    PinnedToolchain sharedToolchain =
+        toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
     return new PinnedToolchain(
         sharedToolchain.spec(),
         toolchainProvider
-            .resolve(sharedToolchain, List.of(CondaRequirement.Kind.NAMED.of("libxml=1.0")), CachePolicy.USE)
+            .resolve(
+                sharedToolchain,
+                List.of(CondaRequirement.Kind.NAMED.of("libxml=1.0")),
+                CachePolicy.USE)
             .packages());
   }
 
@@ -231,13 +241,17 @@ final class CondaPinResolverTest {
   private Path materializeLibxml(String otherLibrary) throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
-      PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      PinnedToolchain sharedToolchain =
+          toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       List<CondaRequirement> libraries =
           Stream.of("libxml=2.0", otherLibrary).map(CondaRequirement.Kind.NAMED::of).toList();
       RootfsDirectory rootfs =
           toolchainProvider.materializeRootfs(
               new PinnedToolchain(
-                  sharedToolchain.spec(), toolchainProvider.resolve(sharedToolchain, libraries, CachePolicy.USE).packages()));
+                  sharedToolchain.spec(),
+                  toolchainProvider
+                      .resolve(sharedToolchain, libraries, CachePolicy.USE)
+                      .packages()));
       assertThat(store.has(Digest.ofUtf8("2"))).as("the library is a blob").isFalse();
       return rootfs.resolve("usr/lib/libxml.so");
     }
@@ -278,7 +292,9 @@ final class CondaPinResolverTest {
               .map(CondaRequirement.Kind.NAMED::of)
               .toList();
 
-      assertThat(toolchainProvider.findUnsatisfied(resolveWithOldLibxml(toolchainProvider), requirements))
+      assertThat(
+              toolchainProvider.findUnsatisfied(
+                  resolveWithOldLibxml(toolchainProvider), requirements))
           .containsExactly("libtwo", "libxml=2.0");
     }
   }
@@ -287,15 +303,18 @@ final class CondaPinResolverTest {
   void findsPinsViolatingCutoffOrVersionConstraint() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
-      PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      PinnedToolchain sharedToolchain =
+          toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       List<CondaRequirement> requirements =
           Stream.of("store", "libstore", "gxx_impl_linux-64")
               .map(CondaRequirement.Kind.NAMED::of)
               .toList();
       PinnedToolchain toolchain =
           new PinnedToolchain(
-              sharedToolchain.spec(), toolchainProvider.resolve(sharedToolchain, requirements, CachePolicy.USE).packages());
-      assertThat(toolchainProvider.findPublishedAfter(Instant.ofEpochSecond(1_650_000_000), toolchain))
+              sharedToolchain.spec(),
+              toolchainProvider.resolve(sharedToolchain, requirements, CachePolicy.USE).packages());
+      assertThat(
+              toolchainProvider.findPublishedAfter(Instant.ofEpochSecond(1_650_000_000), toolchain))
           .map(CondaPackage::name)
           .containsExactly("libstore", "python", "sysroot_linux-64");
       assertThat(
@@ -324,7 +343,9 @@ final class CondaPinResolverTest {
           .containsExactly("libxml 1.1");
       cutoff = Optional.of(Instant.ofEpochSecond(1_650_000_000));
       assertThat(toolchainProvider.upgrade(toolchain, constraints, library).heldBack())
-          .containsExactly(new CondaSolution.HeldBackPackage("libxml", "1.1", "", "", /* isAfterCutoff= */ true));
+          .containsExactly(
+              new CondaSolution.HeldBackPackage(
+                  "libxml", "1.1", "", "", /* isAfterCutoff= */ true));
     }
   }
 
@@ -336,7 +357,8 @@ final class CondaPinResolverTest {
   void prefersVariantWithoutIcuAcrossUpgrades() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
-      PinnedToolchain sharedToolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=3"));
+      PinnedToolchain sharedToolchain =
+          toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=3"));
       Function<String, CondaSolution> resolve =
           names ->
               toolchainProvider.resolve(
@@ -344,7 +366,8 @@ final class CondaPinResolverTest {
                   Stream.of(names.split(" ")).map(CondaRequirement.Kind.NAMED::of).toList(),
                   CachePolicy.USE);
       CondaSolution oldSolution = resolve.apply("libtext=1.0 libone=1.0");
-      PinnedToolchain toolchain = new PinnedToolchain(sharedToolchain.spec(), oldSolution.packages());
+      PinnedToolchain toolchain =
+          new PinnedToolchain(sharedToolchain.spec(), oldSolution.packages());
       Function<String, CondaSolution> upgrade =
           name ->
               toolchainProvider.upgrade(
@@ -355,11 +378,14 @@ final class CondaPinResolverTest {
       assertThat(fileNames(oldSolution))
           .contains("libtext-1.0-lean.tar.bz2", "libtext-devel-1.0-0_cp311.tar.bz2");
       assertThat(fileNames(resolve.apply("libtext icu"))).contains("libtext-1.1-0_cp311.tar.bz2");
-      PinnedToolchain revision2Toolchain = toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
+      PinnedToolchain revision2Toolchain =
+          toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       assertThat(
               fileNames(
                   toolchainProvider.resolve(
-                      revision2Toolchain, List.of(CondaRequirement.Kind.NAMED.of("libtext")), CachePolicy.USE)))
+                      revision2Toolchain,
+                      List.of(CondaRequirement.Kind.NAMED.of("libtext")),
+                      CachePolicy.USE)))
           .contains("libtext-1.1-0_cp311.tar.bz2");
       assertThat(fileNames(upgrade.apply("libone"))).containsExactly("libone-1.1-0_cp311.tar.bz2");
       assertThat(fileNames(upgrade.apply("libtext")))
@@ -381,7 +407,10 @@ final class CondaPinResolverTest {
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return IndexClients.of(
-            new BuildPlanner(context, DependencySelection.BUILD_DEFAULTS, _ -> {}).planWithoutPackages(request), context, _ -> {})
+            new BuildPlanner(context, DependencySelection.BUILD_DEFAULTS, _ -> {})
+                .planWithoutPackages(request),
+            context,
+            _ -> {})
         .sdistIndex();
   }
 
@@ -408,9 +437,11 @@ final class CondaPinResolverTest {
           bound | a.c   | ''           | libraries = []          | ''
           """)
   void pinsCompilersAndLibrariesForNativeCode(
-      String name, String file, String platform, String settings, String extraPackages) throws IOException {
+      String name, String file, String platform, String settings, String extraPackages)
+      throws IOException {
     assertThat(resolvePins(name, file, platform, settings))
-        .containsExactlyInAnyOrder((COMPILER_PACKAGES + " " + extraPackages).strip().split(" ", -1));
+        .containsExactlyInAnyOrder(
+            (COMPILER_PACKAGES + " " + extraPackages).strip().split(" ", -1));
   }
 
   @Test

@@ -11,10 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.source.fetch.SourceFetcher;
+import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -34,14 +34,20 @@ class NativeDependencyScannerTest {
         entries.put(path, new SourceTree.Entry.File(store.put(text.getBytes(UTF_8)))));
     SourceFetcher sourceFetcher =
         new SourceFetcher(
-            store, IndexClient.offline("here"), _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"));
-    return new NativeDependencyScanner(sourceFetcher.readFolder(new SourceTree(entries), folder, PackageConfig.NONE), store);
+            store,
+            IndexClient.offline("here"),
+            _ -> PrereleaseMode.IF_NEEDED,
+            Version.parse("3.11"));
+    return new NativeDependencyScanner(
+        sourceFetcher.readFolder(new SourceTree(entries), folder, PackageConfig.NONE), store);
   }
 
   @Test
   void ignoresNativeCodeInTestsAndExamples() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      assertThat(createScanner(store, Map.of("tests/a.c", "", "pkg/examples/b.f90", "")).hasNativeCode())
+      assertThat(
+              createScanner(store, Map.of("tests/a.c", "", "pkg/examples/b.f90", ""))
+                  .hasNativeCode())
           .isFalse();
       assertThat(createScanner(store, Map.of("pkg/a.pyx", "")).hasNativeCode()).isTrue();
       assertThat(createScanner(store, Map.of("pkg/a.F90", "")).hasFortran()).isTrue();
@@ -51,19 +57,23 @@ class NativeDependencyScannerTest {
   @Test
   void rejectsInvalidLockOnlyIfHermeticOrOversized() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      assertThat(createScanner(store, Map.of("pyproject.build.toml", "wrong")).readProjectLock()).isEmpty();
+      assertThat(createScanner(store, Map.of("pyproject.build.toml", "wrong")).readProjectLock())
+          .isEmpty();
       for (String hermeticLock :
           List.of(
               "spec = 'python=3.11'",
               "toolchain = {spec = 'python=3.11,later=1'}",
               "targets = 1\n[toolchain]\nspec = 'python=3.11'",
               "wrong\n[[targets]]\ntoolchain.spec = 'python=3.11'")) {
-        assertThatThrownBy(createScanner(store, Map.of("pyproject.build.toml", hermeticLock))::readProjectLock)
+        assertThatThrownBy(
+                createScanner(store, Map.of("pyproject.build.toml", hermeticLock))::readProjectLock)
             .as(hermeticLock)
             .isInstanceOf(AsamanException.class);
       }
-      NativeDependencyScanner oversizedLockScanner = createScanner(store, Map.of("pyproject.build.toml", "#".repeat(5 << 20)));
-      assertThatThrownBy(oversizedLockScanner::readProjectLock).hasMessageContaining("larger than 4 MiB");
+      NativeDependencyScanner oversizedLockScanner =
+          createScanner(store, Map.of("pyproject.build.toml", "#".repeat(5 << 20)));
+      assertThatThrownBy(oversizedLockScanner::readProjectLock)
+          .hasMessageContaining("larger than 4 MiB");
     }
   }
 
@@ -114,8 +124,7 @@ class NativeDependencyScannerTest {
           CMakeLists.txt ; find_package(ZLIB REQUIRED)~find_package(MPI)        ; zlib
           CMakeLists.txt ; pkg_check_modules(UV REQUIRED libuv>=1)              ; libuv
           """)
-  void detectsRequiredLibrariesUnlessVendored(
-      String path, String lines, String expectedPackages) {
+  void detectsRequiredLibrariesUnlessVendored(String path, String lines, String expectedPackages) {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       NativeDependencyScan scan =
           createScanner(

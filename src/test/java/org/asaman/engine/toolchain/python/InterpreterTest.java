@@ -26,14 +26,16 @@ class InterpreterTest {
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
-  private static void assertRejected(String name, Map<String, String> environment, String expectedMessage) {
+  private static void assertRejected(
+      String name, Map<String, String> environment, String expectedMessage) {
     assertThatThrownBy(() -> Interpreter.probe(name, environment))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e ->
                 assertThat(e.problem())
                     .isInstanceOfSatisfying(
-                        Problem.BadInterpreter.class, problem -> assertThat(problem.message()).contains(expectedMessage)));
+                        Problem.BadInterpreter.class,
+                        problem -> assertThat(problem.message()).contains(expectedMessage)));
   }
 
   @Test
@@ -60,7 +62,9 @@ class InterpreterTest {
     String fingerprint = probeSystemPython().fingerprint();
 
     assertThat(fingerprint.lines()).isSorted().anyMatch(line -> line.startsWith("binary.sha256="));
-    assertThat(fingerprint).doesNotContain("platform_release").isEqualTo(probeSystemPython().fingerprint());
+    assertThat(fingerprint)
+        .doesNotContain("platform_release")
+        .isEqualTo(probeSystemPython().fingerprint());
   }
 
   @Test
@@ -107,7 +111,8 @@ class InterpreterTest {
     Files.writeString(folder.resolve("plain"), "text");
     String python2 = writeScript("old", "#!/bin/sh\necho '{\"version\": [2, 7]}'\n").toString();
     String silentScript = writeScript("silent", "#!/bin/sh\n").toString();
-    String failingScript = writeScript("failing", "#!/bin/sh\necho no way >&2; exit 7\n").toString();
+    String failingScript =
+        writeScript("failing", "#!/bin/sh\necho no way >&2; exit 7\n").toString();
     String echoScript =
         writeScript("wordy", "#!/bin/sh\necho \"no $*\" | tr '\\n' ' ' >&2; exit 2\n").toString();
     String shim =

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
@@ -78,14 +78,16 @@ public final class Chain {
   public static List<Finding> repository(CacheStore store, Path repository, Path sdist, Path wheel)
       throws Exception {
     try (CachedClone copy =
-            new GitCache(store, Map.of("PATH", System.getenv("PATH")), new GitHostAllowlist(List.of()))
+            new GitCache(
+                    store, Map.of("PATH", System.getenv("PATH")), new GitHostAllowlist(List.of()))
                 .open(GitRemote.fromUser(repository.toString()));
         ReleaseFiles files = ReleaseFiles.read(sdist.getFileName().toString(), sdist, store);
         WheelTree installed = new WheelTree("wheel", wheel)) {
       List<GitRefs.Ref> branches = copy.refs().branches();
       copy.fetchHistory(branches);
       CommitTree tree =
-          copy.openTree(copy.findCommit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
+          copy.openTree(
+              copy.findCommit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
       SourceComparison.Outcome outcome = SourceScreen.compare(RELEASE, files, tree, "");
       return Stream.of(outcome.findings(), outcome.unchecked(), outcome.strays().in(installed))
           .flatMap(List::stream)

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.GitHostAllowlist;
-import org.asaman.engine.source.git.GitCache;
 import org.asaman.engine.source.git.FakeGitServer;
+import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.host.cache.CacheStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +23,8 @@ class EarlierReleasesTest {
   void aBranchMayAdvanceDuringARunButNotDropTheRelease(@TempDir Path folder) throws Exception {
     try (FakeGitServer host = new FakeGitServer(folder);
         CacheStore store = CacheStore.open(folder.resolve("cache"))) {
-      GitCache git = new GitCache(store, host.createEnvironment(""), new GitHostAllowlist(List.of()));
+      GitCache git =
+          new GitCache(store, host.createEnvironment(""), new GitHostAllowlist(List.of()));
       host.redirects.put("/o/old", "/o/new");
       host.commit("o/new", Map.of("a", "first"));
       host.commit("o/new", Map.of("a", "released"));

@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.index.DistributionFile;
+import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.IndexConfiguration;
+import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.source.git.FakeGitServer;
-import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.RepositoryConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -106,7 +106,8 @@ class RepositoryCheckTest {
   private RepositoryOutcome check(String version) throws Exception {
     Release release = Release.parse("demo==" + version);
     IndexClient index =
-        new IndexClient(IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(served.index()), Map.of());
+        new IndexClient(
+            IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(served.index()), Map.of());
     DistributionFile file =
         index.findProject(release.name()).orElseThrow().files().stream()
             .filter(one -> one.filename().equals("demo-" + version + ".tar.gz"))

@@ -14,19 +14,19 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
+import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.plan.VerificationInterpreters;
+import org.asaman.engine.service.BuildService;
+import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.engine.source.git.GitFixtures;
-import org.asaman.engine.plan.VerificationInterpreters;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.BuildService;
-import org.asaman.formats.config.Config;
 import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.config.Config;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.source.SourceComparison.Outcome;
 import org.asaman.proof.model.Fact;
@@ -419,7 +419,11 @@ class SourceComparisonTest {
     builds =
         Optional.of(
             service
-                .openRebuildSession(request, DependencySelection.BUILD_DEFAULTS, VerificationInterpreters.Scope.TARGET, _ -> {})
+                .openRebuildSession(
+                    request,
+                    DependencySelection.BUILD_DEFAULTS,
+                    VerificationInterpreters.Scope.TARGET,
+                    _ -> {})
                 .rebuilders()
                 .getFirst());
   }
