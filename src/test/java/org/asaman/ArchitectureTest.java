@@ -120,7 +120,11 @@ class ArchitectureTest {
         .accessTargetWhere(
             describe(
                 "the kind of system",
-                access -> access.getName().matches("(is|says)?[hH]ermetic|isHost")))
+                access ->
+                    access
+                        .getName()
+                        .matches(
+                            "(is|says|select|open)?[hH]ermetic(Toolchains?|Specs|Systems?)?|isHost")))
         .check(CLASSES);
   }
 
@@ -144,9 +148,9 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .belongToAnyOf(BuildPlanner.class, InputFileCache.class, DependencyFileReader.class)
         .orShould()
-        .callMethod(BuildLockFile.class, "read", Path.class)
+        .callMethod(BuildLockFile.class, "read", Path.class, Path.class)
         .orShould()
-        .callMethod(BuildLockFile.class, "readProject", Path.class)
+        .callMethod(BuildLockFile.class, "readForUpdate", Path.class, Path.class)
         .check(CLASSES);
   }
 
@@ -174,7 +178,7 @@ class ArchitectureTest {
 
   @Test
   void onlyTheReaderAsksWhetherTheSettingsHaveSyncsTable() {
-    assertThat(CLASSES.get(Config.class).getMethod("tableOf", Path.class).getAccessesToSelf())
+    assertThat(CLASSES.get(Config.class).getMethod("findSyncTable", Path.class).getAccessesToSelf())
         .extracting(use -> use.getOriginOwner().getPackageName())
         .filteredOn(name -> name.startsWith(ROOT + ".sync"))
         .containsOnly(ROOT + ".sync.read");
@@ -239,7 +243,7 @@ class ArchitectureTest {
             GZIPOutputStream.class,
             JarOutputStream.class,
             ZipOutputStream.class)
-        .because("its zlib, and so the bytes, differ between machines: use CanonicalZip")
+        .because("its zlib, and so the bytes, differ between machines: use CanonicalZipWriter")
         .check(CLASSES);
   }
 
@@ -264,7 +268,8 @@ class ArchitectureTest {
         .should()
         .callMethod(Result.class, "compareTo", Enum.class)
         .orShould()
-        .callMethod(VerifyConfig.class, "exception", Release.class, ResultLabel.class, String.class)
+        .callMethod(
+            VerifyConfig.class, "findAllowEntry", Release.class, ResultLabel.class, String.class)
         .orShould()
         .callMethod(Result.class, "isAsGoodAs", Result.class)
         .check(CLASSES);

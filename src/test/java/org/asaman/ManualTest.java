@@ -48,11 +48,12 @@ final class ManualTest {
             + Files.readString(Path.of("docs/decisions.md"));
     String readers =
         Files.readString(Path.of("src/main/java/org/asaman/formats/config/ConfigReader.java"))
+            + Files.readString(Path.of("src/main/java/org/asaman/formats/config/PackageTable.java"))
             + Files.readString(
                 Path.of("src/main/java/org/asaman/formats/config/VerifyConfigReader.java"));
 
     assertThat(
-            Pattern.compile("(?:allowOnly\\(| KEYS =)([^;]*)")
+            Pattern.compile("(?:rejectUnknownKeys\\(| TOP_LEVEL_KEYS =)([^;]*)")
                 .matcher(readers)
                 .results()
                 .flatMap(keys -> Pattern.compile("\"([a-z -]+)\"").matcher(keys.group(1)).results())

@@ -37,7 +37,7 @@ class HintsTest {
   private static final List<Map.Entry<String, String>> READERS =
       List.of(
           entry(
-              "InstallText|RequirementsOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectory|git/CommitHistory|CachedClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxDiagnostics|Legacy\\w*|Program",
+              "InstallText|(Poetry|Pipenv)FormatAdapter|RequirementsOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectory|git/CommitHistory|CachedClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxDiagnostics|Legacy\\w*|Program",
               ""),
           entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
           entry("apps/serve/\\w+|Serve(Run|ActionCommand)", "serve"),

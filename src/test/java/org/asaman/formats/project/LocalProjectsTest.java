@@ -20,22 +20,22 @@ final class LocalProjectsTest {
       delimiter = '|',
       textBlock =
           """
-          -e . | OwnProject app
-          .[fast] | OwnProject app
-          app @ ROOT | OwnProject app
-          -e file:. | OwnProject app
-          ./packages/one | OwnProject one
-          -e ./vendor/x ; os_name == "posix" | OwnProject lib
-          -e git+https://h.invalid/x@HEAD#egg=app | OwnProject app
-          -e git+https://h.invalid/x@main#egg=app | Elsewhere app
-          ./vendor/x | Elsewhere lib 2
-          -e src/clone | Elsewhere clone
-          git+ssh://git@h.invalid/me/helper.git@fix/one | Elsewhere helper
-          https://me:secret@h.invalid/a_b-1.0%2Bcpu-py3-none-any.whl | Elsewhere a-b 1.0+cpu
-          b[x] @ https://h.invalid/main.zip#subdirectory=b | Elsewhere b
-          ./missing-1.2.tar.gz | Elsewhere missing 1.2
-          https://me:secret@h.invalid | Odd unnamed entry
-          six==1.0 -e . | Odd six
+          -e . | WorkspaceProject app
+          .[fast] | WorkspaceProject app
+          app @ ROOT | WorkspaceProject app
+          -e file:. | WorkspaceProject app
+          ./packages/one | WorkspaceProject one
+          -e ./vendor/x ; os_name == "posix" | WorkspaceProject lib
+          -e git+https://h.invalid/x@HEAD#egg=app | WorkspaceProject app
+          -e git+https://h.invalid/x@main#egg=app | NonIndexDependency app
+          ./vendor/x | NonIndexDependency lib 2
+          -e src/clone | NonIndexDependency clone
+          git+ssh://git@h.invalid/me/helper.git@fix/one | NonIndexDependency helper
+          https://me:secret@h.invalid/a_b-1.0%2Bcpu-py3-none-any.whl | NonIndexDependency a-b 1.0+cpu
+          b[x] @ https://h.invalid/main.zip#subdirectory=b | NonIndexDependency b
+          ./missing-1.2.tar.gz | NonIndexDependency missing 1.2
+          https://me:secret@h.invalid | Invalid unnamed entry
+          six==1.0 -e . | Invalid six
           """)
   void distinguishesOwnProjectsFromDependencies(String requirement, String expected)
       throws IOException {

@@ -10,9 +10,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.IORunnable;
+import org.asaman.engine.host.concurrent.Backoff;
+import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.FolderListing;
 
 /// Runs a test helper's `main` method in a separate JVM, with only the cache code and its
 /// dependencies on the class path.
@@ -28,6 +31,9 @@ public record JavaProcess(Path classesFolder) {
     for (Class<?> type :
         List.of(
             CacheStore.class,
+            AtomicFile.class,
+            Backoff.class,
+            FolderListing.class,
             Digest.class,
             Problem.class,
             OperatingSystem.class,
