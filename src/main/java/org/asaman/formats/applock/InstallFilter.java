@@ -131,7 +131,10 @@ public record InstallFilter(
     Optional<ProjectName> rootMember =
         findEnclosingMember(lock.memberFolders(), RealPath.of(input.file().resolveSibling("")));
     Set<String> groups = Set.copyOf(defaultGroups(input));
-    return of(false, false, rootMember.map(Set::of).orElse(Set.of()))
+    return of(
+            /* noDev= */ false,
+            /* noInstallProject= */ false,
+            rootMember.map(Set::of).orElse(Set.of()))
         .selectRequirements(input, DependencySelection.toBuild(groups, Set.of()), markers);
   }
 

@@ -36,7 +36,8 @@ final class PipFormatAdapter implements FormatAdapter {
   @Override
   public List<String> pipCommands(ShellContext shell, String arguments) {
     // Ignore uv's settings, because `no-binary` would reject the wheels.
-    return List.of(shell.hasPip() ? "pip" + arguments : "uv pip" + arguments + " --no-config");
+    return List.of(
+        shell.hasPip().getAsBoolean() ? "pip" + arguments : "uv pip" + arguments + " --no-config");
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.asaman.formats.applock;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.asaman.formats.requirements.ShellTokenizer;
 
@@ -11,7 +12,10 @@ import org.asaman.formats.requirements.ShellTokenizer;
 /// @param pythonVersion the minor version for a new virtual environment, such as `3.13`
 /// @param hasPip false if the active virtual environment lacks pip
 public record ShellContext(
-    Path project, Map<String, String> environment, Supplier<String> pythonVersion, boolean hasPip) {
+    Path project,
+    Map<String, String> environment,
+    Supplier<String> pythonVersion,
+    BooleanSupplier hasPip) {
   boolean isInProject() {
     return project.toString().isEmpty();
   }

@@ -33,7 +33,7 @@ public final class PackageSettings {
           Stage.BUILD,
           Optional.empty(),
           optional(PackageTable::parseRequirements),
-          lastWins(),
+          PackageSettings::lastWins,
           new Locked<>(
               value ->
                   value.stream()
@@ -110,7 +110,7 @@ public final class PackageSettings {
           Stage.PREPARE,
           "",
           PackageTable::parseSourcePath,
-          lastWins(),
+          PackageSettings::lastWins,
           new Locked<>(directory -> Stream.of("directory " + directory)));
 
   public static final PackageSetting<Optional<Duration>> TIMEOUT =
@@ -119,7 +119,7 @@ public final class PackageSettings {
           Stage.BUILD,
           Optional.empty(),
           (table, _) -> ConfigReader.parseTimeout(table.toml()),
-          lastWins(),
+          PackageSettings::lastWins,
           new NotLocked<>("it only decides whether a build finishes"));
 
   public static final PackageSetting<Boolean> ALLOW_NETWORK =
@@ -150,7 +150,7 @@ public final class PackageSettings {
           Stage.WHEEL,
           Optional.empty(),
           optional(PackageTable::parseIncludedPaths),
-          lastWins(),
+          PackageSettings::lastWins,
           new Locked<>(paths ->
               formatEntries(
                   paths.orElseThrow(),
@@ -164,7 +164,7 @@ public final class PackageSettings {
           Stage.WHEEL,
           Optional.empty(),
           optional(PackageTable::parseSystemLibraries),
-          lastWins(),
+          PackageSettings::lastWins,
           lockedAsUnorderedArray("system-libraries"));
 
   public static final PackageSetting<Optional<BuildTag>> BUILD_TAG =
@@ -173,7 +173,7 @@ public final class PackageSettings {
           Stage.WHEEL,
           Optional.empty(),
           optional(PackageTable::parseBuildTag),
-          lastWins(),
+          PackageSettings::lastWins,
           new Locked<>(value -> value.stream().map(tag -> "build-tag " + tag)));
 
   /// The modules to import when testing that the built wheel loads.
@@ -183,7 +183,7 @@ public final class PackageSettings {
           Stage.WHEEL,
           Optional.empty(),
           optional(PackageTable::parseModules),
-          lastWins(),
+          PackageSettings::lastWins,
           new NotLocked<>("the load test only reads the finished wheel"));
 
   private PackageSettings() {}
@@ -218,8 +218,8 @@ public final class PackageSettings {
     return (table, key) -> Optional.of(parser.parse(table, key));
   }
 
-  private static <T> BinaryOperator<T> lastWins() {
-    return (_, later) -> later;
+  private static <T> T lastWins(T unusedEarlier, T later) {
+    return later;
   }
 
   private static <T> List<T> append(List<T> earlier, List<T> later) {

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.asaman.formats.snapshot.FileSnapshot;
 
 /// Lists folders eagerly, so that callers have no directory stream to close.
@@ -39,10 +38,7 @@ public final class FolderListing {
   /// Returns a folder's direct children that match a glob, in unspecified order, and records the
   /// listing in the [FileSnapshot].
   public static List<Path> glob(Path folder, String glob) throws IOException {
-    try (DirectoryStream<Path> entries =
-        Files.newDirectoryStream(FileSnapshot.trackListing(folder, glob), glob)) {
-      return StreamSupport.stream(entries.spliterator(), false).toList();
-    }
+    return globUntracked(FileSnapshot.trackListing(folder, glob), glob);
   }
 
   /// Like [#glob], but not recorded in the [FileSnapshot]. Use it for folders that cannot affect a

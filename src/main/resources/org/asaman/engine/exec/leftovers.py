@@ -1,4 +1,4 @@
-"""Removes the folders that killed runs of this user have left in /tmp. `HostBox` names them, and holds NAME.lock while it uses NAME."""
+"""Removes the folders that killed runs of this user have left in /tmp. `HostBuildDirectory` names them, and holds NAME.lock while it uses NAME."""
 
 import os
 

@@ -153,6 +153,6 @@ public record InstallText(
   }
 
   private ShellContext shell() {
-    return new ShellContext(project(), environment, () -> python().name().minor(), hasPip());
+    return new ShellContext(project(), environment, () -> python().name().minor(), this::hasPip);
   }
 }

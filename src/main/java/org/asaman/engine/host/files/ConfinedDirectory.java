@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 
-/// A directory in which files are created at untrusted relative paths. Symlinks that it already
-/// contains must not redirect a write to the outside.
+/// A directory in which files are created at untrusted relative paths. It never follows a symlink
+/// in place of a folder that it creates. Callers must reject `..` and paths below a symlink, as the
+/// archive readers do.
 public record ConfinedDirectory(Path path) {
 
   /// Throws if the path contains a name that this OS reserves or forbids, such as `nul` or `a:b` on

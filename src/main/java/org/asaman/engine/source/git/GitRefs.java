@@ -56,7 +56,8 @@ public record GitRefs(List<Ref> branches, List<Ref> mainBranches, List<Ref> tags
           }
         });
     List<Ref> branches = new ArrayList<>(refsUnder(refsByName, "refs/heads/"));
-    List<Ref> mainBranches = new ArrayList<>(branches.size() == 1 ? branches : main(branches, ""));
+    List<Ref> mainBranches =
+        new ArrayList<>(branches.size() == 1 ? branches : findMainBranches(branches, ""));
     if (isUserClone) {
       List<Ref> trackingBranches =
           refsUnder(refsByName, "refs/remotes/").stream()
@@ -64,7 +65,7 @@ public record GitRefs(List<Ref> branches, List<Ref> mainBranches, List<Ref> tags
               .filter(ref -> !PULL_REQUEST_PATTERN.matcher("refs/remotes/" + ref.name()).matches())
               .toList();
       branches.addAll(trackingBranches);
-      mainBranches.addAll(main(trackingBranches, "origin/"));
+      mainBranches.addAll(findMainBranches(trackingBranches, "origin/"));
       Optional<Ref> detachedHead =
           Optional.ofNullable(refsByName.get("HEAD"))
               .filter(head -> !symbolicRefs.contains("HEAD") && !isPullRequest(head, refsByName));
@@ -90,7 +91,7 @@ public record GitRefs(List<Ref> branches, List<Ref> mainBranches, List<Ref> tags
   }
 
   /// Returns the branches whose name is `prefix` followed by one of [#MAIN_BRANCH_NAMES].
-  private static List<Ref> main(List<Ref> branches, String prefix) {
+  private static List<Ref> findMainBranches(List<Ref> branches, String prefix) {
     return MAIN_BRANCH_NAMES.stream()
         .flatMap(name -> branches.stream().filter(branch -> branch.name().equals(prefix + name)))
         .toList();

@@ -1,14 +1,12 @@
 package org.asaman.proof.check.source;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,6 +16,7 @@ import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
+import org.asaman.formats.resource.Resource;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
 import org.asaman.proof.tree.CommitFiles;
@@ -127,10 +126,7 @@ record CythonRun(
   private Path wrap(Path work) throws IOException {
     Path wrapper = Files.createDirectory(work.resolve("cython"));
     project.commit().export(Files.createDirectory(wrapper.resolve("tree")));
-    try (InputStream backend =
-        Objects.requireNonNull(CythonRun.class.getResourceAsStream(BACKEND))) {
-      Files.copy(backend, wrapper.resolve(BACKEND));
-    }
+    Files.writeString(wrapper.resolve(BACKEND), Resource.text("proof/check/source/" + BACKEND));
     Files.writeString(
         wrapper.resolve("pyproject.toml"),
         "[build-system]\nrequires = []\nbuild-backend = 'cython_backend'\nbackend-path = ['.']\n");
