@@ -1,0 +1,5 @@
+/// Fetches, pins and builds the packages of a run concurrently, each after the build tools that it
+/// needs. A failure stops only the packages that depend on the failed one.
+///
+/// Start at [BuildRunner].
+package org.asaman.engine.build.scheduler;

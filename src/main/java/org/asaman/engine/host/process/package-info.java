@@ -1,0 +1,5 @@
+/// Runs subprocesses with an explicit environment and a timeout, and pools long-lived workers. It
+/// also finds executables, and holds the conventions of each operating system.
+///
+/// Start at [ChildProcess].
+package org.asaman.engine.host.process;

@@ -1,0 +1,5 @@
+/// Builds wheels from source. `service` takes a request, `plan` decides what to build, and `build`
+/// and `lock` carry out the plan. The other packages supply the sources, tools and sandboxes.
+///
+/// Start at [org.asaman.engine.service.BuildService].
+package org.asaman.engine;

@@ -1,0 +1,5 @@
+/// Defines the progress events, notes and warnings that the engine reports while a command runs.
+/// The caller's listener decides how to display them.
+///
+/// Start at [ProgressEvent] and [ProgressListener].
+package org.asaman.engine.service.event;

@@ -1,0 +1,6 @@
+/// Reads an application's dependencies from requirements files, `pylock.toml` and the locks of uv,
+/// Poetry, PDM and Pipenv. Selects packages by group, extra and marker as each package manager
+/// would, and detects outdated locks.
+///
+/// Start at [DependencyFileReader]. [PackageManager] lists the formats.
+package org.asaman.formats.applock;

@@ -1,0 +1,5 @@
+/// Reads and writes file formats. This layer starts no program and uses no network, and it treats
+/// all input as untrusted.
+///
+/// Start at [org.asaman.formats.applock.DependencyFileReader].
+package org.asaman.formats;

@@ -1,0 +1,4 @@
+/// Reads the text resources that are packaged with asaman, such as Python scripts and data tables.
+///
+/// Start at [Resource].
+package org.asaman.formats.resource;
