@@ -133,9 +133,10 @@ record PythonDiscovery(
   }
 
   private Stream<Path> unixExecutables() {
-    Path home = Path.of(environment.getOrDefault("HOME", ""));
+    // A missing or relative HOME must not lead to programs in the project, which is untrusted.
+    Path home = folderFromEnv("HOME").filter(Path::isAbsolute).orElse(Path.of("/"));
     Path data = folderFromEnv("XDG_DATA_HOME").orElse(home.resolve(".local/share"));
-    Path pyenv = Path.of(environment.getOrDefault("PYENV_ROOT", home + "/.pyenv"));
+    Path pyenv = folderFromEnv("PYENV_ROOT").orElse(home.resolve(".pyenv"));
     return Stream.of(
             ExecutableSearchPath.of(environment).folders().stream()
                 .filter(folder -> !folder.endsWith("shims"))

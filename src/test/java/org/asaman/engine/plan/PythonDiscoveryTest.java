@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.toolchain.python.Interpreter;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,5 +35,18 @@ class PythonDiscoveryTest {
                 .findOnePerMinor())
         .map(Interpreter::binary)
         .containsExactly(python);
+  }
+
+  @Test
+  void ignoresHomeRelativeToWorkingDirectory(@TempDir Path folder) throws IOException {
+    Files.createSymbolicLink(
+        Files.createDirectories(folder.resolve(".pyenv/versions/3.11.7/bin")).resolve("python3"),
+        Interpreter.probe("python3", System.getenv()).binary());
+    String home = Path.of("").toAbsolutePath().relativize(folder).toString();
+    Map<String, String> environment = Map.of("PATH", "/nowhere", "HOME", home);
+
+    assertThat(
+            new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty()).findAll())
+        .isEmpty();
   }
 }
