@@ -233,11 +233,13 @@ public final class Urls {
   private static String redact(String text) {
     String withoutQuery = text.replaceFirst("[?#].*", "");
     int authorityStart = withoutQuery.indexOf("://") + 3;
-    int atIndex = withoutQuery.lastIndexOf('@');
-    return atIndex < 0
-        ? withoutQuery
-        : (authorityStart < 3 ? "" : withoutQuery.substring(0, authorityStart))
-            + withoutQuery.substring(atIndex + 1);
+    int atIndex = text.lastIndexOf('@');
+    if (atIndex < 0) {
+      return withoutQuery;
+    }
+    String scheme = authorityStart < 3 ? "" : withoutQuery.substring(0, authorityStart);
+    // An `@` after `?` or `#` may end a password or lie within a token, so both sides are removed.
+    return scheme + (atIndex < withoutQuery.length() ? withoutQuery.substring(atIndex + 1) : "...");
   }
 
   /// Returns true if the text certainly needs no escaping. This is a fast path for the thousands of

@@ -47,6 +47,9 @@ class UrlsTest {
         "http://user:secret@bad_host!/",
         "http://user:secret@[::/",
         "ftp://user:secret@host/",
+        "ftp://user:sec#ret@host/",
+        "http://user:sec?ret@host/",
+        "http://bad_host!/?token=a@secret",
         "svn+ssh://user:secret@host/",
       })
   void rejectsInvalidUrlWithoutLeakingCredentials(String text) {
