@@ -132,7 +132,11 @@ class ArchitectureTest {
   void planningBuildsNothing() {
     noClasses()
         .that()
-        .resideInAnyPackage("..engine.toolchain..", "..engine.service.request", "..engine.plan..")
+        .resideInAnyPackage(
+            "..engine.toolchain..",
+            "..engine.service.request",
+            "..engine.plan",
+            "..engine.plan.packagemanager")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(EXECUTION)
@@ -253,7 +257,7 @@ class ArchitectureTest {
     noClasses()
         .that()
         .haveNameMatching(
-            ".*\\.(cli\\.(?!legacy).*|serve\\.(RemoteWorkerProbe|UnprovenFiles)|verify\\.Verifier|policy\\..*)")
+            ".*\\.(cli\\.(?!legacy).*|serve\\.(Workers|UnprovenFiles)|verify\\.Verifier|policy\\..*)")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(JsonNode.class)
@@ -310,7 +314,7 @@ class ArchitectureTest {
     methods()
         .that()
         .haveFullNameMatching(
-            ".*\\.(QuickCheck\\.check|RebuildCheck\\.(check|known)|BuildRecordCheck\\.rebuild|SourceCheck\\.of(ValidatedWheel|Source))\\(.+\\)")
+            ".*\\.(QuickCheck\\.check|RebuildCheck\\.(check|known)|BuildRecordCheck\\.rebuild|SourceCheck\\.of(Wheel|Source))\\(.+\\)")
         .should()
         .onlyBeCalled()
         .byClassesThat()

@@ -40,7 +40,7 @@ class HintsTest {
               "InstallText|(Poetry|Pipenv)FormatAdapter|RequirementsOption|CpuSpecificCodeDetector|UnifiedDiff|PinnedBuildRequirement|VerifiedFile|ZstdSkippableFrameFilter|SandboxGitDirectory|git/CommitHistory|CachedClone|GitFetcher|UnshareSandbox|SandboxLauncher|SandboxDiagnostics|Legacy\\w*|Program",
               ""),
           entry("sync/(generate|verified)/\\w+|GenerateCommand", "generate"),
-          entry("apps/serve/\\w+|Serve(Run|ActionCommand)", "serve"),
+          entry("apps/serve/\\w+|Serve(Run|Command)", "serve"),
           entry("sync/verify/\\w+", "verify"),
           entry("asaman/sync/.+|InstallFilter", "sync"),
           entry("LockUpdateOptions|UpgradeOption", "sync lock"),
@@ -79,8 +79,7 @@ class HintsTest {
   }
 
   private String readers(Path file) {
-    String own =
-        file.getFileName().toString().replace("ActionCommand.java", "").toLowerCase(Locale.ROOT);
+    String own = file.getFileName().toString().replace("Command.java", "").toLowerCase(Locale.ROOT);
     return READERS.stream()
         .filter(entry -> file.toString().matches(entry.getKey()))
         .map(Map.Entry::getValue)

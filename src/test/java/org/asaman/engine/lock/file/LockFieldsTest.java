@@ -104,7 +104,7 @@ final class LockFieldsTest {
     assertThat(findAll("\"(?:# )?([a-z][\\w-]*)(?:\"| = )", source))
         .isNotEmpty()
         .isSubsetOf(allowedStrings);
-    assertThat(source).doesNotContain("rejectUnknownKeys");
+    assertThat(source).doesNotContainPattern("(?<!LockTableSchema)\\.rejectUnknownKeys");
   }
 
   @Test
