@@ -9,7 +9,7 @@ import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.RequirementLine;
@@ -30,7 +30,7 @@ import org.asaman.sync.render.GeneratedFiles;
 public record ProjectSbom(
     BuildService engine,
     ProgressListener listener,
-    InstallFilter part,
+    PackageInstallFilter part,
     List<String> pythons,
     List<Platform> platforms) {
   /// Returns the bill of materials. The request must have the mode `DESCRIBE`, and allow no build.

@@ -20,7 +20,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.FetchStep;
 import org.asaman.sync.build.SyncBuilder;
 import org.asaman.sync.install.InstallStep;
@@ -108,7 +108,7 @@ public record Sync(
         WheelHasher hasher = new WheelHasher()) {
       // Read the settings again, as another sync may have changed them while this one waited.
       SyncLog log = new SyncLog(memory, listener, changes, quiet);
-      return FileSnapshot.runWithChildThreads(
+      return FileAccessTracker.runWithChildThreads(
           () -> sync(ProjectLayout.of(layout.input()), hasher, log));
     }
   }

@@ -12,7 +12,7 @@ import org.asaman.engine.execution.remote.ActionResultFuzzTarget;
 import org.asaman.engine.index.IndexPageFuzzTarget;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.archive.ArchiveFuzz;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -137,7 +137,7 @@ enum Reader {
   private static void input(String name, byte[] data) throws IOException {
     DependencyFileReader reader =
         new DependencyFileReader(
-            Map.of(), () -> Map.of("python_version", "3.11"), DependencySelection.BUILD_DEFAULTS);
+            Map.of(), () -> Map.of("python_version", "3.11"), GroupAndExtraSelection.BUILD_DEFAULTS);
     var _ = reader.read(write(name, data), new ArrayList<>());
   }
 }

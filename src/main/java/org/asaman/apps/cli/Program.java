@@ -45,7 +45,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.problem.SpellingSuggester;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -153,7 +153,7 @@ public final class Program implements CurrentProgram {
     for (List<String> line : generates ? List.of(words) : Legacy.translate(words, console)) {
       if (exitCode <= ExitCode.FAILED) {
         exitCode =
-            Math.max(exitCode, FileSnapshot.run(() -> execute(new ArrayList<>(line), generates)));
+            Math.max(exitCode, FileAccessTracker.run(() -> execute(new ArrayList<>(line), generates)));
       }
     }
     return exitCode;

@@ -14,7 +14,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Lists the archives at `--find-links` locations, which may be folders, HTML pages or single
 /// files.
@@ -51,10 +51,10 @@ final class FindLinksReader {
   private List<DistributionFile> listLocation(URI location) {
     if (Urls.isFile(location)) {
       Path path = Urls.toPath(location);
-      if (FileSnapshot.isDirectory(path)) {
+      if (FileAccessTracker.isDirectory(path)) {
         return listFolder(path);
       }
-      if (!FileSnapshot.isRegularFile(path)) {
+      if (!FileAccessTracker.isRegularFile(path)) {
         throw AsamanException.badFile(path, "not found", "correct --find-links");
       }
       if (!path.toString().matches(".*\\.html?")) {
@@ -71,7 +71,7 @@ final class FindLinksReader {
 
   static List<DistributionFile> listFolder(Path folder) {
     return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
-        .filter(FileSnapshot::isRegularFile)
+        .filter(FileAccessTracker::isRegularFile)
         .map(file -> DistributionFile.of(file.toUri()))
         .toList();
   }

@@ -27,7 +27,7 @@ import org.asaman.engine.index.http.TrustedHosts;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Fetches HTTP, HTTPS and `file:` URLs, and retries after transient errors. It follows redirects
 /// itself, and sends credentials only to the origin that they belong to.
@@ -209,7 +209,7 @@ public final class IndexTransport {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw NetworkErrors.requestError(url, "is not a regular file", "");
     }
-    try (InputStream body = Files.newInputStream(FileSnapshot.track(file))) {
+    try (InputStream body = Files.newInputStream(FileAccessTracker.track(file))) {
       return exchange.read(new HttpResponse(url, 200, Map.of(), body));
     } catch (NoSuchFileException _) {
       return exchange.read(new HttpResponse(url, 404, Map.of(), InputStream.nullInputStream()));

@@ -23,7 +23,7 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The indexes, certificates and proxy that pip is configured to use.
 public final class PipConfiguration {
@@ -47,8 +47,8 @@ public final class PipConfiguration {
     return new PipConfiguration(
         python
             .filter(interpreter ->
-                FileSnapshot.exists(pipDirectory(interpreter))
-                    || FileSnapshot.exists(
+                FileAccessTracker.exists(pipDirectory(interpreter))
+                    || FileAccessTracker.exists(
                         interpreter.prefix().resolve(PipSettings.configFileName())))
             .or(() -> findPython("python3", environment, fileCache)),
         environment);
@@ -71,7 +71,7 @@ public final class PipConfiguration {
 
   private static Path pipDirectory(Interpreter python) {
     Path debianPip = python.prefix().resolve("lib/python3/dist-packages/pip");
-    return FileSnapshot.exists(debianPip)
+    return FileAccessTracker.exists(debianPip)
         ? debianPip
         : python.prefix().resolve(python.sitePackages()).resolve("pip");
   }

@@ -21,7 +21,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
-import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -281,7 +281,7 @@ public final class Wheelhouse {
             case Problem.HashMismatch _ ->
                 new Miss(
                     MissReason.HASH_MISMATCH,
-                    LfsPointer.isPointer(target) ? "it has a pointer of Git LFS" : "");
+                    GitLfsPointerDetector.isPointer(target) ? "it has a pointer of Git LFS" : "");
             case Problem.IndexFailed _ when download.isTooLarge() -> Miss.HASH_MISMATCH;
             // Storage buckets respond with 403 for a missing file.
             case Problem.IndexFailed _ when download.lastStatus() == 403 ->

@@ -35,11 +35,11 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -54,7 +54,7 @@ public record BuildPlanner(
     TargetSystemFactory systemFactory,
     ProgressListener listener) {
   public BuildPlanner(
-      BuildContext context, DependencySelection selection, ProgressListener listener) {
+      BuildContext context, GroupAndExtraSelection selection, ProgressListener listener) {
     this(
         context,
         new InputFileCache(context.environment(), selection),
@@ -319,7 +319,7 @@ public record BuildPlanner(
       // A setting may be for the project itself, or for another group or platform.
       Set<ProjectName> unlockedNames =
           Stream.concat(
-                  LocalProjects.readName(file.resolveSibling("")).stream(),
+                  FirstPartyProjectDetector.readName(file.resolveSibling("")).stream(),
                   inputFiles.parse(file).allEntries().stream()
                       .flatMap(line -> line.project().stream()))
               .filter(name -> !lockedNames.contains(name))

@@ -26,7 +26,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -38,7 +38,7 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Caches the requirements files, locks and settings of one run, so that each is parsed once
 /// however many plans use it.
@@ -48,9 +48,9 @@ public final class InputFileCache {
   private final OnceMap<Path, BuildLock> bundleLocks = new OnceMap<>();
   private final Map<Path, LazyLock> locks = new ConcurrentHashMap<>();
   private final Map<String, String> environment;
-  private final DependencySelection selection;
+  private final GroupAndExtraSelection selection;
 
-  public InputFileCache(Map<String, String> environment, DependencySelection selection) {
+  public InputFileCache(Map<String, String> environment, GroupAndExtraSelection selection) {
     this.environment = environment;
     this.selection = selection;
   }
@@ -215,7 +215,7 @@ public final class InputFileCache {
         // Track local archives as inputs now, because the build reads them later on other threads.
         lines.forEach(line -> {
           if (line.target() instanceof RequirementTarget.ArchivePath archive) {
-            FileSnapshot.track(archive.path());
+            FileAccessTracker.track(archive.path());
           }
         });
         Config config = readConfig(path);

@@ -13,7 +13,7 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.RequirementLine;
@@ -54,7 +54,7 @@ public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) 
                 options.findLinks().stream().filter(link -> !contains(link)),
                 outputLocations.stream()
                     .flatMap(location -> IndexOptions.localFolder(location).stream())
-                    .flatMap(folder -> ProjectFiles.glob(folder, "*").stream())
+                    .flatMap(folder -> ProjectDependencyFiles.glob(folder, "*").stream())
                     .filter(file -> findPinningRequirement(file).isPresent())
                     .map(Path::toUri))
             .distinct()

@@ -9,7 +9,7 @@ import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.PinFile;
-import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.FirstPartyProjectDetector;
 
 /// A local project folder to build.
 ///
@@ -45,6 +45,6 @@ public record ProjectPlan(
 
   public InstallerSettings currentInstallerSettings() {
     return installer.forPackage(
-        LocalProjects.readName(folder).orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
+        FirstPartyProjectDetector.readName(folder).orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
   }
 }

@@ -20,8 +20,8 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Finds the Python that a project uses, without running any executable from the project or from a
 /// virtual environment.
@@ -31,7 +31,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   /// Returns the environment variables for interpreter discovery, with virtual environments and the
   /// checkout's folders removed from `PATH`.
   Map<String, String> trustedEnvironment() {
-    return TrackedEnvironment.of(environment)
+    return TrackedEnvironmentVariables.of(environment)
         .with(
             "PATH",
             ExecutableSearchPath.of(environment).folders().stream()
@@ -114,7 +114,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .ifPresent(requests::add);
     folders.stream()
         .map(folder -> folder.resolve(".python-version"))
-        .map(FileSnapshot::track)
+        .map(FileAccessTracker::track)
         .filter(Files::isRegularFile)
         .findFirst()
         .ifPresent(file ->
@@ -135,7 +135,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         folder != null;
         folder = folder.getParent()) {
       folders.add(folder);
-      if (FileSnapshot.exists(folder.resolve(".git"))) {
+      if (FileAccessTracker.exists(folder.resolve(".git"))) {
         return folders;
       }
     }
@@ -165,7 +165,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
         .flatMap(file -> projectFolders(file).stream())
         .filter(folder ->
-            Stream.of(".git", "pyproject.toml").map(folder::resolve).anyMatch(FileSnapshot::exists))
+            Stream.of(".git", "pyproject.toml").map(folder::resolve).anyMatch(FileAccessTracker::exists))
         .map(RealPath::of)
         .filter(folder -> !home.startsWith(folder));
   }
@@ -174,11 +174,11 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   /// whole Python installation. An environment at `/` does not count for deeper folders such as
   /// `/usr/bin`, so that it cannot hide the system Python.
   private static boolean isInVenv(Path folder) {
-    return FileSnapshot.exists(folder.resolveSibling("pyvenv.cfg"))
+    return FileAccessTracker.exists(folder.resolveSibling("pyvenv.cfg"))
         || Stream.iterate(
                 folder,
                 ancestor -> ancestor != null && ancestor.getNameCount() > 0,
                 Path::getParent)
-            .anyMatch(ancestor -> FileSnapshot.exists(ancestor.resolve("pyvenv.cfg")));
+            .anyMatch(ancestor -> FileAccessTracker.exists(ancestor.resolve("pyvenv.cfg")));
   }
 }

@@ -22,7 +22,7 @@ import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Discovers Python interpreters. On the host it searches `PATH` and the installations of pyenv, uv
 /// and GitHub Actions. In a root file system it searches `/opt/python`, as used by manylinux
@@ -160,7 +160,7 @@ record PythonDiscovery(
   /// Resolves `relativePath` against each entry of `folder` that matches `glob`, and returns the
   /// results that are executable or symlinks.
   private static Stream<Path> listMatching(Path folder, String glob, String relativePath) {
-    try (var entries = Files.newDirectoryStream(FileSnapshot.trackListing(folder, glob), glob)) {
+    try (var entries = Files.newDirectoryStream(FileAccessTracker.trackListing(folder, glob), glob)) {
       List<Path> paths = new ArrayList<>();
       entries.forEach(path -> paths.add(path.resolve(relativePath)));
       // Keep all symlinks, because an absolute one in a root file system looks broken from the

@@ -8,7 +8,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.formats.applock.OmittedPackages;
+import org.asaman.formats.applock.UnselectedPackages;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Requirement;
@@ -26,7 +26,7 @@ public record RequirementsInput(
     RequirementsFile file,
     List<RequirementLine> lines,
     Config config,
-    OmittedPackages omissions,
+    UnselectedPackages omissions,
     InstallerConfig installer) {
 
   /// Returns the settings, including all build tools that may be used as published wheels. A

@@ -58,12 +58,12 @@ import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The entry point of the build engine, which builds wheels from source.
 ///
@@ -154,7 +154,7 @@ public final class BuildService implements AutoCloseable {
   /// build records to the output folder.
   public BuildResult run(BuildRequest request, ProgressListener listener)
       throws InterruptedException {
-    return FileSnapshot.runWithChildThreads(
+    return FileAccessTracker.runWithChildThreads(
         () -> run(newPlanner(request, deduplicateMessages(listener)), request));
   }
 
@@ -425,7 +425,7 @@ public final class BuildService implements AutoCloseable {
   /// ones if none is requested. A build server is used only if the request specifies one.
   public RebuildSession openRebuildSession(
       BuildRequest request,
-      DependencySelection selection,
+      GroupAndExtraSelection selection,
       VerificationInterpreters.Scope pythonScope,
       ProgressListener listener)
       throws InterruptedException {

@@ -9,7 +9,7 @@ import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.concurrent.KeyedLocks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// The state shared by all build runs in one process.
 ///
@@ -28,7 +28,7 @@ public record BuildContext(
         program,
         uv,
         store,
-        TrackedEnvironment.of(environment),
+        TrackedEnvironmentVariables.of(environment),
         new SandboxPreflightCheck(store, environment),
         new KeyedLocks<>());
   }

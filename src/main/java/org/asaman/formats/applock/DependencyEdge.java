@@ -11,10 +11,10 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// A dependency of a project or of a locked package, as Poetry or PDM declares it.
+/// One dependency of a project or package, as declared in the files of Poetry or PDM.
 ///
-/// @param table the TOML table that declares the dependency, for error locations
-/// @param condition tests if the dependency applies in a marker environment
+/// @param table the TOML table that declares the dependency, used to locate errors
+/// @param condition takes the PEP 508 marker values, and returns true if the dependency applies
 /// @param optional true if only an extra needs the dependency
 record DependencyEdge(
     TomlTableReader table,
@@ -50,12 +50,12 @@ record DependencyEdge(
     return table.strings(key).stream().map(text -> parse(table, text)).toList();
   }
 
-  /// Evaluates a marker, treating conditions on `extra` as true. Poetry and PDM locks list the
-  /// dependencies of each extra separately, and those lists take precedence.
+  /// Evaluates a marker, treating conditions such as `extra == "gpu"` as true. They are redundant,
+  /// because Poetry and PDM locks have a separate dependency list for each extra.
   static boolean evaluateIgnoringExtras(
       TomlTableReader table, Optional<Marker> marker, Map<String, String> markers) {
     return marker.isEmpty()
-        || RequirementLineFactory.evaluateMarker(
-            table, RequirementLineFactory.ignoreVariable("extra", marker.get()), markers, Map.of());
+        || LockEntryConverter.evaluateMarker(
+            table, LockEntryConverter.ignoreVariable("extra", marker.get()), markers, Map.of());
   }
 }

@@ -6,68 +6,70 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Chooses the lock or requirements files to read in a project folder.
 public final class DependencyFileFinder {
   private DependencyFileFinder() {}
 
-  /// Returns the project's highest-priority dependency file or, if there is none, the files in its
-  /// `requirements` folder.
+  /// Returns the project's lock or requirements file, choosing one if there are several. If there
+  /// is none, returns the files in the `requirements` folder.
   public static List<Path> find(Path project) {
     return findPreferred(project)
-        .or(() -> findFallbackLock(project))
+        .or(() -> findLowPriorityLock(project))
         .map(List::of)
-        .orElseGet(() -> ProjectFiles.listRequirementsFolder(project));
+        .orElseGet(() -> ProjectDependencyFiles.listRequirementsFolder(project));
   }
 
-  /// Like [#find], but includes files such as `requirements-dev.txt` or `pylock.dev.toml`, since
-  /// these formats use one file per group.
+  /// Returns the project's dependency files, including those for other groups, such as
+  /// `requirements-dev.txt` or `pylock.dev.toml`.
   public static List<Path> findForAllGroups(Path project) {
     List<Path> defaultFiles = find(project);
     String fileName =
         defaultFiles.isEmpty() ? "" : String.valueOf(defaultFiles.getFirst().getFileName());
     if (fileName.endsWith(".toml")) {
-      return ProjectFiles.glob(project, "pylock{,.*}.toml").stream()
+      return ProjectDependencyFiles.glob(project, "pylock{,.*}.toml").stream()
           .filter(file -> !file.toString().endsWith(".toml.build.toml"))
           .toList();
     }
     return fileName.endsWith(".txt")
         ? Stream.of(
-                ProjectFiles.glob(project, "{requirements*,*requirements}.txt"),
-                ProjectFiles.listRequirementsFolder(project),
-                findFallbackLock(project).stream().toList())
+                ProjectDependencyFiles.glob(project, "{requirements*,*requirements}.txt"),
+                ProjectDependencyFiles.listRequirementsFolder(project),
+                findLowPriorityLock(project).stream().toList())
             .flatMap(List::stream)
             .distinct()
             .toList()
         : defaultFiles;
   }
 
-  /// Returns the highest-priority dependency file, ignoring fallback locks. `asaman build` uses
-  /// this file even if the folder is itself a buildable project.
+  /// Returns the project's lock or requirements file, ignoring the low-priority `pdm.lock` and
+  /// `Pipfile.lock`.
+  ///
+  /// If a file is found, `asaman build` builds the packages listed there instead of the project.
   public static Optional<Path> findPreferred(Path project) {
     return findFirstLock(
-            project, precedence -> precedence != FormatAdapter.Precedence.AFTER_REQUIREMENTS)
+            project, precedence -> precedence != LockFileAdapter.Precedence.AFTER_REQUIREMENTS)
         .or(() ->
-            Optional.of(project.resolve("requirements.txt")).filter(FileSnapshot::isRegularFile))
+            Optional.of(project.resolve("requirements.txt")).filter(FileAccessTracker::isRegularFile))
         .or(() ->
-            ProjectFiles.glob(project, "{pylock.*.toml,requirements*.txt}").stream().findFirst());
+            ProjectDependencyFiles.glob(project, "{pylock.*.toml,requirements*.txt}").stream().findFirst());
   }
 
-  /// Returns a lock with lower priority than requirements files, such as `pdm.lock`.
-  public static Optional<Path> findFallbackLock(Path project) {
+  /// Finds a `pdm.lock` or `Pipfile.lock`. These locks have lower priority than requirements files.
+  public static Optional<Path> findLowPriorityLock(Path project) {
     return findFirstLock(
-        project, precedence -> precedence == FormatAdapter.Precedence.AFTER_REQUIREMENTS);
+        project, precedence -> precedence == LockFileAdapter.Precedence.AFTER_REQUIREMENTS);
   }
 
   private static Optional<Path> findFirstLock(
-      Path project, Predicate<FormatAdapter.Precedence> filter) {
-    return PackageManager.formats()
+      Path project, Predicate<LockFileAdapter.Precedence> filter) {
+    return PackageManager.lockAdapters()
         .filter(format -> filter.test(format.precedence()))
-        .sorted(Comparator.comparing(FormatAdapter::precedence))
+        .sorted(Comparator.comparing(LockFileAdapter::precedence))
         .map(format -> project.resolve(format.lockName()))
-        .filter(FileSnapshot::isRegularFile)
+        .filter(FileAccessTracker::isRegularFile)
         .findFirst();
   }
 }

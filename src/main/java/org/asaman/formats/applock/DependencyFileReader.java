@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.LocalProjects;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.FirstPartyProjectDetector;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
@@ -23,46 +23,47 @@ import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.SpecifierSet;
 
-/// Reads a project's dependencies from a requirements file or a package manager's lock. The file
+/// Reads a project's dependencies from a requirements file or a lock such as `uv.lock`. The file
 /// name determines the format.
 ///
-/// @param markers supplies the marker environment, and is called only when needed
+/// @param markers lazily supplies the PEP 508 marker values, such as `sys_platform`
 public record DependencyFileReader(
     Map<String, String> environment,
     Supplier<Map<String, String>> markers,
-    DependencySelection selection) {
-  /// The start of the header comment in files that `asaman sync` or `asaman-generate` writes.
+    GroupAndExtraSelection selection) {
+  /// The requirements files that asaman generates start with this text.
   public static final String GENERATED_HEADER = "# Written by asaman";
 
   /// The requirements selected from a dependency file, and the packages that were omitted.
   ///
   /// @param nonIndexPackages the file's packages from git, a URL or a path, whether selected or not
   public record SelectionResult(
-      RequirementsFile file, OmittedPackages omissions, Set<ProjectName> nonIndexPackages) {}
+      RequirementsFile file, UnselectedPackages omissions, Set<ProjectName> nonIndexPackages) {}
 
   /// A dependency file before any groups or extras are selected. Exactly one of `lock` and
   /// `requirements` is present.
   public record ParsedFile(
       Path file,
-      Optional<LockContents> lock,
+      Optional<ParsedLockFile> lock,
       Optional<RequirementsFile> requirements,
       List<Problem> problems) {
     /// Returns the entries for all platforms, groups and extras.
     public List<RequirementLine> allEntries() {
-      return lock.map(LockContents::allEntries).orElseGet(() -> requirements.orElseThrow().lines());
+      return lock.map(ParsedLockFile::allEntries).orElseGet(() -> requirements.orElseThrow().lines());
     }
 
-    /// Like [#allEntries], but in the form that a build needs, with the paths and hashes of source
-    /// archives.
+    /// Returns the entries for all platforms, groups and extras. Unlike [#allEntries], this
+    /// includes the paths and hashes of source archives, which a build needs.
     public List<RequirementLine> entriesForBuild() {
       try {
         return lock.map(contents ->
                 contents.select(
-                    DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras(),
+                    GroupAndExtraSelection.BUILD_DEFAULTS.withAllGroups().withAllExtras(),
                     () -> Marker.ANY_PLATFORM))
             .orElseGet(this::allEntries);
       } catch (AsamanException _) {
-        return allEntries(); // An error in an unselected group must not fail the command.
+        // The error may be in a group that the user did not ask for, so do not fail.
+        return allEntries();
       }
     }
 
@@ -76,8 +77,8 @@ public record DependencyFileReader(
       return lock.orElse(null) instanceof UvLock uvLock && uvLock.hasConflictingMembers();
     }
 
-    /// Returns true unless uv's `environments` setting excluded this marker environment from the
-    /// lock.
+    /// Returns true if the lock covers the platform that `markers` describes. A `uv.lock` can be
+    /// limited to some platforms with uv's `environments` setting.
     public boolean supportsEnvironment(Map<String, String> markers) {
       List<Marker> supportedMarkers =
           lock.orElse(null) instanceof UvLock uvLock
@@ -87,14 +88,14 @@ public record DependencyFileReader(
           || supportedMarkers.stream().anyMatch(marker -> marker.evaluate(markers));
     }
 
-    /// Returns true for a `uv.lock` with dependency overrides. Its versions may violate the
-    /// requirements of the locked packages.
+    /// Returns true for a `uv.lock` made with `override-dependencies`. Such a lock may pin versions
+    /// that other packages do not allow.
     public boolean hasOverrides() {
       return lock().orElse(null) instanceof UvLock uvLock && uvLock.hasOverrides();
     }
 
     public Optional<SpecifierSet> requiresPython() {
-      return lock.flatMap(LockContents::requiresPython);
+      return lock.flatMap(ParsedLockFile::requiresPython);
     }
   }
 
@@ -107,7 +108,7 @@ public record DependencyFileReader(
   /// `baseFolder`.
   public ParsedFile parse(Path file, Path baseFolder) {
     List<Problem> problems = new ArrayList<>();
-    Optional<LockContents> lock =
+    Optional<ParsedLockFile> lock =
         PackageManager.detectFormat(file).map(format -> format.readLock(file));
     return new ParsedFile(
         file,
@@ -118,8 +119,8 @@ public record DependencyFileReader(
         problems);
   }
 
-  /// Reads the selected requirements of a file. Errors in individual entries are added to
-  /// `problems`.
+  /// Reads a file's requirements for the selected groups and extras. Errors in individual entries
+  /// are added to `problems`.
   public RequirementsFile read(Path file, List<Problem> problems) {
     return selectRequirements(parse(file), problems);
   }
@@ -131,7 +132,7 @@ public record DependencyFileReader(
         .map(requirements ->
             selection.forInstall() ? requirements.markInvalidLines(markers.get()) : requirements)
         .orElseGet(() ->
-            new LockSelector(parsedFile.file(), parsedFile.lock().orElseThrow(), markers)
+            new LockedPackageSelector(parsedFile.file(), parsedFile.lock().orElseThrow(), markers)
                 .select(selection, problems));
   }
 
@@ -140,10 +141,10 @@ public record DependencyFileReader(
     return selectWithOmissions(parse(file), problems);
   }
 
-  /// Like [#readWithOmissions], for a file that is already parsed.
+  /// Selects the requirements of a parsed file, and also reports which packages were left out.
   public SelectionResult selectWithOmissions(ParsedFile parsedFile, List<Problem> problems) {
-    Optional<LockSelector> lock =
-        parsedFile.lock().map(contents -> new LockSelector(parsedFile.file(), contents, markers));
+    Optional<LockedPackageSelector> lock =
+        parsedFile.lock().map(contents -> new LockedPackageSelector(parsedFile.file(), contents, markers));
     RequirementsFile selectedRequirements = selectRequirements(parsedFile, problems);
     Set<ProjectName> nonIndexPackages =
         (lock.isPresent() ? parsedFile.allEntries() : selectedRequirements.lines())
@@ -154,22 +155,23 @@ public record DependencyFileReader(
                 .flatMap(line -> line.project().stream())
                 .collect(Collectors.toSet());
     if (!problems.isEmpty() || (lock.isEmpty() && !selection.forInstall())) {
-      return new SelectionResult(selectedRequirements, OmittedPackages.NONE, nonIndexPackages);
+      return new SelectionResult(selectedRequirements, UnselectedPackages.NONE, nonIndexPackages);
     }
     return new SelectionResult(
         selectedRequirements,
         lock.map(parsedLock -> parsedLock.findOmissions(selection, selectedRequirements))
             .orElseGet(() ->
-                OmittedPackages.ofMarkers(
+                UnselectedPackages.ofMarkers(
                     selectedRequirements.lines().stream()
                         .filter(line -> !line.appliesTo(markers.get()))
-                        .map(OmittedPackages::displayName)
+                        .map(UnselectedPackages::displayName)
                         .toList())),
         nonIndexPackages);
   }
 
-  /// Gives a piped lock its standard file name, such as `uv.lock`, because the name determines
-  /// which package manager's settings apply. Returns other paths unchanged.
+  /// If `file` is a lock read from a pipe, returns a path with the format's usual name, such as
+  /// `uv.lock`. Callers identify the package manager by that name. Other paths are returned
+  /// unchanged.
   public static Path withStandardLockName(Path file) {
     return PipedInput.capturedText(file)
         .flatMap(_ -> PackageManager.detectFormat(file))
@@ -188,24 +190,25 @@ public record DependencyFileReader(
         .flatMap(format -> format.readLock(file).requiresPython());
   }
 
-  /// Returns the Python version that the package manager uses for this lock by default.
+  /// Returns the Python version that a lock asks for, such as `python_version` in `Pipfile.lock`.
   public static Optional<String> preferredPython(Path file) {
     return PackageManager.detectFormat(file).flatMap(format -> format.preferredPython(file));
   }
 
-  /// Reads every entry of a lock or requirements file, for all platforms, groups and extras,
-  /// including the user's own projects. No interpreter is needed. In a requirements file, a
-  /// constraint on a listed package is returned as an additional entry.
+  /// Reads every entry of a lock or requirements file, without filtering by platform, group or
+  /// extra.
+  ///
+  /// The result includes workspace members, and any constraints (`-c`) on the listed packages.
   public static List<RequirementLine> readAllEntries(Path file) {
-    Optional<FormatAdapter> format = PackageManager.detectFormat(file);
+    Optional<LockFileAdapter> format = PackageManager.detectFormat(file);
     if (format.isPresent()) {
       return format.get().readLock(file).allEntries();
     }
     List<Problem> problems = new ArrayList<>();
-    Path projectFolder = ProjectFiles.projectFolderOf(file);
+    Path projectFolder = ProjectDependencyFiles.projectFolderOf(file);
     RequirementsFile requirements =
         RequirementsReader.forInstallation(
-                projectFolder, new LocalProjects(projectFolder, file)::identify)
+                projectFolder, new FirstPartyProjectDetector(projectFolder, file)::identify)
             .read(file, problems);
     AsamanException.throwIfAny(problems);
     Set<Optional<ProjectName>> listedNames =
@@ -217,11 +220,10 @@ public record DependencyFileReader(
         .toList();
   }
 
-  /// Returns true if `asaman sync` or `asaman-generate` wrote the file. Such a verified file lists
-  /// built wheels instead of sources.
-  public static boolean isGenerated(Path file) {
+  /// Returns true if asaman generated the file. Such a file lists built wheels instead of sources.
+  public static boolean isWrittenByAsaman(Path file) {
     return Files.isReadable(file)
-        && ProjectFiles.readPrefix(file, GENERATED_HEADER.length()).equals(GENERATED_HEADER);
+        && ProjectDependencyFiles.readPrefix(file, GENERATED_HEADER.length()).equals(GENERATED_HEADER);
   }
 
   private RequirementsFile readRequirements(Path file, Path baseFolder, List<Problem> problems) {
@@ -229,7 +231,7 @@ public record DependencyFileReader(
       throw AsamanException.badFile(
           file, "has no groups or extras", "name a lock file, or leave out --group and --extra");
     }
-    if (isGenerated(file)) {
+    if (isWrittenByAsaman(file)) {
       throw AsamanException.badFile(
           file,
           "lists the wheels that you built, not their sources",
@@ -239,7 +241,7 @@ public record DependencyFileReader(
             environment,
             baseFolder,
             selection.forInstall(),
-            new LocalProjects(baseFolder, file)::identify)
+            new FirstPartyProjectDetector(baseFolder, file)::identify)
         .read(file, problems);
   }
 }

@@ -23,8 +23,8 @@ import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Checks if an application's lock is out of date with its manifest, such as `pyproject.toml`,
-/// without running the package manager.
+/// Checks if a lock such as `uv.lock` is out of date with its manifest, such as `pyproject.toml`.
+/// Does not run the package manager.
 public final class OutdatedLockCheck {
   private final List<RequirementLine> lockedRequirements;
   private final Map<String, String> markers;
@@ -36,18 +36,19 @@ public final class OutdatedLockCheck {
   private DetectableChanges detectableChanges = DetectableChanges.ALL;
   private String manifestName = "pyproject.toml";
 
-  /// The kinds of manifest change that the check can detect for a given lock.
+  /// The edits to the declared dependencies that can be detected. Some lock formats record too
+  /// little to detect every edit.
   public enum DetectableChanges {
     ALL,
-    /// Removed dependencies go unnoticed, because the lock does not record why it includes a
-    /// package.
+    /// Only added dependencies are detected. Removed ones are not, because the lock does not record
+    /// why each package is needed.
     ADDITIONS,
     NOTHING
   }
 
-  /// Runs the check.
+  /// Compares the lock in `input` with the project's declared dependencies.
   ///
-  /// @param workspaceFolders the member folders that uv's workspace settings declare
+  /// @param workspaceFolders the member folders from `[tool.uv.workspace]`
   public OutdatedLockCheck(
       DependencyFileReader.ParsedFile input,
       Map<String, String> markers,
@@ -67,8 +68,11 @@ public final class OutdatedLockCheck {
     }
   }
 
-  /// Reads the `pyproject.toml` next to a lock. Returns empty if it is missing or has overrides. In
-  /// those cases, and for dynamic dependencies, records that changes cannot be detected.
+  /// Reads the `pyproject.toml` next to a lock. Returns empty if that file is missing or overrides
+  /// dependencies.
+  ///
+  /// If the result is empty or has dynamic dependencies, the lock cannot be checked, so this sets
+  /// [#detectableChanges] to `NOTHING`.
   Optional<PyprojectDependencies> readPyproject(Path lock) {
     Optional<PyprojectDependencies> project =
         PyprojectDependencies.readNextTo(lock).filter(pyproject -> !pyproject.hasOverrides());
@@ -78,10 +82,10 @@ public final class OutdatedLockCheck {
     return project;
   }
 
-  /// Compares a requirements file with the input that pip-tools or uv compiled it from. Skips
-  /// handwritten files, which have no such input.
+  /// Compares the output of `pip-compile` or `uv pip compile` with its source, such as
+  /// `requirements.in`. Does nothing for a handwritten requirements file.
   private void compareCompiledRequirements(Path file) {
-    CompiledRequirements compiledFile = CompiledRequirements.read(file);
+    PipCompileOutput compiledFile = PipCompileOutput.read(file);
     if (!compiledFile.isCompiled()) {
       return;
     }
@@ -193,7 +197,7 @@ public final class OutdatedLockCheck {
             .collect(Collectors.toSet());
     if (!project.hasDynamicDependencies()) {
       entries.stream()
-          .flatMap(entry -> RequirementLineFactory.nameIfValid(entry).stream())
+          .flatMap(entry -> LockEntryConverter.nameIfValid(entry).stream())
           .filter(name -> !requiredNames.contains(name))
           .forEach(name -> unneededPackages.add(name.value()));
     }
@@ -207,7 +211,7 @@ public final class OutdatedLockCheck {
     return workspaceFolders.get();
   }
 
-  /// Records that the check cannot detect every kind of manifest change.
+  /// Records that only some edits to the declared dependencies can be detected for this lock.
   void limitDetectionTo(DetectableChanges limit) {
     detectableChanges = limit;
   }

@@ -6,17 +6,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.project.InlineScript;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInput;
 
 /// The package managers whose projects asaman reads.
 ///
-/// Each has three adapters: a [FormatAdapter] for its files and commands, a `SettingsAdapter` for
+/// Each has three adapters: a [LockFileAdapter] for its lock and commands, a `SettingsAdapter` for
 /// its indexes and build settings, and an `EnvironmentAdapter` for its virtual environment.
 ///
-/// If several managers recognize a file or project, the first wins. [#PIP] must stay last, because
-/// Poetry's lock also has the `lock-version` key that identifies `pylock.toml`.
+/// Lock formats are detected in the order of these constants. Keep [#PIP] last: it recognizes
+/// `pylock.toml` by the `lock-version` key, which `poetry.lock` also has.
 public enum PackageManager {
   UV,
   POETRY,
@@ -28,31 +28,32 @@ public enum PackageManager {
   private static final Pattern CREATED_BY_PATTERN =
       Pattern.compile("(?m)^created-by *= *[\"']([\\w-]+)[\"']");
 
-  public FormatAdapter format() {
+  public LockFileAdapter lockAdapter() {
     return switch (this) {
-      case UV -> new UvFormatAdapter();
-      case POETRY -> new PoetryFormatAdapter();
-      case PDM -> new PdmFormatAdapter();
-      case PIPENV -> new PipenvFormatAdapter();
-      case PIP -> new PipFormatAdapter();
+      case UV -> new UvLockFileAdapter();
+      case POETRY -> new PoetryLockFileAdapter();
+      case PDM -> new PdmLockFileAdapter();
+      case PIPENV -> new PipenvLockFileAdapter();
+      case PIP -> new PipLockFileAdapter();
     };
   }
 
-  public static Stream<FormatAdapter> formats() {
-    return Stream.of(values()).map(PackageManager::format);
+  public static Stream<LockFileAdapter> lockAdapters() {
+    return Stream.of(values()).map(PackageManager::lockAdapter);
   }
 
-  /// Returns the manager whose build settings apply to a lock or requirements file.
+  /// Returns the package manager for a dependency file, such as [#UV] for `uv.lock`. Returns [#PIP]
+  /// for requirements files and `pylock.toml`.
   public static PackageManager of(Path input) {
     return ofLockName(DependencyFileReader.withStandardLockName(input))
-        .orElseGet(() -> InlineScript.readForLock(input).isPresent() ? UV : PIP);
+        .orElseGet(() -> InlineScriptMetadata.readForLock(input).isPresent() ? UV : PIP);
   }
 
-  /// Returns the package manager that manages the virtual environment for this file. Unlike [#of],
-  /// this considers which tool wrote a `pylock.toml`.
+  /// Returns the package manager that installs from this dependency file. Unlike [#of], this also
+  /// reads the `created-by` key of a `pylock.toml`.
   public static PackageManager ownerOf(Path input) {
     String header =
-        input.toString().endsWith(".toml") ? ProjectFiles.readPrefix(input, 64 << 10) : "";
+        input.toString().endsWith(".toml") ? ProjectDependencyFiles.readPrefix(input, 64 << 10) : "";
     return CREATED_BY_PATTERN
         .matcher(header)
         .results()
@@ -65,27 +66,27 @@ public enum PackageManager {
   /// empty for `pylock.toml`, script locks and requirements files.
   public static Optional<PackageManager> ofLockName(Path file) {
     String name = String.valueOf(file.getFileName());
-    return find(manager -> manager != PIP && manager.format().lockName().equals(name));
+    return find(manager -> manager != PIP && manager.lockAdapter().lockName().equals(name));
   }
 
-  /// Returns the package manager that a `created-by` value names, if it uses `pylock.toml` as its
-  /// primary lock.
+  /// Looks up a package manager by the `created-by` value of a `pylock.toml`. Returns empty for
+  /// tools that only export this format, such as uv.
   static Optional<PackageManager> ofPylockCreator(String createdBy) {
     return find(
-        manager -> manager.format().ownsPylock() && manager.executableName().equals(createdBy));
+        manager -> manager.lockAdapter().canUsePylockAsMainLock() && manager.executableName().equals(createdBy));
   }
 
   /// Detects a lock's format from its name or, if it is piped, from its content. Returns empty if
   /// the file is not a lock.
-  static Optional<FormatAdapter> detectFormat(Path file) {
-    return formats()
-        .filter(format -> format.recognizesName(file))
+  static Optional<LockFileAdapter> detectFormat(Path file) {
+    return lockAdapters()
+        .filter(adapter -> adapter.recognizesName(file))
         .findFirst()
         .or(() ->
             PipedInput.capturedText(file)
                 .flatMap(text ->
-                    formats()
-                        .filter(format -> format.lockSignature().matcher(text).find())
+                    lockAdapters()
+                        .filter(adapter -> adapter.lockSignature().matcher(text).find())
                         .findFirst()));
   }
 
@@ -97,13 +98,13 @@ public enum PackageManager {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Returns the path of the manager's lock in a project folder.
   public Path lockIn(Path project) {
-    return project.resolve(format().lockName());
+    return project.resolve(lockAdapter().lockName());
   }
 
-  /// Returns true if the file is this package manager's lock for a project, as opposed to a script.
+  /// Returns true for this package manager's project lock, such as `uv.lock`. Returns false for a
+  /// script's lock, such as `tool.py.lock`.
   public boolean isProjectLock(Path file) {
-    return file.endsWith(format().lockName());
+    return file.endsWith(lockAdapter().lockName());
   }
 }

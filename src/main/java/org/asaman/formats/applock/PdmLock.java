@@ -18,7 +18,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Reads `pdm.lock`. PDM records extras as groups, so `pyproject.toml` is needed to tell them
 /// apart.
 record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entries)
-    implements LockContents {
+    implements ParsedLockFile {
   private static final String DEFAULT_GROUP = "default";
   private static final List<String> DIRECT_SOURCE_KEYS =
       List.of("git", "hg", "svn", "bzr", "url", "path");
@@ -36,7 +36,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
 
   @Override
   public List<RequirementLine> select(
-      DependencySelection selection, Supplier<Map<String, String>> markers) {
+      GroupAndExtraSelection selection, Supplier<Map<String, String>> markers) {
     Optional<PyprojectDependencies> project = PyprojectDependencies.readNextTo(file);
     List<String> groups = lockedGroups(project);
     List<String> extras =
@@ -53,7 +53,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
           .toRequirements(
               entries, entry -> toRequirement(entry, Optional.empty(), selection.purpose()));
     }
-    return RequirementLineFactory.convertEntries(
+    return LockEntryConverter.convertEntries(
         entries,
         entry -> {
           List<String> entryGroups = entry.parseEach("groups", ProjectName::normalize);
@@ -62,7 +62,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                   && entry
                       .parseOptional("marker", Marker::parse)
                       .map(marker ->
-                          RequirementLineFactory.evaluateMarker(
+                          LockEntryConverter.evaluateMarker(
                               entry, marker, markers.get(), Map.of()))
                       .orElse(true);
           return isNeeded
@@ -71,18 +71,18 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         });
   }
 
-  private ReachableEntries findReachable(
+  private ReachableLockEntries findReachable(
       PyprojectDependencies project, Set<String> selectedGroups, Map<String, String> markers) {
     List<DependencyEdge> roots = new ArrayList<>(project.dependencies());
     roots.addAll(project.groupDependencies(selectedGroups));
     selectedGroups.forEach(name -> roots.addAll(project.extraDependencies(name)));
-    return new DependencyWalker.Graph(
-            project, RequirementLineFactory.groupByName(entries), PdmLock::dependenciesOf, markers)
+    return new LegacyLockDependencyWalker.Graph(
+            project, LockEntryConverter.groupByName(entries), PdmLock::dependenciesOf, markers)
         .findReachable(roots);
   }
 
-  /// Returns an entry's dependencies, unless the entry is for other extras. PDM writes an
-  /// additional entry for each required set of a package's extras.
+  /// Returns the dependencies of a lock entry. PDM writes separate entries for `httpx` and
+  /// `httpx[http2]`. An entry with extras has dependencies only if `extra` is one of them.
   private static List<DependencyEdge> dependenciesOf(TomlTableReader entry, String extra) {
     List<String> extras = entry.parseEach("extras", ProjectName::normalize);
     return extras.isEmpty() || extras.contains(extra)
@@ -92,14 +92,14 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
 
   @Override
   public List<RequirementLine> allEntries() {
-    return RequirementLineFactory.convertEntries(
+    return LockEntryConverter.convertEntries(
         entries,
         entry ->
             Optional.of(
                 toRequirement(
                     entry,
                     entry.parseOptional("marker", Marker::parse),
-                    RequirementPurpose.INSTALL)));
+                    BuildOrInstall.INSTALL)));
   }
 
   @Override
@@ -111,8 +111,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         .toList();
   }
 
-  /// Returns the locked groups and extras. Early PDM locks do not list them, and cover all that the
-  /// project declares.
+  /// Returns the names of the groups and extras that the lock covers. Early PDM locks do not list
+  /// these names, so they are read from `pyproject.toml`.
   private List<String> lockedGroups(Optional<PyprojectDependencies> project) {
     Stream<String> declaredGroups =
         metadata.has("groups")
@@ -122,7 +122,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
                     Stream.concat(pyproject.groups().stream(), pyproject.extras().stream()));
     return Stream.concat(
             declaredGroups,
-            RequirementLineFactory.collectNames(entries, entry -> entry.strings("groups")).stream())
+            LockEntryConverter.collectNames(entries, entry -> entry.strings("groups")).stream())
         .map(ProjectName::normalize)
         .distinct()
         .toList();
@@ -133,7 +133,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
     List<SpecifierSet> ranges =
         metadata.tables("targets").stream()
             .flatMap(target ->
-                PoetryConstraint.parse(target.optionalString("requires_python").orElse("*"))
+                PoetryVersionConstraint.parse(target.optionalString("requires_python").orElse("*"))
                     .alternatives()
                     .stream())
             .distinct()
@@ -142,7 +142,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
+      TomlTableReader entry, Optional<Marker> marker, BuildOrInstall purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     Optional<String> sourceKey = DIRECT_SOURCE_KEYS.stream().filter(entry::has).findFirst();
     if (sourceKey.isEmpty()) {
@@ -151,16 +151,16 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
               ? entry.tables("files")
               : metadata.tableOrEmpty("files").tables(name + " " + entry.string("version"));
       return files.isEmpty()
-          ? RequirementLineFactory.pinned(entry, name, List.of(), marker)
-          : RequirementLineFactory.indexRelease(entry, files, marker, purpose);
+          ? LockEntryConverter.pinned(entry, name, List.of(), marker)
+          : LockEntryConverter.indexRelease(entry, files, marker, purpose);
     }
     String key = sourceKey.get();
     if (Set.of("url", "path").contains(key)
-        && RequirementLineFactory.isOwnProjectPath(
+        && LockEntryConverter.isWorkspaceProjectPath(
             entry.string(key).replace("file:///${PROJECT_ROOT}", "."), entry.isTrue("editable"))) {
-      return RequirementLineFactory.ownProject(entry, marker);
+      return LockEntryConverter.workspaceProject(entry, marker);
     }
-    return new DirectUrlEntry(entry, name, marker).toRequirement(purpose);
+    return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
   }
 
   @Override
@@ -169,7 +169,7 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
         .readPyproject(lockFile)
         .ifPresent(project -> {
           lockCheck.checkLocked(project.dependencies(), project);
-          // PDM locks only the requested groups and extras, so ignore the others.
+          // A pdm.lock may deliberately omit groups and extras, so check only those that it covers.
           for (String group : lockedGroups(Optional.of(project))) {
             lockCheck.checkLocked(project.extraDependencies(ProjectName.normalize(group)), project);
             lockCheck.checkLocked(project.groupDependencies(Set.of(group)), project);

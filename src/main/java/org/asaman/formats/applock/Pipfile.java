@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,8 +27,8 @@ record Pipfile(TomlTableReader root) {
           .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
           .build();
 
-  /// Reads the `Pipfile` next to a lock, and sets it as the manifest of `lockCheck`. If the file is
-  /// missing, records that changes cannot be detected.
+  /// Reads the `Pipfile` next to a lock, and makes `lockCheck` name it in messages. If there is no
+  /// `Pipfile`, tells `lockCheck` that the lock cannot be checked.
   static Optional<Pipfile> readForCheck(Path lock, OutdatedLockCheck lockCheck) {
     lockCheck.setManifestName("Pipfile");
     Optional<Pipfile> pipfile = readNextTo(lock);
@@ -39,14 +39,14 @@ record Pipfile(TomlTableReader root) {
   }
 
   private static Optional<Pipfile> readNextTo(Path lock) {
-    return Optional.of(FileSnapshot.track(lock.resolveSibling("Pipfile")))
+    return Optional.of(FileAccessTracker.track(lock.resolveSibling("Pipfile")))
         .filter(Files::isRegularFile)
         .map(file ->
             new Pipfile(TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)));
   }
 
-  /// Returns the packages declared with a plain version string. Packages declared with a table are
-  /// skipped, because they may be conditional.
+  /// Returns the packages declared with a plain version, such as `idna = ">=3"`. Skips the form
+  /// `idna = {...}`, because such a package may apply only to some platforms.
   List<DependencyEdge> dependencies() {
     TomlTableReader packages = root.tableOrEmpty("packages");
     return packages.keys().stream()

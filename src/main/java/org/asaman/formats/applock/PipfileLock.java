@@ -28,7 +28,7 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -39,7 +39,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Reads `Pipfile.lock`. Pipenv's categories become dependency groups, with `develop` named `dev`.
-final class PipfileLock implements LockContents {
+final class PipfileLock implements ParsedLockFile {
   private static final String DEFAULT_GROUP = "default";
   private static final String RELOCK_HINT = "run pipenv lock again";
   private static final List<String> DIRECT_SOURCE_KEYS =
@@ -58,13 +58,13 @@ final class PipfileLock implements LockContents {
       return fields.path(key).stringValueOpt();
     }
 
-    /// Returns the marker with conditions on `dependency_groups` treated as true. Pipenv ignores
-    /// them, and uses the entry's category instead.
+    /// Returns the entry's marker, treating conditions such as `'dev' in dependency_groups` as
+    /// true. Pipenv also ignores these conditions.
     Optional<Marker> marker() {
       return text("markers")
           .filter(text -> !text.isBlank())
           .map(text ->
-              RequirementLineFactory.ignoreVariable("dependency_groups", Marker.parse(text)));
+              LockEntryConverter.ignoreVariable("dependency_groups", Marker.parse(text)));
     }
 
     Optional<Version> version() {
@@ -105,7 +105,7 @@ final class PipfileLock implements LockContents {
 
   static PipfileLock read(Path file) {
     Optional<String> pipedText = PipedInput.capturedText(file);
-    if (pipedText.isEmpty() && !Files.isRegularFile(FileSnapshot.track(file))) {
+    if (pipedText.isEmpty() && !Files.isRegularFile(FileAccessTracker.track(file))) {
       throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found", "");
     }
     PipfileLock lock = new PipfileLock(file);
@@ -176,9 +176,9 @@ final class PipfileLock implements LockContents {
 
   @Override
   public List<RequirementLine> select(
-      DependencySelection selection, Supplier<Map<String, String>> markers) {
-    DependencySelection mappedSelection =
-        new DependencySelection(
+      GroupAndExtraSelection selection, Supplier<Map<String, String>> markers) {
+    GroupAndExtraSelection mappedSelection =
+        new GroupAndExtraSelection(
             selection.forInstall(),
             selection.groups().stream().map(PipfileLock::toGroupName).collect(Collectors.toSet()),
             selection.extras(),
@@ -195,7 +195,7 @@ final class PipfileLock implements LockContents {
   @Override
   public List<RequirementLine> allEntries() {
     return convertEntries(
-        entry -> Optional.of(toRequirement(entry, entry.marker(), RequirementPurpose.INSTALL)));
+        entry -> Optional.of(toRequirement(entry, entry.marker(), BuildOrInstall.INSTALL)));
   }
 
   @Override
@@ -203,7 +203,8 @@ final class PipfileLock implements LockContents {
     return groups.stream().filter(group -> !group.equals(DEFAULT_GROUP)).toList();
   }
 
-  /// Returns empty, because Pipenv only warns if the interpreter differs from [#pythonVersion].
+  /// Returns empty, because a `Pipfile.lock` does not restrict the Python version. Pipenv only
+  /// warns about a mismatch.
   @Override
   public Optional<SpecifierSet> requiresPython() {
     return Optional.empty();
@@ -234,7 +235,7 @@ final class PipfileLock implements LockContents {
   }
 
   private RequirementLine toRequirement(
-      Entry entry, Optional<Marker> marker, RequirementPurpose purpose) {
+      Entry entry, Optional<Marker> marker, BuildOrInstall purpose) {
     ProjectName name = ProjectName.of(entry.name());
     Optional<String> sourceKey =
         DIRECT_SOURCE_KEYS.stream().filter(entry.fields()::has).findFirst();
@@ -258,10 +259,10 @@ final class PipfileLock implements LockContents {
         .filter(Set.of("file", "path")::contains)
         .flatMap(entry::text)
         .filter(path ->
-            RequirementLineFactory.isOwnProjectPath(path, editable)
-                || (purpose == RequirementPurpose.BUILD
+            LockEntryConverter.isWorkspaceProjectPath(path, editable)
+                || (purpose == BuildOrInstall.BUILD
                     && !path.contains("://")
-                    && DirectUrlEntry.parseArchive(path, file, name, marker).isEmpty()))
+                    && DirectUrlLockEntry.parseArchive(path, file, name, marker).isEmpty()))
         .isPresent()) {
       return entry.toRequirement(
           new RequirementTarget.WorkspaceProject(
@@ -272,7 +273,7 @@ final class PipfileLock implements LockContents {
                   .flatMap(location -> LocalFolder.resolve(location, editable, file))));
     }
     Optional<RequirementTarget> buildableTarget =
-        purpose == RequirementPurpose.INSTALL
+        purpose == BuildOrInstall.INSTALL
             ? Optional.empty()
             : entry
                 .text(sourceKey.get())
@@ -285,7 +286,7 @@ final class PipfileLock implements LockContents {
                                     entry.version(),
                                     marker,
                                     gitSource.withRevision(entry.text("ref"))))
-                        : DirectUrlEntry.parseArchive(location, file, name, marker));
+                        : DirectUrlLockEntry.parseArchive(location, file, name, marker));
     if (buildableTarget.isPresent()) {
       return new RequirementLine(entry.origin(), buildableTarget.get(), entry.hashes(), Map.of());
     }
@@ -298,8 +299,8 @@ final class PipfileLock implements LockContents {
         new RequirementTarget.NonIndexDependency(name, entry.version(), marker, directSource));
   }
 
-  /// Looks up an index by name in the lock's sources. Without a name, the first source is the
-  /// default.
+  /// Looks up a package index by name in the lock's `_meta.sources`. If `name` is empty, returns
+  /// the first index.
   private Optional<LockedIndex> findIndex(Optional<String> name) {
     JsonNode source =
         meta.path("sources")
@@ -317,8 +318,8 @@ final class PipfileLock implements LockContents {
     Pipfile.readForCheck(lockFile, lockCheck)
         .ifPresent(pipfile -> {
           pipfile.dependencies().forEach(lockCheck::checkLocked);
-          // Without a declared source, Pipenv's hash includes the default index of the machine that
-          // created the lock, so the hash cannot be recomputed.
+          // If the Pipfile names no index, Pipenv hashes the default index of the machine that
+          // created the lock. That index is unknown here, so the hash cannot be checked.
           if (!pipfile.root().has("source")) {
             lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.ADDITIONS);
           } else if (!pipfile.contentHashes().contains(pipfileHash())) {

@@ -17,12 +17,12 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads `poetry.lock`, and selects the packages of the `main` group and of the requested groups
-/// and extras.
+/// Reads `poetry.lock`, and selects the packages for the requested groups and extras. The `main`
+/// group is always selected.
 ///
 /// @param project supplies the `pyproject.toml`, which only Poetry 1 locks need
-/// @param fileKeys maps normalized package names to their keys in `metadata.files`, where lock
-///   formats 1.x list the files
+/// @param fileKeys maps each normalized package name to its spelling in the `[metadata.files]`
+///   table of old locks
 record PoetryLock(
     TomlTableReader root,
     List<TomlTableReader> entries,
@@ -30,7 +30,7 @@ record PoetryLock(
     boolean isPoetry1,
     Supplier<Optional<PyprojectDependencies>> project,
     Map<String, String> fileKeys)
-    implements LockContents {
+    implements ParsedLockFile {
   private static final String MAIN_GROUP = "main";
   private static final Set<String> DIRECT_SOURCE_TYPES = Set.of("git", "url", "file", "directory");
 
@@ -45,7 +45,7 @@ record PoetryLock(
     return new PoetryLock(
         root,
         entries,
-        RequirementLineFactory.groupByName(entries),
+        LockEntryConverter.groupByName(entries),
         version.matches("1\\..|2\\.0"),
         () -> PyprojectDependencies.readNextTo(file),
         metadata.tableOrEmpty("files").keys().stream()
@@ -54,7 +54,7 @@ record PoetryLock(
 
   @Override
   public List<RequirementLine> select(
-      DependencySelection selection, Supplier<Map<String, String>> markers) {
+      GroupAndExtraSelection selection, Supplier<Map<String, String>> markers) {
     List<String> knownExtras = root.tableOrEmpty("extras").keys();
     selection.requireKnownNames(
         root.file(),
@@ -64,7 +64,7 @@ record PoetryLock(
       return selectFromPoetry1(selection, markers);
     }
     Map<String, Set<String>> selectedExtras = Map.of("extra", selection.filterExtras(knownExtras));
-    return RequirementLineFactory.convertEntries(
+    return LockEntryConverter.convertEntries(
         entries,
         entry -> {
           List<Optional<Marker>> groupMarkers =
@@ -73,25 +73,26 @@ record PoetryLock(
                   .map(group -> markerForGroup(entry, group))
                   .toList();
           if (!groupMarkers.isEmpty()
-              && selection.equals(DependencySelection.BUILD_DEFAULTS)
+              && selection.equals(GroupAndExtraSelection.BUILD_DEFAULTS)
               && !entry.isTrue("optional")) {
-            // Keep the marker, because asaman-generate copies it to its output.
+            // Keep the marker on the requirement, so that generated requirements files can include
+            // it.
             Optional<Marker> mainMarker = groupMarkers.getFirst();
-            return RequirementLineFactory.convertWithMarker(
+            return LockEntryConverter.convertWithMarker(
                 entry,
                 mainMarker,
                 markers,
-                () -> toRequirement(entry, mainMarker, RequirementPurpose.BUILD));
+                () -> toRequirement(entry, mainMarker, BuildOrInstall.BUILD));
           }
           boolean isNeeded =
               groupMarkers.stream()
                   .anyMatch(marker ->
                       marker.isEmpty()
                           || (selection.hasAllGroupsOrExtras()
-                              ? new MarkerSatisfiability(
+                              ? new MarkerSatisfiabilitySolver(
                                       entry, markers.get(), selectedExtras, List.of())
                                   .isSatisfiable(marker.get())
-                              : RequirementLineFactory.evaluateMarker(
+                              : LockEntryConverter.evaluateMarker(
                                   entry, marker.get(), markers.get(), selectedExtras)));
           return isNeeded
               ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
@@ -99,19 +100,19 @@ record PoetryLock(
         });
   }
 
-  /// Selects packages from a Poetry 1 lock. Without a `pyproject.toml`, every entry counts as
-  /// reachable, since any could be a direct dependency.
+  /// Selects packages from a Poetry 1 lock, starting at the dependencies in `pyproject.toml`. If
+  /// that file is missing, treats every locked package as a direct dependency.
   private List<RequirementLine> selectFromPoetry1(
-      DependencySelection selection, Supplier<Map<String, String>> markers) {
-    Poetry1Selector selector = new Poetry1Selector(packages, selection);
-    ReachableEntries reachable =
+      GroupAndExtraSelection selection, Supplier<Map<String, String>> markers) {
+    PoetryV1PackageSelector selector = new PoetryV1PackageSelector(packages, selection);
+    ReachableLockEntries reachable =
         project
             .get()
             .map(pyproject -> selector.findReachable(pyproject, markers.get()))
-            .orElseGet(() -> new ReachableEntries(new HashSet<>(entries), new ArrayList<>()));
+            .orElseGet(() -> new ReachableLockEntries(new HashSet<>(entries), new ArrayList<>()));
     Set<ProjectName> extraPackages = selector.packagesOfSelectedExtras(root.tableOrEmpty("extras"));
     List<RequirementLine> requirements =
-        RequirementLineFactory.convertEntries(
+        LockEntryConverter.convertEntries(
             entries,
             entry ->
                 reachable.entries().contains(entry)
@@ -124,12 +125,12 @@ record PoetryLock(
 
   @Override
   public List<RequirementLine> allEntries() {
-    return RequirementLineFactory.convertEntries(
+    return LockEntryConverter.convertEntries(
         entries,
         entry ->
             Optional.of(
                 toRequirement(
-                    entry, markerForGroup(entry, MAIN_GROUP), RequirementPurpose.INSTALL)));
+                    entry, markerForGroup(entry, MAIN_GROUP), BuildOrInstall.INSTALL)));
   }
 
   @Override
@@ -137,7 +138,7 @@ record PoetryLock(
     List<String> groups =
         isPoetry1
             ? project.get().map(PyprojectDependencies::groups).orElse(List.of())
-            : RequirementLineFactory.collectNames(entries, PoetryLock::groupsOf);
+            : LockEntryConverter.collectNames(entries, PoetryLock::groupsOf);
     return groups.stream().filter(group -> !group.equals(MAIN_GROUP)).toList();
   }
 
@@ -145,7 +146,7 @@ record PoetryLock(
   public Optional<SpecifierSet> requiresPython() {
     return root.table("metadata")
         .optionalString("python-versions")
-        .map(text -> PoetryConstraint.parsePython(text).alternatives())
+        .map(text -> PoetryVersionConstraint.parsePython(text).alternatives())
         .filter(ranges -> ranges.size() == 1)
         .map(List::getFirst);
   }
@@ -154,8 +155,8 @@ record PoetryLock(
     return entry.has("groups") ? entry.strings("groups") : List.of(MAIN_GROUP);
   }
 
-  /// Returns an entry's marker for a group. Poetry writes either a single marker or a table with
-  /// one per group.
+  /// Returns the marker of a locked package within a dependency group. Poetry's `markers` key is
+  /// either one string for all groups or a table keyed by group.
   private static Optional<Marker> markerForGroup(TomlTableReader table, String group) {
     return table.isTable("markers")
         ? table.table("markers").parseOptional(group, Marker::parse)
@@ -163,24 +164,24 @@ record PoetryLock(
   }
 
   private RequirementLine toRequirement(
-      TomlTableReader entry, Optional<Marker> marker, RequirementPurpose purpose) {
+      TomlTableReader entry, Optional<Marker> marker, BuildOrInstall purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.tableOrEmpty("source");
     String type = source.optionalString("type").orElse("");
     if (type.equals("directory")
-        && RequirementLineFactory.isOwnProjectPath(source.string("url"), entry.isTrue("develop"))) {
-      return RequirementLineFactory.ownProject(entry, marker);
+        && LockEntryConverter.isWorkspaceProjectPath(source.string("url"), entry.isTrue("develop"))) {
+      return LockEntryConverter.workspaceProject(entry, marker);
     }
     if (DIRECT_SOURCE_TYPES.contains(type)) {
-      return new DirectUrlEntry(entry, name, marker).toRequirement(purpose);
+      return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
     }
-    return RequirementLineFactory.withIndex(
+    return LockEntryConverter.withIndex(
         LockedIndex.of(source.optionalString("url"), source.optionalString("reference")),
-        RequirementLineFactory.indexRelease(entry, filesOf(entry, name), marker, purpose));
+        LockEntryConverter.indexRelease(entry, filesOf(entry, name), marker, purpose));
   }
 
-  /// Returns the files of an entry. Lock formats 1.x share one list among all versions of a
-  /// package, so files of other versions are filtered out by name.
+  /// Returns the wheels and sdists of a locked package. Old locks (format 1.x) put all versions of
+  /// a package in one list, so that list is filtered by the version in each file name.
   private List<TomlTableReader> filesOf(TomlTableReader entry, ProjectName name) {
     if (entry.has("files")) {
       return entry.tables("files");
@@ -213,11 +214,11 @@ record PoetryLock(
               .forEach(
                   extra -> lockCheck.checkLocked(pyproject.extraDependencies(extra), pyproject));
           lockCheck.checkLocked(
-              new PoetryDeclarations(pyproject.root()).allGroupDependencies(), pyproject);
+              new PoetryPyprojectSection(pyproject.root()).allGroupDependencies(), pyproject);
           lockCheck.checkForUnneeded(
               pyproject,
               entries,
-              entry -> PoetryDeclarations.parseDependencies(entry.tableOrEmpty("dependencies")));
+              entry -> PoetryPyprojectSection.parseDependencies(entry.tableOrEmpty("dependencies")));
         });
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The dependencies that a `pyproject.toml` declares, in standard and tool-specific tables.
@@ -20,13 +20,13 @@ record PyprojectDependencies(TomlTableReader root) {
   /// project.
   static Optional<PyprojectDependencies> readNextTo(Path lock) {
     return Optional.of(lock.resolveSibling("pyproject.toml"))
-        .filter(FileSnapshot::isRegularFile)
+        .filter(FileAccessTracker::isRegularFile)
         .map(file ->
             new PyprojectDependencies(
                 TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)))
         .filter(pyproject ->
             pyproject.root.has("project")
-                || pyproject.toolDeclarations().anyMatch(ToolDeclarations::describesProject));
+                || pyproject.toolSections().anyMatch(PyprojectToolSection::describesProject));
   }
 
   /// Returns the project's dependencies, including those of all extras and groups.
@@ -39,27 +39,27 @@ record PyprojectDependencies(TomlTableReader root) {
         .toList();
   }
 
-  /// Returns true if the project overrides or excludes dependencies, so that its lock may not
-  /// satisfy the declared requirements.
+  /// Returns true if the project has a setting such as uv's `override-dependencies`. The lock may
+  /// then differ from the declared requirements.
   boolean hasOverrides() {
-    return toolDeclarations().anyMatch(ToolDeclarations::hasOverrides);
+    return toolSections().anyMatch(PyprojectToolSection::hasOverrides);
   }
 
   /// Returns true if some dependencies are known only after running the build backend.
   boolean hasDynamicDependencies() {
     return projectTable().strings("dynamic").stream().anyMatch(key -> key.endsWith("dependencies"))
-        && toolDeclarations().noneMatch(ToolDeclarations::listsDynamicDependencies);
+        && toolSections().noneMatch(PyprojectToolSection::listsDynamicDependencies);
   }
 
   Optional<ProjectName> name() {
-    return RequirementLineFactory.nameIfValid(projectTable())
-        .or(() -> toolDeclarations().flatMap(tool -> tool.name().stream()).findFirst());
+    return LockEntryConverter.nameIfValid(projectTable())
+        .or(() -> toolSections().flatMap(tool -> tool.name().stream()).findFirst());
   }
 
   List<DependencyEdge> dependencies() {
     List<DependencyEdge> edges =
         new ArrayList<>(DependencyEdge.parseAll(projectTable(), "dependencies"));
-    toolDeclarations().forEach(tool -> edges.addAll(tool.dependencies()));
+    toolSections().forEach(tool -> edges.addAll(tool.dependencies()));
     return edges;
   }
 
@@ -76,7 +76,7 @@ record PyprojectDependencies(TomlTableReader root) {
   List<String> groups() {
     return Stream.concat(
             root.tableOrEmpty("dependency-groups").keys().stream(),
-            toolDeclarations().flatMap(tool -> tool.groups().stream()))
+            toolSections().flatMap(tool -> tool.groups().stream()))
         .toList();
   }
 
@@ -91,8 +91,8 @@ record PyprojectDependencies(TomlTableReader root) {
       if (!visitedGroups.add(name)) {
         continue;
       }
-      toolDeclarations()
-          .filter(ToolDeclarations::precedesStandardGroups)
+      toolSections()
+          .filter(PyprojectToolSection::precedesStandardGroups)
           .forEach(tool -> edges.addAll(tool.groupDependencies(name, queue::add)));
       for (String key : matchingKeys(standardGroups, name)) {
         var _ =
@@ -101,11 +101,11 @@ record PyprojectDependencies(TomlTableReader root) {
                 text -> edges.add(DependencyEdge.parse(standardGroups, text)),
                 include -> queue.add(include.string("include-group")));
       }
-      toolDeclarations()
+      toolSections()
           .filter(tool -> !tool.precedesStandardGroups())
           .forEach(tool -> edges.addAll(tool.groupDependencies(name, queue::add)));
     }
-    toolDeclarations().forEach(tool -> edges.addAll(tool.legacyGroupDependencies(visitedGroups)));
+    toolSections().forEach(tool -> edges.addAll(tool.legacyGroupDependencies(visitedGroups)));
     return edges;
   }
 
@@ -126,10 +126,11 @@ record PyprojectDependencies(TomlTableReader root) {
     return root.tableOrEmpty("project");
   }
 
-  /// Returns the declarations for all package managers, regardless of which one wrote the lock.
-  private Stream<ToolDeclarations> toolDeclarations() {
-    return PackageManager.formats()
-        .map(format -> format.declarations(root))
-        .sorted(Comparator.comparing(ToolDeclarations::precedesStandardGroups).reversed());
+  /// Returns the section of every package manager, such as `[tool.poetry]` and `[tool.pdm]`,
+  /// regardless of which one wrote the lock.
+  private Stream<PyprojectToolSection> toolSections() {
+    return PackageManager.lockAdapters()
+        .map(format -> format.pyprojectSection(root))
+        .sorted(Comparator.comparing(PyprojectToolSection::precedesStandardGroups).reversed());
   }
 }

@@ -19,30 +19,30 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Walks the dependency graph of a `uv.lock` from its workspace members, as `uv sync
 /// --all-packages` does.
 final class UvDependencyWalker {
-  /// A node of the dependency graph: a package with one of its extras, or with `""` for its base
-  /// dependencies.
+  /// A node of the dependency graph: a package and one of its extras. `extra` is `""` for the
+  /// package without extras.
   private record Visit(TomlTableReader entry, String extra) {}
 
   private final UvLock lock;
   private final Map<String, String> markers;
-  private final DependencySelection selection;
+  private final GroupAndExtraSelection selection;
   private final Map<ProjectName, List<TomlTableReader>> packages;
   private final List<Set<String>> conflicts;
   private final Deque<Visit> queue = new ArrayDeque<>();
 
-  /// The active projects, extras and groups, encoded as in uv's conflict markers. See
-  /// [#encodeItem].
+  /// The projects, extras and groups enabled so far, named as in the markers of `uv.lock`. For
+  /// example, `extra-3-app-gpu` is the `gpu` extra of `app`.
   private final Set<String> activeItems = new HashSet<>();
 
-  /// If true, a marker applies when any subset of the active extras and groups satisfies it, so the
-  /// walk covers all possible installations.
+  /// If true, follow every dependency that some combination of the enabled extras and groups needs.
+  /// This is set for `--all-extras`, `--all-groups` and conflicting extras or groups.
   private boolean matchAnySubset;
 
-  UvDependencyWalker(UvLock lock, Map<String, String> markers, DependencySelection selection) {
+  UvDependencyWalker(UvLock lock, Map<String, String> markers, GroupAndExtraSelection selection) {
     this.lock = lock;
     this.markers = markers;
     this.selection = selection;
-    packages = RequirementLineFactory.groupByName(lock.entries());
+    packages = LockEntryConverter.groupByName(lock.entries());
     conflicts =
         lock.root().tableLists("conflicts").stream()
             .map(items ->
@@ -53,9 +53,9 @@ final class UvDependencyWalker {
             .toList();
   }
 
-  ReachableEntries findReachable() {
-    // Repeat until nothing changes, because a dependency can activate an extra that an earlier
-    // marker tested.
+  ReachableLockEntries findReachable() {
+    // A dependency can enable an extra, which may change markers that were already evaluated. So
+    // repeat the walk until no new extra is enabled.
     while (true) {
       int previousCount = activeItems.size();
       matchAnySubset =
@@ -63,15 +63,15 @@ final class UvDependencyWalker {
               || conflicts.stream()
                   .anyMatch(
                       conflict -> conflict.stream().filter(activeItems::contains).count() > 1);
-      ReachableEntries reachable = walkOnce();
+      ReachableLockEntries reachable = walkOnce();
       if (activeItems.size() == previousCount) {
         return reachable;
       }
     }
   }
 
-  private ReachableEntries walkOnce() {
-    ReachableEntries reachable = new ReachableEntries();
+  private ReachableLockEntries walkOnce() {
+    ReachableLockEntries reachable = new ReachableLockEntries();
     enqueueRoots(reachable);
     Set<Visit> visited = new HashSet<>();
     while (!queue.isEmpty()) {
@@ -92,7 +92,7 @@ final class UvDependencyWalker {
     return reachable;
   }
 
-  private void enqueueRoots(ReachableEntries reachable) {
+  private void enqueueRoots(ReachableLockEntries reachable) {
     List<TomlTableReader> groupTables = new ArrayList<>();
     for (TomlTableReader project : lock.memberEntries()) {
       activeItems.add(encodeItem("project", name(project)));
@@ -105,7 +105,7 @@ final class UvDependencyWalker {
     // With --package, a member's group shadows the workspace root's group of the same name.
     List<String> shadowedGroups =
         lock.isMemberSubset()
-            ? RequirementLineFactory.collectNames(lock.memberEntries(), UvLock::groupNames)
+            ? LockEntryConverter.collectNames(lock.memberEntries(), UvLock::groupNames)
             : List.of();
     lock.rootGroups().keys().stream()
         .filter(group -> selection.hasGroup(group) && !shadowedGroups.contains(group))
@@ -126,7 +126,7 @@ final class UvDependencyWalker {
     }
   }
 
-  private void follow(List<TomlTableReader> dependencies, ReachableEntries reachable) {
+  private void follow(List<TomlTableReader> dependencies, ReachableLockEntries reachable) {
     for (TomlTableReader dependency : dependencies) {
       reachable.runRecordingError(dependency, () -> follow(dependency));
     }
@@ -142,8 +142,8 @@ final class UvDependencyWalker {
     }
   }
 
-  /// Evaluates a dependency's marker with the dependency's own extras temporarily active, since the
-  /// marker may test them.
+  /// Evaluates the marker of a dependency such as `torch[gpu]`. The marker may test for `gpu`, so
+  /// that extra is enabled during the evaluation.
   private boolean evaluateWithOwnExtras(TomlTableReader dependency, Marker marker) {
     List<String> addedExtras =
         dependency.stringOrStrings("extra").stream()
@@ -159,9 +159,9 @@ final class UvDependencyWalker {
 
   private boolean evaluate(TomlTableReader entry, Marker marker) {
     return matchAnySubset
-        ? new MarkerSatisfiability(entry, markers, Map.of("extra", activeItems), conflicts)
+        ? new MarkerSatisfiabilitySolver(entry, markers, Map.of("extra", activeItems), conflicts)
             .isSatisfiable(marker)
-        : RequirementLineFactory.evaluateMarker(
+        : LockEntryConverter.evaluateMarker(
             entry, marker, markers, Map.of("extra", activeItems));
   }
 
@@ -173,7 +173,7 @@ final class UvDependencyWalker {
     List<TomlTableReader> candidates =
         packages.getOrDefault(name, List.of()).stream()
             .filter(entry ->
-                version.isEmpty() || RequirementLineFactory.versionIfValid(entry).equals(version))
+                version.isEmpty() || LockEntryConverter.versionIfValid(entry).equals(version))
             .toList();
     if (candidates.size() > 1) {
       candidates =

@@ -16,17 +16,16 @@ import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads `uv.lock`. [UvDependencyWalker] finds the packages that an environment needs.
+/// A parsed `uv.lock`.
 ///
 /// @param members the workspace members; empty if the lock does not list them
-/// @param rootGroups the dependency groups of the workspace root, if the root is not a project or
-///   `isMemberSubset` is true
-/// @param isMemberSubset true if the members were selected with `--package`
-/// @param requirementCache the entries parsed so far, since one command selects from the lock many
-///   times
+/// @param rootGroups the dependency groups of the workspace root, kept separately because the root
+///   may not be among `members`
+/// @param isMemberSubset true if `members` holds only those named with `--package`
+/// @param requirementCache avoids converting the same lock entry twice
 record UvLock(
     TomlTableReader root,
     List<TomlTableReader> entries,
@@ -34,10 +33,10 @@ record UvLock(
     TomlTableReader rootGroups,
     boolean isMemberSubset,
     Map<CacheKey, RequirementLine> requirementCache)
-    implements LockContents {
+    implements ParsedLockFile {
   private static final Set<String> FOLDER_SOURCE_KEYS = Set.of("editable", "virtual", "directory");
 
-  record CacheKey(TomlTableReader entry, RequirementPurpose purpose) {}
+  record CacheKey(TomlTableReader entry, BuildOrInstall purpose) {}
 
   static UvLock of(TomlTableReader root) {
     long version = root.optionalNumber("version").orElse(0);
@@ -57,7 +56,7 @@ record UvLock(
     TomlTableReader groups =
         memberEntries().stream()
             .filter(member ->
-                RequirementLineFactory.isOwnProjectPath(sourcePath(member), /* editable= */ false))
+                LockEntryConverter.isWorkspaceProjectPath(sourcePath(member), /* editable= */ false))
             .findFirst()
             .map(UvLock::groupDependencies)
             .orElse(rootGroups);
@@ -67,7 +66,7 @@ record UvLock(
 
   @Override
   public List<RequirementLine> select(
-      DependencySelection selection, Supplier<Map<String, String>> markers) {
+      GroupAndExtraSelection selection, Supplier<Map<String, String>> markers) {
     boolean isEmptyWorkspace = entries.isEmpty() && root.has("requires-python");
     if (!isEmptyWorkspace
         && memberEntries().isEmpty()
@@ -83,15 +82,15 @@ record UvLock(
 
   @Override
   public List<RequirementLine> allEntries() {
-    return RequirementLineFactory.convertEntries(
-        entries, entry -> Optional.of(toRequirement(entry, RequirementPurpose.INSTALL)));
+    return LockEntryConverter.convertEntries(
+        entries, entry -> Optional.of(toRequirement(entry, BuildOrInstall.INSTALL)));
   }
 
   @Override
   public List<String> optionalGroups() {
     return Stream.concat(
             rootGroups.keys().stream(),
-            RequirementLineFactory.collectNames(memberEntries(), UvLock::groupNames).stream())
+            LockEntryConverter.collectNames(memberEntries(), UvLock::groupNames).stream())
         .toList();
   }
 
@@ -105,7 +104,7 @@ record UvLock(
   }
 
   List<String> optionalExtras() {
-    return RequirementLineFactory.collectNames(memberEntries(), UvLock::extraNames);
+    return LockEntryConverter.collectNames(memberEntries(), UvLock::extraNames);
   }
 
   /// Returns the folder of each workspace member, with symlinks resolved.
@@ -138,9 +137,9 @@ record UvLock(
             items.stream().filter(item -> item.keys().equals(List.of("package"))).count() > 1);
   }
 
-  /// Returns the first set of conflicting extras and groups in a selection, as options such as
-  /// `--extra cpu`. Returns an empty list if there is no conflict.
-  List<String> findConflictingOptions(DependencySelection selection) {
+  /// Checks the selected extras and groups against uv's `conflicts` setting. Returns the first
+  /// conflict as options, such as `--extra cpu` and `--extra gpu`, or an empty list.
+  List<String> findConflictingOptions(GroupAndExtraSelection selection) {
     Set<ProjectName> memberNames = memberFolders().keySet();
     return root.tableLists("conflicts").stream()
         .map(items ->
@@ -171,14 +170,15 @@ record UvLock(
     return root.tableOrEmpty("manifest").tables("requirements");
   }
 
-  /// Returns a project's table of dependency groups, for which uv accepts two key names.
+  /// Returns a project's dependency groups, which `uv.lock` stores under either `dependency-groups`
+  /// or `dev-dependencies`.
   static TomlTableReader groupDependencies(TomlTableReader project) {
     return project.tableOrEmpty(
         project.has("dependency-groups") ? "dependency-groups" : "dev-dependencies");
   }
 
-  /// Returns a project's group names. Empty groups, like empty extras, appear only in its
-  /// `metadata` table.
+  /// Returns a project's dependency group names. Also reads the `metadata` table, because `uv.lock`
+  /// lists empty groups only there.
   static List<String> groupNames(TomlTableReader project) {
     TomlTableReader metadata = project.tableOrEmpty("metadata");
     return Stream.of(
@@ -196,8 +196,8 @@ record UvLock(
         .toList();
   }
 
-  /// Returns true for a workspace member or, if the lock lists no members, for the project in the
-  /// lock's folder.
+  /// Returns true if the lock entry is a workspace member. Without a workspace, the only member is
+  /// the project at `.`.
   private boolean isMember(TomlTableReader entry) {
     if (!hasFolderSource(entry)) {
       return false;
@@ -207,9 +207,9 @@ record UvLock(
         ? FOLDER_SOURCE_KEYS.stream()
             .anyMatch(key ->
                 source.isString(key)
-                    && RequirementLineFactory.isOwnProjectPath(
+                    && LockEntryConverter.isWorkspaceProjectPath(
                         source.string(key), /* editable= */ false))
-        : RequirementLineFactory.nameIfValid(entry).filter(members::contains).isPresent();
+        : LockEntryConverter.nameIfValid(entry).filter(members::contains).isPresent();
   }
 
   /// Returns true if the entry's only source is a local folder.
@@ -218,32 +218,34 @@ record UvLock(
     return !sourceKeys.isEmpty() && FOLDER_SOURCE_KEYS.containsAll(sourceKeys);
   }
 
-  private RequirementLine toRequirement(TomlTableReader entry, RequirementPurpose purpose) {
+  private RequirementLine toRequirement(TomlTableReader entry, BuildOrInstall purpose) {
     return requirementCache.computeIfAbsent(
         new CacheKey(entry, purpose), _ -> parseRequirement(entry, purpose));
   }
 
   private static RequirementLine parseRequirement(
-      TomlTableReader entry, RequirementPurpose purpose) {
+      TomlTableReader entry, BuildOrInstall purpose) {
     ProjectName name = entry.parseRequired("name", ProjectName::of);
     TomlTableReader source = entry.table("source");
-    // A local folder has no wheel to verify, and no hashed archive to build from.
+    // Treat every local folder like a workspace project: there is no published wheel or sdist to
+    // verify or build.
     if (hasFolderSource(entry)) {
-      return RequirementLineFactory.ownProject(entry, Optional.empty());
+      return LockEntryConverter.workspaceProject(entry, Optional.empty());
     }
     if (!source.has("registry")) {
-      return new DirectUrlEntry(entry, name, Optional.empty()).toRequirement(purpose);
+      return new DirectUrlLockEntry(entry, name, Optional.empty()).toRequirement(purpose);
     }
     List<TomlTableReader> files = new ArrayList<>(entry.optionalTable("sdist").stream().toList());
     files.addAll(entry.tables("wheels"));
-    if (purpose == RequirementPurpose.BUILD) {
-      // uv writes no hashes for a flat index. Building such a requirement needs --no-hash.
+    if (purpose == BuildOrInstall.BUILD) {
+      // uv records no hashes for a flat (--find-links) index, so drop those files. The user must
+      // pass --no-hash to build such a package.
       boolean sdistLacksHash = entry.has("sdist") && !entry.table("sdist").has("hash");
       files.removeIf(file -> sdistLacksHash || !file.has("hash"));
     }
-    return RequirementLineFactory.withIndex(
+    return LockEntryConverter.withIndex(
         LockedIndex.of(source.optionalString("registry"), Optional.empty()),
-        RequirementLineFactory.pinnedWithFiles(
+        LockEntryConverter.pinnedWithFiles(
             entry, name, files, file -> requireHash(file, name), Optional.empty(), purpose));
   }
 
@@ -260,7 +262,7 @@ record UvLock(
     Path pyproject = lock.resolveSibling("pyproject.toml");
     List<String> defaults =
         Optional.of(pyproject)
-            .filter(FileSnapshot::isRegularFile)
+            .filter(FileAccessTracker::isRegularFile)
             .map(file ->
                 TomlTableReader.readSettings(file, TomlTableReader.MAX_LOCK_BYTES)
                     .tableAt("tool.uv"))

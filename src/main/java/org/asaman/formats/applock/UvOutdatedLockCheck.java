@@ -6,17 +6,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Compares a uv lock with its workspace or script, and records the differences in `lockCheck`.
+/// Checks if a uv lock is out of date with `pyproject.toml` or with a script's inline metadata.
+/// Records the differences in `lockCheck`.
 record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   void run(Path lockFile) {
     if (PackageManager.UV.isProjectLock(lockFile)) {
       compareMembers();
-      new UvLockSettingsCheck(lock, lockCheck.markers())
+      new UvSettingsChangeDetector(lock, lockCheck.markers())
           .findChangedSettings(lockCheck.workspaceFolders())
           .forEach(lockCheck::addChangedSetting);
     } else {
@@ -25,19 +26,18 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   }
 
   private void compareScript(Path lockFile) {
-    InlineScript script =
-        InlineScript.readForLock(lockFile).orElseThrow(IllegalArgumentException::new);
+    InlineScriptMetadata script =
+        InlineScriptMetadata.readForLock(lockFile).orElseThrow(IllegalArgumentException::new);
     lockCheck.setManifestName(String.valueOf(script.file().getFileName()));
     compare(
-        UvRequirement.fromLocked("", lock.scriptRequirements(), lockCheck.markers()),
-        UvRequirement.fromDeclared(
+        NormalizedUvRequirement.fromLocked("", lock.scriptRequirements(), lockCheck.markers()),
+        NormalizedUvRequirement.fromDeclared(
             "",
             script.metadata().parseEach("dependencies", Requirement::parse),
             lockCheck.markers()));
   }
 
-  /// Compares each workspace member's `pyproject.toml` with the requirements that uv recorded for
-  /// it in the lock.
+  /// Compares each workspace member's current requirements with the copy stored in `uv.lock`.
   private void compareMembers() {
     for (TomlTableReader member : lock.memberEntries()) {
       PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(lock.memberFolder(member)))
@@ -51,15 +51,15 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
                   }
                   return;
                 }
-                Set<UvRequirement> lockedRequirements =
-                    UvRequirement.fromLocked(member, lockCheck.markers());
-                Set<UvRequirement> declaredRequirements =
-                    UvRequirement.fromDeclared(project.root(), lockCheck.markers());
-                // Skip groups, because uv adds markers in the lock for a group with its own
-                // requires-python.
+                Set<NormalizedUvRequirement> lockedRequirements =
+                    NormalizedUvRequirement.fromLocked(member, lockCheck.markers());
+                Set<NormalizedUvRequirement> declaredRequirements =
+                    NormalizedUvRequirement.fromDeclared(project.root(), lockCheck.markers());
+                // A group can have its own requires-python. uv then adds markers in the lock that
+                // would look like changes, so do not compare groups.
                 if (project.root().tableAt("tool.uv").has("dependency-groups")) {
-                  lockedRequirements.removeIf(UvRequirement::isInGroup);
-                  declaredRequirements.removeIf(UvRequirement::isInGroup);
+                  lockedRequirements.removeIf(NormalizedUvRequirement::isInGroup);
+                  declaredRequirements.removeIf(NormalizedUvRequirement::isInGroup);
                 }
                 compare(lockedRequirements, declaredRequirements);
               },
@@ -68,7 +68,7 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
   }
 
   private void compare(
-      Set<UvRequirement> lockedRequirements, Set<UvRequirement> declaredRequirements) {
+      Set<NormalizedUvRequirement> lockedRequirements, Set<NormalizedUvRequirement> declaredRequirements) {
     declaredRequirements.stream()
         .filter(requirement ->
             lockedRequirements.stream()
@@ -79,8 +79,8 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
         .forEach(requirement -> lockCheck.addUnneeded(requirement.name()));
   }
 
-  /// Compares a member's declared requirements with its resolved dependencies. This is the fallback
-  /// for locks written with `--preview`, which omit the member's `metadata` table.
+  /// Compares a workspace member's `pyproject.toml` with the locked package versions. This is the
+  /// fallback for `uv lock --preview`, which stores no copy of the declared requirements.
   private void compareWithoutMetadata(TomlTableReader member, PyprojectDependencies project) {
     List<TomlTableReader> lockedDependencies = new ArrayList<>(member.tables("dependencies"));
     for (TomlTableReader table :
@@ -89,8 +89,8 @@ record UvOutdatedLockCheck(UvLock lock, OutdatedLockCheck lockCheck) {
     }
 
     Set<String> declaredNames = new HashSet<>();
-    for (UvRequirement requirement :
-        UvRequirement.fromDeclared(project.root(), lockCheck.markers())) {
+    for (NormalizedUvRequirement requirement :
+        NormalizedUvRequirement.fromDeclared(project.root(), lockCheck.markers())) {
       ProjectName name = requirement.projectName();
       declaredNames.add(name.value());
       if (lockedDependencies.stream()

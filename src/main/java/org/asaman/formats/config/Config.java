@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -133,7 +133,7 @@ public record Config(
           newOptions.removeIf(table::overrides);
           newOptions.addAll(table.options());
           if (newOptions.stream().noneMatch(option -> option.startsWith("--output="))) {
-            newOptions.add("--output=" + ProjectRoot.find(input).resolve("wheels"));
+            newOptions.add("--output=" + ProjectRootFinder.find(input).resolve("wheels"));
           }
           return withOptionsAndSyncTables(newOptions, syncTables);
         })

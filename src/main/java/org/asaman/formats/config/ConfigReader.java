@@ -22,11 +22,11 @@ import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.InlineScript;
-import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads a project's settings from `asaman.toml`, or from `[tool.asaman]` in `pyproject.toml`.
@@ -77,8 +77,8 @@ public record ConfigReader(Path folder) {
   ///   may have planted the file
   public static Config readForInput(Path requirements, Consumer<Path> ownershipCheck) {
     Path folder = Optional.ofNullable(requirements.getParent()).orElse(Path.of(""));
-    Optional<InlineScript> script =
-        InlineScript.readForLock(requirements)
+    Optional<InlineScriptMetadata> script =
+        InlineScriptMetadata.readForLock(requirements)
             .filter(candidate -> candidate.metadata().tableAt("tool").has("asaman"));
     if (script.isPresent()) {
       ownershipCheck.accept(script.get().file());
@@ -89,7 +89,7 @@ public record ConfigReader(Path folder) {
           inlineConfig.options(),
           readSyncProject(requirements, ownershipCheck).map(Config::syncTables).orElse(List.of()));
     }
-    return ProjectRoot.settingsFolder(requirements).equals(folder)
+    return ProjectRootFinder.settingsFolder(requirements).equals(folder)
         ? readFromFolder(folder, ownershipCheck)
         : readSyncProject(requirements, ownershipCheck)
             .orElseGet(() -> readFromFolder(folder, ownershipCheck));
@@ -98,7 +98,7 @@ public record ConfigReader(Path folder) {
   /// Returns the settings of the enclosing project if they have a sync table for `input`.
   private static Optional<Config> readSyncProject(Path input, Consumer<Path> ownershipCheck) {
     try {
-      return Optional.of(readFromFolder(ProjectRoot.settingsFolder(input), ownershipCheck))
+      return Optional.of(readFromFolder(ProjectRootFinder.settingsFolder(input), ownershipCheck))
           .filter(rootConfig -> rootConfig.findSyncTable(input).isPresent());
     } catch (AsamanException _) {
       // Only `asaman sync` and its verification need the enclosing project's settings, and they
@@ -118,7 +118,7 @@ public record ConfigReader(Path folder) {
                 .flatMap(toolTable -> toolTable.optionalTable("asaman"))
                 .filter(table -> table.keys().isEmpty() || !BACKEND_KEYS.containsAll(table.keys()))
             : Optional.empty();
-    if (!Files.exists(FileSnapshot.track(asamanToml), LinkOption.NOFOLLOW_LINKS)) {
+    if (!Files.exists(FileAccessTracker.track(asamanToml), LinkOption.NOFOLLOW_LINKS)) {
       return pyprojectTable
           .map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
           .orElseGet(() -> Config.empty(pyproject.toString()));
@@ -151,12 +151,12 @@ public record ConfigReader(Path folder) {
   /// asaman is ignored, whoever owns it. Any other file must pass the ownership check before it is
   /// parsed.
   private static boolean mayContainSettings(Path pyproject, Consumer<Path> ownershipCheck) {
-    if (!Files.isRegularFile(FileSnapshot.track(pyproject))) {
+    if (!Files.isRegularFile(FileAccessTracker.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);
     }
     byte[] bytes =
         ExceptionTranslator.read(
-            pyproject, () -> FileSnapshot.read(pyproject, (int) MAX_FILE_BYTES + 1));
+            pyproject, () -> FileAccessTracker.read(pyproject, (int) MAX_FILE_BYTES + 1));
     // Removing NUL bytes lets the search find "asaman" in a UTF-16 file too.
     if (bytes.length <= MAX_FILE_BYTES
         && !new String(bytes, ISO_8859_1).replace("\0", "").contains("asaman")) {

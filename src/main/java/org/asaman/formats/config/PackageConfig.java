@@ -22,7 +22,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The user's build settings for one package. [#lockLines] lists all settings that can affect the
 /// wheel.
@@ -41,7 +41,7 @@ public record PackageConfig(
     /// Reads a patch file. On Windows, git may check it out with CRLF line endings, so that it no
     /// longer applies. This method detects that from the `+++` headers and restores LF.
     public static byte[] read(Path file) throws IOException {
-      String text = new String(FileSnapshot.read(file, Integer.MAX_VALUE), ISO_8859_1);
+      String text = new String(FileAccessTracker.read(file, Integer.MAX_VALUE), ISO_8859_1);
       boolean hasCrlfHeaders =
           file.getFileSystem().getSeparator().equals("\\")
               && Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n").matcher(text).find();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The settings of `asaman sync` for one lock or requirements file, from
@@ -24,7 +24,7 @@ import org.asaman.formats.toml.TomlTableReader;
 public record SyncTable(
     String name,
     Path input,
-    DependencySelection selection,
+    GroupAndExtraSelection selection,
     Set<OnlyBinary> onlyBinary,
     List<String> pythons,
     boolean inBuildOrder,
@@ -57,7 +57,7 @@ public record SyncTable(
     return new SyncTable(
         name,
         folder.resolve(name),
-        new DependencySelection(
+        new GroupAndExtraSelection(
             false,
             new TreeSet<>(table.strings("groups")),
             new TreeSet<>(table.strings("extras")),

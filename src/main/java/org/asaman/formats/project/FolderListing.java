@@ -8,20 +8,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Lists folders eagerly, so that callers have no directory stream to close.
 public final class FolderListing {
   private FolderListing() {}
 
-  /// Returns a folder's direct children, sorted by name, and records the listing in the
-  /// [FileSnapshot].
+  /// Returns a folder's direct children, sorted by name. Records their names, so that the next run
+  /// can detect added or removed files.
   public static List<Path> list(Path folder) throws IOException {
-    return listUntracked(FileSnapshot.trackListing(folder, "*"));
+    return listUntracked(FileAccessTracker.trackListing(folder, "*"));
   }
 
-  /// Like [#list], but not recorded in the [FileSnapshot]. Use it for temporary folders, which
-  /// cannot affect a later run.
+  /// Returns a folder's direct children, sorted by name. Unlike [#list], this does not make the
+  /// next run check the folder for changes, so it suits temporary folders.
   public static List<Path> listUntracked(Path folder) throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries.sorted().toList();
@@ -35,14 +35,14 @@ public final class FolderListing {
     }
   }
 
-  /// Returns a folder's direct children that match a glob, in unspecified order, and records the
-  /// listing in the [FileSnapshot].
+  /// Returns a folder's direct children that match a glob, unsorted. Records their names, so that
+  /// the next run can detect added or removed files.
   public static List<Path> glob(Path folder, String glob) throws IOException {
-    return globUntracked(FileSnapshot.trackListing(folder, glob), glob);
+    return globUntracked(FileAccessTracker.trackListing(folder, glob), glob);
   }
 
-  /// Like [#glob], but not recorded in the [FileSnapshot]. Use it for folders that cannot affect a
-  /// later run.
+  /// Returns a folder's direct children that match a glob. Unlike [#glob], this does not make the
+  /// next run check the folder for changes.
   public static List<Path> globUntracked(Path folder, String glob) throws IOException {
     List<Path> entries = new ArrayList<>();
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder, glob)) {

@@ -19,7 +19,7 @@ public final class RealPath {
     }
   }
 
-  /// Like [#of], but does not follow a symlink in the last path component.
+  /// Returns the absolute path with symlinks resolved in the parent folders only.
   public static Path resolveParent(Path path) {
     Path absolutePath = path.toAbsolutePath().normalize();
     return of(absolutePath.resolveSibling("")).resolve(String.valueOf(absolutePath.getFileName()));

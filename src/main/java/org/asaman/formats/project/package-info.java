@@ -1,5 +1,5 @@
 /// Inspects the user's project on disk: its root folder, dependency files, local packages and
 /// inline script metadata. Also has helpers for paths, folder listings and git's files.
 ///
-/// Start at [ProjectRoot] and [ProjectFiles].
+/// Start at [ProjectRootFinder] and [ProjectDependencyFiles].
 package org.asaman.formats.project;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// A requirement that points to a repository, a URL or a local path instead of an index.
 ///
@@ -52,7 +52,7 @@ public record DirectReference(
   /// Returns the local folder that this reference points to, or empty if the location is not an
   /// existing folder.
   public Optional<Path> resolveFolder(Path workingFolder) {
-    return resolvePath(workingFolder).filter(FileSnapshot::isDirectory);
+    return resolvePath(workingFolder).filter(FileAccessTracker::isDirectory);
   }
 
   Optional<Path> resolvePath(Path workingFolder) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The normalized content of a hash-pinned requirements file, used to check that two such files
 /// mean the same to an installer. Equality ignores comments, whitespace and the order of
@@ -38,12 +38,12 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
   /// ignored, because Java and Python disagree on other encodings.
   public static String readText(Path file, String hint) {
     try {
-      if (!FileSnapshot.isRegularFile(file) || Files.size(file) > PipedInput.MAX_BYTES) {
+      if (!FileAccessTracker.isRegularFile(file) || Files.size(file) > PipedInput.MAX_BYTES) {
         throw AsamanException.badFile(
             file, "is no file of at most " + (PipedInput.MAX_BYTES >> 20) + " MiB", hint);
       }
       return RequirementsFileDecoder.decode(
-          FileSnapshot.read(file, PipedInput.MAX_BYTES), _ -> UTF_8);
+          FileAccessTracker.read(file, PipedInput.MAX_BYTES), _ -> UTF_8);
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (IllegalArgumentException e) {

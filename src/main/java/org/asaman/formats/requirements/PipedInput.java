@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Supports reading requirements and lock files from standard input and pipes.
 ///
@@ -77,6 +77,6 @@ public final class PipedInput {
   /// detect oversized input.
   static byte[] read(Path path) throws IOException {
     byte[] content = CAPTURED_CONTENT.get(path);
-    return content != null ? content : FileSnapshot.read(path, MAX_BYTES + 1);
+    return content != null ? content : FileAccessTracker.read(path, MAX_BYTES + 1);
   }
 }

@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Parses a requirement as a project name, a URL or a file, following pip's rules. Rejects targets
 /// that cannot be built reproducibly.
@@ -76,13 +76,13 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
     boolean hasExtras = matcher.matches();
     String name = hasExtras ? PythonWhitespace.strip(matcher.group(1)) : text;
     Path path = resolvePath(name);
-    if (looksLikePath(text) && FileSnapshot.isDirectory(path)) {
+    if (looksLikePath(text) && FileAccessTracker.isDirectory(path)) {
       throw folderError(text);
     }
     if (!ArchiveExtensions.isArchive(name)) {
       return Optional.empty();
     }
-    if (!FileSnapshot.isRegularFile(path)) {
+    if (!FileAccessTracker.isRegularFile(path)) {
       int atSign = text.indexOf('@');
       if (atSign >= 0 && !looksLikePath(text.substring(0, atSign))) {
         return Optional.empty();
@@ -157,10 +157,10 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
       throw new IllegalArgumentException("a file URL that names no file of this machine");
     }
     Path path = resolvePath(PortablePath.fromUrlPath(uri.getPath(), workingFolder.getFileSystem()));
-    if (FileSnapshot.isDirectory(path)) {
+    if (FileAccessTracker.isDirectory(path)) {
       throw folderError(path.toString());
     }
-    if (!FileSnapshot.isRegularFile(path)) {
+    if (!FileAccessTracker.isRegularFile(path)) {
       throw origin.error("no such file: '" + path + "'", "");
     }
     return new RequirementTarget.ArchivePath(project, extras, path, marker);

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Parses requirements files as pip does, and reports all invalid lines at once.
 ///
@@ -328,7 +328,7 @@ public record RequirementsReader(
     if (occurrence.option() == RequirementsOption.FIND_LINKS) {
       try {
         Path path = file.resolveSibling(occurrence.value()).toAbsolutePath().normalize();
-        return FileSnapshot.exists(path)
+        return FileAccessTracker.exists(path)
             ? new RequirementsOption.Occurrence(occurrence.option(), path.toString())
             : occurrence;
       } catch (InvalidPathException _) {

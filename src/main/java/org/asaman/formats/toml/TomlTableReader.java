@@ -34,7 +34,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlParseError;
@@ -85,7 +85,7 @@ public final class TomlTableReader {
   public static TomlTableReader read(Path file, long maxBytes, String hint) {
     String text = readText(file, maxBytes, hint);
     TomlTableReader root =
-        FileSnapshot.parseCached(
+        FileAccessTracker.parseCached(
             file, TomlTableReader.class, () -> parse(file.toString(), text, hint));
     return new TomlTableReader(file.toString(), root.collapser, root.table, root.position);
   }
@@ -102,7 +102,7 @@ public final class TomlTableReader {
       }
       return UTF_8
           .newDecoder()
-          .decode(ByteBuffer.wrap(FileSnapshot.read(file, (int) maxBytes)))
+          .decode(ByteBuffer.wrap(FileAccessTracker.read(file, (int) maxBytes)))
           .toString();
     } catch (CharacterCodingException _) {
       throw AsamanException.badFile(file, "is not UTF-8", hint);

@@ -22,7 +22,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
@@ -69,9 +69,9 @@ public final class BillOfMaterials {
     /// `fallback`.
     public static Application in(Path folder, String fallback) {
       return new Application(
-          LocalProjects.readName(folder).map(ProjectName::value).orElse(fallback),
-          LocalProjects.readVersion(folder).map(Version::toString).orElse(""),
-          LocalProjects.readDependencies(folder));
+          FirstPartyProjectDetector.readName(folder).map(ProjectName::value).orElse(fallback),
+          FirstPartyProjectDetector.readVersion(folder).map(Version::toString).orElse(""),
+          FirstPartyProjectDetector.readDependencies(folder));
     }
   }
 

@@ -26,8 +26,8 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.InlineScript;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Finds the earlier state of an input file.
@@ -37,7 +37,7 @@ public record Baseline(String reference, Map<String, String> environment) {
   private static final List<String> SETTINGS =
       Stream.of(
               List.of("asaman.toml", AcceptedFindingsFile.FILE_NAME, "pyproject.toml"),
-              PackageManager.formats().flatMap(format -> format.settingsFiles().stream()).toList(),
+              PackageManager.lockAdapters().flatMap(format -> format.settingsFiles().stream()).toList(),
               List.of(".python-version"))
           .flatMap(List::stream)
           .toList();
@@ -72,7 +72,7 @@ public record Baseline(String reference, Map<String, String> environment) {
 
     /// The settings of the revision, with the patches that they name.
     Config settings() {
-      return settings(ProjectFiles.settingsLookupPath(file));
+      return settings(ProjectDependencyFiles.settingsLookupPath(file));
     }
 
     /// The same for those beside a path of the copy.
@@ -158,8 +158,8 @@ public record Baseline(String reference, Map<String, String> environment) {
         folder = folder.getParent()) {
       SETTINGS.stream().map(folder::resolve).forEach(files::add);
     }
-    InlineScript.readForLock(input)
-        .flatMap(_ -> InlineScript.scriptPath(file))
+    InlineScriptMetadata.readForLock(input)
+        .flatMap(_ -> InlineScriptMetadata.scriptPath(file))
         .ifPresent(files::add);
     revision.extractFiles(files, root);
     return new Earlier(file, root, Optional.of(revision));

@@ -28,14 +28,14 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
@@ -50,7 +50,7 @@ import org.asaman.proof.model.Since;
 public final class BaselineReader {
   private final Baseline baseline;
   private final Interpreter python;
-  private final DependencySelection selection;
+  private final GroupAndExtraSelection selection;
   private final Set<Release> behindMarkers;
   private final ProgressListener listener;
   private final Set<SettingChange> loosened = new LinkedHashSet<>();
@@ -62,7 +62,7 @@ public final class BaselineReader {
   public BaselineReader(
       Baseline baseline,
       Interpreter python,
-      DependencySelection selection,
+      GroupAndExtraSelection selection,
       Set<Release> behindMarkers,
       ProgressListener listener) {
     this.behindMarkers = behindMarkers;
@@ -115,7 +115,7 @@ public final class BaselineReader {
   }
 
   private static Path project(RequirementsInput input) {
-    return AcceptedFindingsFile.pathFor(ProjectFiles.settingsLookupPath(input.path()))
+    return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
   }
@@ -135,7 +135,7 @@ public final class BaselineReader {
     RequirementsInput old =
         read(
             older,
-            FileOwnership.readConfigBeside(ProjectFiles.settingsLookupPath(input.path())).verify());
+            FileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(input.path())).verify());
     for (Path file : old.file().files()) {
       for (Path current : input.file().files()) {
         if (Files.exists(current) && Files.isSameFile(file, current)) {
@@ -151,7 +151,7 @@ public final class BaselineReader {
 
   private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
       throws IOException {
-    Config now = FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(today));
+    Config now = FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
     Config before;
     try {
       before = earlier.settings();
@@ -214,7 +214,7 @@ public final class BaselineReader {
   }
 
   private RequirementsInput read(Path file, VerifyConfig settings) {
-    DependencySelection chosen =
+    GroupAndExtraSelection chosen =
         selection.withAll(
             settings.isEnabled(VerifyFlag.ALL_GROUPS), settings.isEnabled(VerifyFlag.ALL_EXTRAS));
     RequirementsInput input =

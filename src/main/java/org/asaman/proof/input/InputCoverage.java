@@ -12,7 +12,7 @@ import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.OmittedPackages;
+import org.asaman.formats.applock.UnselectedPackages;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -70,7 +70,7 @@ public record InputCoverage(
     warnOfHashes(leftOut);
     Set<String> groups = new TreeSet<>();
     for (RequirementsInput input : inputs) {
-      OmittedPackages omitted = input.omissions();
+      UnselectedPackages omitted = input.omissions();
       leftOut.addAll(entries(Coverage.Reason.MARKER, omitted.byMarker()));
       leftOut.addAll(entries(Coverage.Reason.GROUP, omitted.byGroup()));
       leftOut.addAll(entries(Coverage.Reason.EXTRA, omitted.byExtra()));
@@ -124,7 +124,7 @@ public record InputCoverage(
     }
   }
 
-  private void warnOfGroups(Path file, OmittedPackages omitted) {
+  private void warnOfGroups(Path file, UnselectedPackages omitted) {
     String synced =
         omitted.uvDefaultGroups().isEmpty()
             ? ""

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
@@ -22,7 +22,7 @@ import org.asaman.proof.model.Dependency;
 final class OtherPlatforms {
   private OtherPlatforms() {}
 
-  static List<RequirementLine> lines(RequirementsInput input, DependencySelection selection) {
+  static List<RequirementLine> lines(RequirementsInput input, GroupAndExtraSelection selection) {
     List<Problem> problems = new ArrayList<>();
     RequirementsFile file =
         DependencyFileReader.isLock(input.path())

@@ -10,7 +10,7 @@ import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
@@ -22,7 +22,7 @@ record UnpublishedReleases(IndexClient index, CacheStore store) {
     Predicate<DistributionFile> own =
         file -> file.version(release.name()).filter(release.version()::equals).isPresent();
     Path folder = wheel.path().toAbsolutePath().resolveSibling("");
-    return ProjectFiles.glob(folder, "*.tar.gz").stream()
+    return ProjectDependencyFiles.glob(folder, "*.tar.gz").stream()
         .filter(file -> own.test(DistributionFile.of(file.toUri())))
         .findFirst()
         .filter(_ -> index.listFilesFromAllIndexes(release.name()).stream().noneMatch(own))

@@ -29,13 +29,13 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.DirectSource;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ProjectName;
@@ -116,7 +116,7 @@ public final class VerifyTargets {
   /// Call it after [#resolve].
   public void leaveOutUnchanged(
       BuildService.RebuildSession builds,
-      DependencySelection selection,
+      GroupAndExtraSelection selection,
       CacheStore store,
       ProgressListener listener) {
     diff =
@@ -151,13 +151,13 @@ public final class VerifyTargets {
     Path folder = settings.resolveSibling("");
     String unread =
         Stream.of(
-                ProjectFiles.glob(folder, "*.{txt,in,lock}"),
-                ProjectFiles.glob(folder, "pylock*.toml"),
-                ProjectFiles.listRequirementsFolder(folder))
+                ProjectDependencyFiles.glob(folder, "*.{txt,in,lock}"),
+                ProjectDependencyFiles.glob(folder, "pylock*.toml"),
+                ProjectDependencyFiles.listRequirementsFolder(folder))
             .flatMap(List::stream)
             .filter(file -> !read.contains(file.toAbsolutePath().normalize()))
             .map(file ->
-                ProjectFiles.readPrefix(file, 64 << 20)
+                ProjectDependencyFiles.readPrefix(file, 64 << 20)
                     .toLowerCase(Locale.ROOT)
                     .replaceAll("[-_.]+", "-"))
             .collect(Collectors.joining("\n"));
@@ -204,7 +204,7 @@ public final class VerifyTargets {
       pipes.add(PipedInput.capture(path, input));
       files.add(pipes.getLast());
     } else if (Files.isRegularFile(path)) {
-      files.add(ProjectFiles.resolveDependencyFile(path));
+      files.add(ProjectDependencyFiles.resolveDependencyFile(path));
     } else {
       release(word);
     }
@@ -241,21 +241,21 @@ public final class VerifyTargets {
         here
             || Files.exists(folder.resolve("pyproject.toml"))
             || found.stream().anyMatch(DependencyFileReader::isLock);
-    return project && found.stream().noneMatch(DependencyFileReader::isGenerated)
+    return project && found.stream().noneMatch(DependencyFileReader::isWrittenByAsaman)
         ? found
         : List.of();
   }
 
   private static boolean hasWheels(Path folder) {
-    return !ProjectFiles.glob(folder, "*.whl").isEmpty();
+    return !ProjectDependencyFiles.glob(folder, "*.whl").isEmpty();
   }
 
   /// Adds the lock or requirements files of a project.
   public void addProject(Path folder) {
     List<Path> found = DependencyFileFinder.find(folder);
     if (found.isEmpty()) {
-      ProjectFiles.glob(folder, "{pixi.lock,environment.yml}")
-          .forEach(ProjectFiles::resolveDependencyFile);
+      ProjectDependencyFiles.glob(folder, "{pixi.lock,environment.yml}")
+          .forEach(ProjectDependencyFiles::resolveDependencyFile);
     }
     throwUsageIf(
         found.isEmpty(),
@@ -382,7 +382,7 @@ public final class VerifyTargets {
   }
 
   /// Adds the packages whose markers do not hold here.
-  public void addOtherPlatforms(List<RequirementsInput> inputs, DependencySelection selection) {
+  public void addOtherPlatforms(List<RequirementsInput> inputs, GroupAndExtraSelection selection) {
     Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
     inputs.forEach(input -> addLines(input, OtherPlatforms.lines(input, selection)));
     dropRepeated();
@@ -424,8 +424,8 @@ public final class VerifyTargets {
             .flatMap(folder ->
                 Stream.of(
                     DependencyFileFinder.find(folder),
-                    DependencyFileFinder.findFallbackLock(folder).stream().toList(),
-                    ProjectFiles.listRequirementsFolder(folder)))
+                    DependencyFileFinder.findLowPriorityLock(folder).stream().toList(),
+                    ProjectDependencyFiles.listRequirementsFolder(folder)))
             .flatMap(List::stream)
             .map(Path::normalize)
             .filter(file -> !read.contains(file.toAbsolutePath().normalize()))

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.applock.PoetryConstraint;
+import org.asaman.formats.applock.PoetryVersionConstraint;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
@@ -103,7 +103,7 @@ final class PoetryMetadata {
     return new Requires(
         name + " " + constraint,
         named.target(),
-        PoetryConstraint.parse(constraint).alternatives(),
+        PoetryVersionConstraint.parse(constraint).alternatives(),
         List.of());
   }
 
@@ -123,7 +123,7 @@ final class PoetryMetadata {
   }
 
   private static String python(TomlTableReader dependency, String variable) {
-    return PoetryConstraint.parsePython(dependency.optionalString("python").orElse("*"))
+    return PoetryVersionConstraint.parsePython(dependency.optionalString("python").orElse("*"))
         .alternatives()
         .stream()
         .map(set ->

@@ -3,7 +3,7 @@ package org.asaman.proof.rules;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.asaman.formats.applock.FormatAdapter;
+import org.asaman.formats.applock.LockFileAdapter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.project.Project;
@@ -27,9 +27,9 @@ final class StrayFile implements FileRule {
           "(?iu)(-info|\\.eggs?|\\.egg-link)(/|$)|^\\.(pdm-build|cargo|(git|hg)(ignore|attributes|modules|_archival\\.txt)?)(/|$)");
 
   private static final Set<String> LOCKS =
-      PackageManager.formats()
-          .filter(FormatAdapter::isLockIgnoredByBuilds)
-          .map(FormatAdapter::lockName)
+      PackageManager.lockAdapters()
+          .filter(LockFileAdapter::isLockIgnoredByBuilds)
+          .map(LockFileAdapter::lockName)
           .collect(Collectors.toUnmodifiableSet());
   private static final Pattern PLAIN_TOOLS =
       Pattern.compile(

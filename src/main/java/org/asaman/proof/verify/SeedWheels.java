@@ -11,7 +11,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Release;
 
 /// The packages that came with a new virtual environment. They are part of its Python, and need not
@@ -50,7 +50,7 @@ record SeedWheels(InstalledCheck check) {
             python.basePrefix().resolve(python.sitePackages()).resolveSibling("ensurepip/_bundled"),
             Path.of("/usr/share/python-wheels"))
         .flatMap(place ->
-            ProjectFiles.glob(place, release.name() + "-" + release.version() + "-*.whl").stream())
+            ProjectDependencyFiles.glob(place, release.name() + "-" + release.version() + "-*.whl").stream())
         .map(this::repacked)
         .filter(wheel -> check.isInstalled(release, wheel))
         .findFirst();

@@ -26,7 +26,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.VerifyConfig;
 import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.digest.Digest;
@@ -303,7 +303,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
     return service.openRebuildSession(options.request(), selection(), pythonScope, listener);
   }
 
-  private DependencySelection selection() {
+  private GroupAndExtraSelection selection() {
     VerifyConfig settings = options.policy().config();
     return options
         .selection()

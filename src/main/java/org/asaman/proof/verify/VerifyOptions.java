@@ -2,7 +2,7 @@ package org.asaman.proof.verify;
 
 import java.util.Optional;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.model.Strictness;
@@ -20,7 +20,7 @@ import org.asaman.proof.policy.Policy;
 public record VerifyOptions(
     String program,
     BuildRequest request,
-    DependencySelection selection,
+    GroupAndExtraSelection selection,
     HostedWheels.Kind kind,
     boolean quick,
     boolean allPlatforms,
@@ -42,7 +42,7 @@ public record VerifyOptions(
   public static VerifyOptions ofServer(
       String program,
       BuildRequest request,
-      DependencySelection selection,
+      GroupAndExtraSelection selection,
       boolean machineCode,
       Policy policy) {
     return new VerifyOptions(

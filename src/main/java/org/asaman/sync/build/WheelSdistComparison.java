@@ -13,7 +13,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.config.ResultLabel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.input.SyncedWheels;
 import org.asaman.proof.model.Finding;
@@ -47,7 +47,7 @@ record WheelSdistComparison(BuildService engine, ProgressListener log) {
     Policy policy =
         Policy.of(
             Optional.of(ResultLabel.COMPILED),
-            FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(plan.request().input()))
+            FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(plan.request().input()))
                 .verify());
     try {
       new Verifier(

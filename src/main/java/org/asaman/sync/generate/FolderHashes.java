@@ -15,7 +15,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;
@@ -48,7 +48,7 @@ final class FolderHashes implements HashSource {
       Supplier<Interpreter> host,
       ProgressListener listener)
       throws InterruptedException {
-    InputFileCache files = new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS);
+    InputFileCache files = new InputFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS);
     this.input = files.parse(layout.input());
     this.lock = files.lockOf(layout.input());
     this.variables = variables;
@@ -91,7 +91,7 @@ final class FolderHashes implements HashSource {
   }
 
   @Override
-  public Optional<DependencySelection> savedSelection() {
+  public Optional<GroupAndExtraSelection> savedSelection() {
     return Optional.empty();
   }
 
@@ -119,7 +119,7 @@ final class FolderHashes implements HashSource {
   }
 
   @Override
-  public List<Release> releasesBeside(DependencySelection selection) {
+  public List<Release> releasesBeside(GroupAndExtraSelection selection) {
     return List.of();
   }
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.proof.evidence.Witnesses;
@@ -16,7 +16,7 @@ sealed interface HashSource permits FolderHashes, SyncedHashes {
   DependencyFileReader.ParsedFile input();
 
   /// The groups and extras that the project builds, if its settings say so.
-  Optional<DependencySelection> savedSelection();
+  Optional<GroupAndExtraSelection> savedSelection();
 
   /// The Pythons to select requirements for, unless `--python` names one.
   List<MarkerEnvironment> environments();
@@ -24,7 +24,7 @@ sealed interface HashSource permits FolderHashes, SyncedHashes {
   WheelFolder wheels(MarkerEnvironment environment);
 
   /// The releases that an installer may find beside those of this selection.
-  List<Release> releasesBeside(DependencySelection selection);
+  List<Release> releasesBeside(GroupAndExtraSelection selection);
 
   /// Throws if a wheel of this file has other inputs than the locks pin, or too few signatures.
   void checkProvenance(

@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementsFile;
@@ -37,7 +37,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
   }
 
   @Override
-  public Optional<DependencySelection> savedSelection() {
+  public Optional<GroupAndExtraSelection> savedSelection() {
     return Optional.of(plan.request().build().packages().selection());
   }
 
@@ -55,7 +55,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
           new VerifiedFileCheck(
               plan.request().verifiedFile(), OutputFormat.REQUIREMENTS, "asaman sync"));
     }
-    plan.project().allWheels().forEach(wheel -> LfsPointer.rejectPointer(wheel.file()));
+    plan.project().allWheels().forEach(wheel -> GitLfsPointerDetector.rejectPointer(wheel.file()));
     Set<Release> absent =
         plan.wheels().stream()
             .filter(planned -> planned.isMissing() || !planned.chosenWheel().exists())
@@ -76,7 +76,7 @@ record SyncedHashes(SyncPlan plan, boolean needsFiles, ProgressListener listener
   }
 
   @Override
-  public List<Release> releasesBeside(DependencySelection selection) {
+  public List<Release> releasesBeside(GroupAndExtraSelection selection) {
     return savedSelection().equals(Optional.of(selection))
         ? List.of()
         : plan.wheels().stream().map(PlannedWheel::lockedRelease).toList();

@@ -20,8 +20,8 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
-import org.asaman.formats.applock.OmittedPackages;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.UnselectedPackages;
 import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -60,17 +60,17 @@ public record VerifiedFileWriter(
 
   /// The requirements that apply to one Python.
   private record Selected(
-      MarkerEnvironment environment, RequirementsFile file, OmittedPackages omissions) {}
+      MarkerEnvironment environment, RequirementsFile file, UnselectedPackages omissions) {}
 
   /// Writes the verified file for a lock or requirements file.
   ///
   /// @param options applies `--group` and `--extra` to the groups and extras in the settings
-  public Generated write(Path input, UnaryOperator<DependencySelection> options)
+  public Generated write(Path input, UnaryOperator<GroupAndExtraSelection> options)
       throws InterruptedException {
     HashSource source =
         source(input, format == OutputFormat.PYLOCK || wheels.isPresent() || quorum.isPresent());
-    DependencySelection selection =
-        options.apply(source.savedSelection().orElse(DependencySelection.BUILD_DEFAULTS));
+    GroupAndExtraSelection selection =
+        options.apply(source.savedSelection().orElse(GroupAndExtraSelection.BUILD_DEFAULTS));
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFile content = generate(source, targets, selection, source::wheels);
@@ -94,10 +94,10 @@ public record VerifiedFileWriter(
   /// @param withoutWheels true to check names and versions only, without reading any wheel
   /// @param command the command that regenerates the file, for the error message
   public Generated check(
-      Path input, UnaryOperator<DependencySelection> options, boolean withoutWheels, String command)
+      Path input, UnaryOperator<GroupAndExtraSelection> options, boolean withoutWheels, String command)
       throws InterruptedException {
     HashSource source = source(input, !withoutWheels);
-    DependencySelection selection =
+    GroupAndExtraSelection selection =
         options.apply(
             source
                 .savedSelection()
@@ -141,7 +141,7 @@ public record VerifiedFileWriter(
         () -> Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), variables));
   }
 
-  private List<Selected> select(HashSource source, DependencySelection selection) {
+  private List<Selected> select(HashSource source, GroupAndExtraSelection selection) {
     List<Selected> targets = new ArrayList<>();
     for (MarkerEnvironment environment :
         python.isPresent() ? List.of(MarkerEnvironment.of(host())) : source.environments()) {
@@ -159,7 +159,7 @@ public record VerifiedFileWriter(
   private VerifiedFile generate(
       HashSource source,
       List<Selected> targets,
-      DependencySelection selection,
+      GroupAndExtraSelection selection,
       Function<MarkerEnvironment, WheelFolder> folders) {
     if (wheels.filter(Files::notExists).isPresent()) {
       throw AsamanException.badFile(wheels.get(), "not found", "name the folder of your wheels");

@@ -11,7 +11,7 @@ import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
@@ -59,7 +59,7 @@ interface EnvironmentAdapter {
     return PortablePath.parse(variables.getOrDefault("VIRTUAL_ENV", ""))
         .or(() ->
             alternative.filter(folder ->
-                !FileSnapshot.exists(dotVenv) && VirtualEnvironment.isEnvironment(folder)))
+                !FileAccessTracker.exists(dotVenv) && VirtualEnvironment.isEnvironment(folder)))
         .orElse(dotVenv);
   }
 

@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -58,7 +58,7 @@ final class ExtraneousPackages {
   /// @param built the packages that asaman had built when this sync began
   ExtraneousPackages(
       SyncRequest request,
-      InstallFilter part,
+      PackageInstallFilter part,
       DependencyFileReader.ParsedFile input,
       Set<ProjectName> built,
       Map<String, String> markers) {
@@ -148,7 +148,7 @@ final class ExtraneousPackages {
                   .formatted(
                       environment.root(),
                       ProblemFormatter.abbreviateList(outdated, 5),
-                      tool.format().updateCommand())));
+                      tool.lockAdapter().installWithoutRemovalCommand())));
     }
     return warnings;
   }
@@ -211,6 +211,6 @@ final class ExtraneousPackages {
   }
 
   private static String readMetadata(VirtualEnvironment environment, Release release, String file) {
-    return ProjectFiles.readPrefix(environment.info(release).resolve(file), MAX_BYTES);
+    return ProjectDependencyFiles.readPrefix(environment.info(release).resolve(file), MAX_BYTES);
   }
 }

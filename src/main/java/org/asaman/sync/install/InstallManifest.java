@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -45,7 +45,7 @@ final class InstallManifest {
   InstallManifest(Path environment, Path input) {
     this.file = environment.resolve(VirtualEnvironment.MANIFEST);
     this.input = PortablePath.relativize(RealPath.of(environment), RealPath.resolveParent(input));
-    this.saved = ProjectFiles.readText(file);
+    this.saved = ProjectDependencyFiles.readText(file);
     try {
       JsonNode root = JsonMapper.shared().readTree(saved);
       root.path("packages").forEachEntry((name, entries) -> packages.put(name, strings(entries)));
@@ -66,7 +66,7 @@ final class InstallManifest {
   /// Returns the release with the hash of its `RECORD`, which changes if another tool reinstalls
   /// it.
   private static String identity(VirtualEnvironment environment, Release release) {
-    String record = ProjectFiles.readText(environment.info(release).resolve("RECORD"));
+    String record = ProjectDependencyFiles.readText(environment.info(release).resolve("RECORD"));
     return release + " " + Digest.ofUtf8(record).hash();
   }
 
@@ -86,7 +86,7 @@ final class InstallManifest {
   private boolean inputExists(String path) {
     return PortablePath.parse(path)
         .map(RealPath.of(file)::resolveSibling)
-        .filter(FileSnapshot::exists)
+        .filter(FileAccessTracker::exists)
         .isPresent();
   }
 

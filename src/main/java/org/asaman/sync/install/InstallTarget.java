@@ -16,7 +16,7 @@ import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.RequirementLine;
@@ -33,7 +33,7 @@ import org.asaman.sync.read.UvSettings;
 public record InstallTarget(
     ProjectEnvironment environment,
     Interpreter python,
-    InstallFilter part,
+    PackageInstallFilter part,
     List<RequirementLine> lines,
     LocalPackages local) {
 
@@ -50,7 +50,7 @@ public record InstallTarget(
     ProjectEnvironment environment = ProjectEnvironment.find(request, planner.context());
     DependencyFileReader.ParsedFile input = plan.project().input();
     Path cwd = RealPath.of(Path.of(""));
-    InstallFilter part =
+    PackageInstallFilter part =
         request
             .install()
             .orElseThrow()

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.proof.model.Finding;
@@ -34,7 +34,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
 
   static LegacyEditables find(Path site) {
     List<EggLink> links = new ArrayList<>();
-    for (Path file : ProjectFiles.glob(site, "*.egg-link")) {
+    for (Path file : ProjectDependencyFiles.glob(site, "*.egg-link")) {
       List<String> lines = lines(file);
       // Require an absolute path, because Python executes `.pth` lines that start with `import`.
       Optional<Path> source = lines.stream().findFirst().flatMap(PortablePath::parse);
@@ -95,7 +95,7 @@ record LegacyEditables(Path site, List<EggLink> links) {
   }
 
   private static List<String> lines(Path file) {
-    return ProjectFiles.readPrefix(file, MAX_BYTES)
+    return ProjectDependencyFiles.readPrefix(file, MAX_BYTES)
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty())

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.LocalFolder;
 import org.asaman.formats.requirements.ProjectName;
@@ -29,7 +29,7 @@ import org.asaman.sync.read.SyncRequest;
 ///   `--no-install-project` excludes it
 record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
   static LocalPackages of(
-      SyncRequest request, InstallFilter part, List<RequirementLine> lines, boolean editable) {
+      SyncRequest request, PackageInstallFilter part, List<RequirementLine> lines, boolean editable) {
     List<LocalFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.WorkspaceProject project
@@ -56,7 +56,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
   ///
   /// @param key the tool's boolean setting that says whether the project is a package
   static boolean isPackage(Path project, String tool, String key) {
-    if (LocalProjects.readName(project).isEmpty()) {
+    if (FirstPartyProjectDetector.readName(project).isEmpty()) {
       return false;
     }
     TomlTableReader settings = ManagerSettingsReader.readToolTable(project, tool);
@@ -96,7 +96,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
 
   boolean hasName(ProjectName name) {
     return folders.stream()
-        .anyMatch(folder -> LocalProjects.readName(folder.path()).equals(Optional.of(name)));
+        .anyMatch(folder -> FirstPartyProjectDetector.readName(folder.path()).equals(Optional.of(name)));
   }
 
   /// Returns the paths to watch: a change to any of them requires a reinstall.
@@ -114,7 +114,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
         .origin(release)
         .map(LocalFolder::path)
         .filter(paths()::contains)
-        .filter(path -> LocalProjects.readName(path).map(release.name()::equals).orElse(true))
+        .filter(path -> FirstPartyProjectDetector.readName(path).map(release.name()::equals).orElse(true))
         .isPresent();
   }
 

@@ -14,11 +14,11 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.project.LocalProjects;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.FirstPartyProjectDetector;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.sync.read.SyncRequest;
 
@@ -49,10 +49,10 @@ public record PackageManagerRunner(
   private static List<?> state(Path project, Map<String, String> environment) {
     Path dotVenv = project.resolve(".venv");
     return List.of(
-        TrackedEnvironment.of(environment).matching(VARIABLES),
+        TrackedEnvironmentVariables.of(environment).matching(VARIABLES),
         ExecutableSearchPath.of(environment).find("python").map(RealPath::of),
         RealPath.of(dotVenv),
-        ProjectFiles.readPrefix(dotVenv, 4096));
+        ProjectDependencyFiles.readPrefix(dotVenv, 4096));
   }
 
   /// Lists the files that affect which environment the package manager selects.
@@ -62,7 +62,7 @@ public record PackageManagerRunner(
     List<Path> files = new ArrayList<>(List.of(program, venv.resolve(VirtualEnvironment.CONFIG)));
     EnvironmentAdapter.all()
         .forEach(adapter -> files.addAll(adapter.locationFiles(settings, venv)));
-    PackageManager.formats()
+    PackageManager.lockAdapters()
         .flatMap(format -> format.settingsFiles().stream())
         .forEach(name -> files.add(project.resolve(name)));
     Stream.of(".env", ".python-version", ".tool-versions", "mise.toml", ".venv/pyvenv.cfg")
@@ -85,7 +85,7 @@ public record PackageManagerRunner(
             List.of(
                 program,
                 RealPath.of(project),
-                LocalProjects.readName(project),
+                FirstPartyProjectDetector.readName(project),
                 state(project, host.environment()),
                 adapter().locationKey(project)),
             _ -> {});

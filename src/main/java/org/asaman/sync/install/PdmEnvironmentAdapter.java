@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The virtual environment of a PDM project.
 final class PdmEnvironmentAdapter implements EnvironmentAdapter {
@@ -43,7 +43,7 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public Optional<Path> alternativeLocation(Path project) {
-    return environmentOf(ProjectFiles.readPrefix(project.resolve(".pdm-python"), 4096));
+    return environmentOf(ProjectDependencyFiles.readPrefix(project.resolve(".pdm-python"), 4096));
   }
 
   @Override

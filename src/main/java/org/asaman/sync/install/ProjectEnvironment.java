@@ -13,7 +13,7 @@ import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.SyncRequest;
 
 /// The virtual environment that the project's package manager would use. It may not exist yet.
@@ -36,7 +36,7 @@ public record ProjectEnvironment(
                 .or(() ->
                     Optional.of(dotVenv)
                         .filter(
-                            folder -> adapter.fallsBackToDotVenv() && FileSnapshot.exists(folder)));
+                            folder -> adapter.fallsBackToDotVenv() && FileAccessTracker.exists(folder)));
     return new ProjectEnvironment(
         request,
         place.map(folder -> RealPath.of(folder).equals(RealPath.of(dotVenv)) ? dotVenv : folder),
@@ -77,14 +77,14 @@ public record ProjectEnvironment(
         .flatMap(PythonRequest::fromVirtualEnvironment)
         .filter(python ->
             OperatingSystem.isWindows()
-                || FileSnapshot.isDirectory(
+                || FileAccessTracker.isDirectory(
                     folder().resolve("lib/python" + python.minor() + "/site-packages")))
         .isPresent();
   }
 
   /// Throws unless the environment's path is unused, or holds a partly created environment.
   void requireCreatable() {
-    if (place.filter(FileSnapshot::exists).filter(folder -> !isPartlyCreated(folder)).isPresent()) {
+    if (place.filter(FileAccessTracker::exists).filter(folder -> !isPartlyCreated(folder)).isPresent()) {
       throw AsamanException.badFile(
           folder(),
           "is no virtual environment of CPython, and asaman installs nowhere else",
@@ -97,9 +97,9 @@ public record ProjectEnvironment(
   /// uv creates `CACHEDIR.TAG` first. Other tools first create empty folders and links to Python.
   private boolean isPartlyCreated(Path folder) {
     try (Stream<Path> files = Files.walk(RealPath.of(folder))) {
-      return FileSnapshot.isDirectory(folder)
-          && ((FileSnapshot.exists(folder.resolve("CACHEDIR.TAG"))
-                  && !FileSnapshot.exists(folder.resolve("lib")))
+      return FileAccessTracker.isDirectory(folder)
+          && ((FileAccessTracker.exists(folder.resolve("CACHEDIR.TAG"))
+                  && !FileAccessTracker.exists(folder.resolve("lib")))
               || files
                   .skip(1)
                   .filter(file ->

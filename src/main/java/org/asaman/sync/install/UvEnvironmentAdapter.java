@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.toolchain.BuildContext;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.UvSettings;
 import tools.jackson.core.JacksonException;
@@ -45,7 +45,7 @@ final class UvEnvironmentAdapter implements EnvironmentAdapter {
   public Optional<Path> executable(Optional<Path> onPath, SyncRequest request, BuildContext host) {
     // Only preview features, or a file named `.venv`, move the environment from its usual location.
     return UvSettings.of(request.input(), host.environment()).hasPreview()
-            || FileSnapshot.isRegularFile(request.root().resolve(".venv"))
+            || FileAccessTracker.isRegularFile(request.root().resolve(".venv"))
         ? Optional.of(onPath.orElse(host.uv()))
         : Optional.empty();
   }
@@ -59,7 +59,7 @@ final class UvEnvironmentAdapter implements EnvironmentAdapter {
 
   @Override
   public String locationKey(Path project) {
-    return ProjectFiles.readPrefix(project.resolve("pyproject.toml"), 1 << 20);
+    return ProjectDependencyFiles.readPrefix(project.resolve("pyproject.toml"), 1 << 20);
   }
 
   private static Optional<Path> parseUvReport(String json) {

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.Dependency;
@@ -29,7 +29,7 @@ record UvReinstallHint(UvSettings settings, List<WheelFile> planned, WheelsToIns
       return Optional.empty();
     }
     Set<ProjectName> uvDefaults =
-        InstallFilter.uvSyncRequirements(input, markers).stream()
+        PackageInstallFilter.uvSyncRequirements(input, markers).stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
     List<String> names =

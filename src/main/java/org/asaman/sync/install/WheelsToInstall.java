@@ -24,7 +24,7 @@ import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.DirectUrlJson;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -123,13 +123,13 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         .filter(_ -> lock.hermeticToolchain().isPresent())
         .map(platform ->
             "use %s here, or run asaman sync --platform %s --platform %s on x86-64 Linux"
-                .formatted(tool.format().installCommand(), lock.target().platform(), platform))
+                .formatted(tool.lockAdapter().installCommand(), lock.target().platform(), platform))
         .orElseGet(() -> elsewhere(tool));
   }
 
   /// Returns the hint for a platform that the project has no wheels for.
   public static String elsewhere(PackageManager tool) {
-    return "use " + tool.format().installCommand() + " here, and " + Platform.BUILD_IN_CI_HINT;
+    return "use " + tool.lockAdapter().installCommand() + " here, and " + Platform.BUILD_IN_CI_HINT;
   }
 
   boolean has(ProjectName name) {
@@ -148,7 +148,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
             !List.of(entry.release()).equals(installed.get(entry.release().name()))
                 || drift.changed().containsKey(entry.release())
                 || Files.notExists(environment.info(entry.release()).resolve("RECORD"))
-                || !ProjectFiles.readPrefix(
+                || !ProjectDependencyFiles.readPrefix(
                         environment.info(entry.release()).resolve(DirectUrlJson.FILE_NAME), 1 << 16)
                     .equals(DirectUrlJson.render(entry.line()).orElse("")))
         .map(Entry::wheel)

@@ -3,7 +3,7 @@ package org.asaman.sync.plan;
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.sync.read.SyncProject;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
@@ -23,7 +23,7 @@ public final class PlanRestrictions {
         .filter(PlannedWheel::isMissing)
         .flatMap(planned -> planned.wheel().stream())
         .map(WheelFile::file)
-        .forEach(LfsPointer::rejectPointer);
+        .forEach(GitLfsPointerDetector::rejectPointer);
     if (request.locked()) {
       requireCurrentFiles(plan);
     }

@@ -17,7 +17,7 @@ import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.toolchain.python.PythonRequest;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
@@ -49,7 +49,7 @@ public record CommandLineOptions(
           resolved,
           pythons().selector().select(resolved, files().lockOf(request.input()).tryRead()));
     } catch (AsamanException e) {
-      DependencySelection stored = request.layout().storedChoice().selection();
+      GroupAndExtraSelection stored = request.layout().storedChoice().selection();
       if (stored.hasNamedGroupsOrExtras()) {
         planner
             .listener()

@@ -9,13 +9,13 @@ import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
-import org.asaman.formats.applock.OmittedPackages;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.UnselectedPackages;
 import org.asaman.formats.applock.OutdatedLockCheck;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.Release;
 
 /// Checks that the application's lock and the settings are up to date, before a sync changes
@@ -92,7 +92,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
             : "run "
                 + tool.executableName()
                 + " lock"
-                + InlineScript.readForLock(request.input())
+                + InlineScriptMetadata.readForLock(request.input())
                     .map(script -> " --script " + script.file())
                     .orElse("");
     if (request.locked() || uv.requiresCurrentLock()) {
@@ -115,8 +115,8 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
     if (update.edits().isEmpty()) {
       return;
     }
-    DependencySelection stored = request.layout().storedChoice().selection();
-    DependencySelection named = request.build().packages().selection();
+    GroupAndExtraSelection stored = request.layout().storedChoice().selection();
+    GroupAndExtraSelection named = request.build().packages().selection();
     if (request.locked() && project.input().hasConflicts() && !stored.includes(named)) {
       throw AsamanException.outdated(
           update.file(),
@@ -142,7 +142,7 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
 
   /// Tells the user which groups and extras are not built. Throws if that would silently drop
   /// packages that an older asaman version had locked.
-  private void checkSelection(SyncRequest request, OmittedPackages omissions) {
+  private void checkSelection(SyncRequest request, UnselectedPackages omissions) {
     PackageSelection recorded = project.recordedChoice();
     boolean sameSelection = recorded.selection().equals(request.build().packages().selection());
     List<String> dropped =

@@ -14,11 +14,11 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.LocalProjects;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.FirstPartyProjectDetector;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Finds the lock or requirements files of the project in a folder.
 public final class ProjectFinder {
@@ -26,10 +26,10 @@ public final class ProjectFinder {
 
   /// Returns the lock or requirements file to sync, from this folder or its enclosing project.
   public static ProjectLayout find(Path start) {
-    List<Path> folders = ProjectRoot.ancestorsInRepository(start);
+    List<Path> folders = ProjectRootFinder.ancestorsInRepository(start);
     // As in uv, the search ends at the first project, unless that is a member of a workspace.
     Path nearest =
-        folders.stream().filter(ProjectRoot::hasSettings).findFirst().orElse(folders.getLast());
+        folders.stream().filter(ProjectRootFinder::hasSettings).findFirst().orElse(folders.getLast());
     for (Path folder : folders) {
       // In a synced project, docs/requirements.txt does not make docs a project of its own.
       if (start.toString().isEmpty()
@@ -40,7 +40,7 @@ public final class ProjectFinder {
         continue;
       }
       if (folders.indexOf(folder) > folders.indexOf(nearest)
-          && !new LocalProjects(folder, PackageManager.UV.lockIn(folder))
+          && !new FirstPartyProjectDetector(folder, PackageManager.UV.lockIn(folder))
               .isInWorkspace(RealPath.of(nearest))) {
         continue;
       }
@@ -75,9 +75,9 @@ public final class ProjectFinder {
         files.stream()
             .noneMatch(file ->
                 DependencyFileReader.isLock(file)
-                    || ProjectFiles.readPrefix(file, 1 << 20).contains("--hash"));
+                    || ProjectDependencyFiles.readPrefix(file, 1 << 20).contains("--hash"));
     return unpinned
-        ? DependencyFileFinder.findFallbackLock(folder).map(List::of).orElse(files)
+        ? DependencyFileFinder.findLowPriorityLock(folder).map(List::of).orElse(files)
         : files;
   }
 
@@ -95,7 +95,7 @@ public final class ProjectFinder {
         .flatMap(settings ->
             settings.syncTables().stream()
                 .map(SyncTable::input)
-                .filter(FileSnapshot::isRegularFile)
+                .filter(FileAccessTracker::isRegularFile)
                 .map(input -> ProjectLayout.of(input, settings)))
         .toList();
   }
@@ -103,7 +103,7 @@ public final class ProjectFinder {
   /// The settings of a folder, and those of its subfolder `requirements` if that has its own.
   public static List<Config> settingsIn(Path folder) {
     Path nested = folder.resolve("requirements");
-    return ProjectRoot.hasSettings(nested)
+    return ProjectRootFinder.hasSettings(nested)
         ? List.of(FileOwnership.readConfigIn(folder), FileOwnership.readConfigIn(nested))
         : List.of(FileOwnership.readConfigIn(folder));
   }
@@ -113,7 +113,7 @@ public final class ProjectFinder {
     List<Path> inputs =
         FileOwnership.readConfigIn(Path.of("")).syncTables().stream()
             .map(SyncTable::input)
-            .filter(FileSnapshot::isRegularFile)
+            .filter(FileAccessTracker::isRegularFile)
             .toList();
     return inputs.size() == 1 ? Optional.of(inputs.getFirst()) : Optional.empty();
   }

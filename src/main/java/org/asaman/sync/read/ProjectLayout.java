@@ -12,14 +12,14 @@ import org.asaman.engine.plan.InputFileCache;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.InlineScript;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.proof.model.Dependency;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
@@ -53,13 +53,13 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
         root.findSyncTable(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
         (source == ChoiceSource.LOCK && root.syncTables().isEmpty())
-            || InlineScript.readForLock(input).isPresent();
+            || InlineScriptMetadata.readForLock(input).isPresent();
     Config settings = besideInput ? FileOwnership.readConfigBeside(input) : root.orNewFile();
     return new ProjectLayout(input, settings.forInput(input), root, source);
   }
 
   public static ProjectLayout of(Path input) {
-    return of(input, FileOwnership.readConfigIn(ProjectRoot.settingsFolder(input)));
+    return of(input, FileOwnership.readConfigIn(ProjectRootFinder.settingsFolder(input)));
   }
 
   private static ChoiceSource sourceWithoutTable(Path input) {
@@ -69,9 +69,9 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
       // Older syncs left no trace in asaman's lock, so look for their comments in the verified
       // file.
       case LOCK ->
-          FileSnapshot.exists(BuildLockFile.pathFor(input))
+          FileAccessTracker.exists(BuildLockFile.pathFor(input))
                   && !VerifiedNotes.inputs(
-                          ProjectFiles.readPrefix(
+                          ProjectDependencyFiles.readPrefix(
                               OutputFormat.REQUIREMENTS.beside(input), MOST_BYTES))
                       .isEmpty()
               ? ChoiceSource.LOCK
@@ -120,26 +120,26 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
     return Stream.concat(Stream.of(input), rootSettings.syncTables().stream().map(SyncTable::input))
         .allMatch(file ->
             sourceWithoutTable(file) == ChoiceSource.NONE
-                && !FileSnapshot.exists(OutputFormat.REQUIREMENTS.beside(file)));
+                && !FileAccessTracker.exists(OutputFormat.REQUIREMENTS.beside(file)));
   }
 
   /// The folder that holds the project's `.venv`.
   public Path root() {
-    Path beside = ProjectFiles.projectFolderOf(input);
-    return source == ChoiceSource.LOCK || FileSnapshot.isDirectory(beside.resolve(".venv"))
+    Path beside = ProjectDependencyFiles.projectFolderOf(input);
+    return source == ChoiceSource.LOCK || FileAccessTracker.isDirectory(beside.resolve(".venv"))
         ? beside
-        : ProjectRoot.find(input);
+        : ProjectRootFinder.find(input);
   }
 
   /// The default folder of the wheels. Older asaman versions kept them in the current folder.
   public Path output() {
     Path atRoot =
-        (source == ChoiceSource.LOCK ? root() : ProjectRoot.find(input)).resolve("wheels");
+        (source == ChoiceSource.LOCK ? root() : ProjectRootFinder.find(input)).resolve("wheels");
     Path here = Path.of("wheels");
     boolean olderLayout =
         source == ChoiceSource.LOCK
-            && !FileSnapshot.exists(atRoot)
-            && (FileSnapshot.exists(here) || !input.startsWith(".."));
+            && !FileAccessTracker.exists(atRoot)
+            && (FileAccessTracker.exists(here) || !input.startsWith(".."));
     return settings
         .option("--output")
         .map(Path::of)
@@ -183,7 +183,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
                 BuildLockFile.findLockedInputs(input.resolveSibling("")).stream())
             .toList();
     for (Path other : others) {
-      if (FileSnapshot.exists(other)
+      if (FileAccessTracker.exists(other)
           && !isSame(other, input)
           && (isSame(BuildLockFile.pathFor(other), BuildLockFile.pathFor(input))
               || isSame(OutputFormat.REQUIREMENTS.beside(other), verifiedFile()))) {

@@ -21,7 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Release;
 
 /// Reads a project into a [SyncProject]. Every command that works on a synced project starts here.
@@ -73,7 +73,7 @@ public final class ProjectReader {
       wheels.replaceAll((_, candidates) ->
           candidates.stream()
               // A pointer of Git LFS stays, so that an error can name it as the cause.
-              .filter(wheel -> listed.has(wheel) || LfsPointer.isPointer(wheel.file()))
+              .filter(wheel -> listed.has(wheel) || GitLfsPointerDetector.isPointer(wheel.file()))
               // In an older project, only its record shows that a wheel is outdated.
               .map(wheel ->
                   request.layout().hasTable()

@@ -24,7 +24,7 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Finds the Pythons of this machine that a project can use. It downloads none.
 public record PythonFinder(SyncRequest request, BuildPlanner planner) {
@@ -85,10 +85,10 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                 .find(name)
                 .or(() -> PortablePath.parse(name)))
         .map(path ->
-            FileSnapshot.isDirectory(path)
+            FileAccessTracker.isDirectory(path)
                 ? path.resolve(OperatingSystem.current().scriptPath("python"))
                 : path)
-        .filter(FileSnapshot::isRegularFile)
+        .filter(FileAccessTracker::isRegularFile)
         .map(program ->
             Interpreter.probe(
                 RealPath.of(program).toString(),

@@ -17,11 +17,11 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.config.SyncTable;
-import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
@@ -95,9 +95,9 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     Config settings = request.layout().settings();
     LockOptions kind = request.kind();
     Optional<LockOptions> stated = stored.map(entry -> LockOptions.of(entry, settings));
-    DependencySelection now = request.build().packages().selection();
-    DependencySelection before =
-        stored.map(SyncTable::selection).orElse(DependencySelection.BUILD_DEFAULTS);
+    GroupAndExtraSelection now = request.build().packages().selection();
+    GroupAndExtraSelection before =
+        stored.map(SyncTable::selection).orElse(GroupAndExtraSelection.BUILD_DEFAULTS);
     set(
         "python",
         kind.pythons(),
@@ -134,7 +134,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
           config
               .option("--output")
               .map(Path::of)
-              .orElse(ProjectRoot.find(request.input()).resolve("wheels"));
+              .orElse(ProjectRootFinder.find(request.input()).resolve("wheels"));
       set("output", relative(file, request.output()), relative(file, usual));
       set("no-hash", request.build().noHash(), config.option("--no-hash").isPresent());
     }

@@ -19,8 +19,8 @@ import org.asaman.formats.config.Config;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.sync.verified.OutputFormat;
@@ -71,8 +71,8 @@ public record SyncOutputFolder(
   /// Returns the wheel folders that the settings of the enclosing project name. They need not
   /// exist.
   public static List<Path> ofCurrentProject() {
-    return ProjectRoot.ancestorsInRepository(Path.of("")).stream()
-        .filter(root -> Files.isReadable(root) && ProjectRoot.hasSettings(root))
+    return ProjectRootFinder.ancestorsInRepository(Path.of("")).stream()
+        .filter(root -> Files.isReadable(root) && ProjectRootFinder.hasSettings(root))
         .findFirst()
         .map(SyncOutputFolder::outputs)
         .orElse(List.of());
@@ -86,7 +86,7 @@ public record SyncOutputFolder(
         isLikelyOutput
             || (Files.isDirectory(folder)
                 && Files.exists(
-                    ProjectRoot.ancestorsInRepository(parent).getLast().resolve(".git")));
+                    ProjectRootFinder.ancestorsInRepository(parent).getLast().resolve(".git")));
     return currentRoot
         .flatMap(root -> withTables(folder, root))
         .or(() ->
@@ -102,7 +102,7 @@ public record SyncOutputFolder(
         .or(() ->
             mayBeShared
                 ? descendants(parent, folder, MAX_SEARCH_DEPTH).stream()
-                    .filter(ProjectRoot::hasSettings)
+                    .filter(ProjectRootFinder::hasSettings)
                     // Ignore errors here, as the invalid settings may belong to another project in
                     // the repository.
                     .flatMap(root ->
@@ -178,7 +178,7 @@ public record SyncOutputFolder(
 
   /// Returns `start` and its readable ancestors, except for the wheel folder and its subfolders.
   private static List<Path> ancestors(Path start, Path wheels) {
-    return ProjectRoot.ancestorsInRepository(start).stream()
+    return ProjectRootFinder.ancestorsInRepository(start).stream()
         .filter(root ->
             !root.toAbsolutePath().normalize().startsWith(wheels.toAbsolutePath().normalize())
                 && Files.isReadable(root))
@@ -268,7 +268,7 @@ public record SyncOutputFolder(
     try {
       Set<Hash> listed = VerifiedFileIndex.read(verified, folder).allHashes();
       return !listed.isEmpty()
-          && ProjectFiles.glob(folder, "*.whl").stream()
+          && ProjectDependencyFiles.glob(folder, "*.whl").stream()
               .map(wheel -> Hash.sha256(WheelWithBuildRecord.hashWheel(wheel).hash()))
               .collect(Collectors.toSet())
               .containsAll(listed);
@@ -286,7 +286,7 @@ public record SyncOutputFolder(
   private static List<Path> verifiedFiles(Path root) {
     return Stream.of(root, root.resolve("requirements"))
         .flatMap(
-            parent -> ProjectFiles.glob(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
+            parent -> ProjectDependencyFiles.glob(parent, "{verified-*.txt,pylock.verified*.toml}").stream())
         .toList();
   }
 

@@ -14,12 +14,12 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.formats.applock.DependencySelection;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.project.InlineScriptMetadata;
 
 /// The options of one sync, combined with the project's settings.
 ///
@@ -33,7 +33,7 @@ public record SyncRequest(
     LockUpdateOptions upgrade,
     LockOptions kind,
     Mode mode,
-    Optional<InstallFilter> install,
+    Optional<PackageInstallFilter> install,
     WheelSources sources) {
   /// Which of the project's files a run may change.
   public enum Mode {
@@ -97,7 +97,7 @@ public record SyncRequest(
   /// them. It installs those.
   public SyncRequest withSelectionAsPart() {
     PackageSelection packages = build.packages();
-    DependencySelection stored = layout.storedChoice().selection();
+    GroupAndExtraSelection stored = layout.storedChoice().selection();
     return stored.equals(packages.selection()) || !stored.includes(packages.selection())
         ? this
         : new SyncRequest(
@@ -122,7 +122,7 @@ public record SyncRequest(
         && !locked()
         && layout.isNewProject()
         && !layout.rootSettings().hasAutoBuildTag()
-        && InlineScript.readForLock(input()).isEmpty();
+        && InlineScriptMetadata.readForLock(input()).isEmpty();
   }
 
   /// Whether the settings have a `[tool.asaman.sync]` table, or will get one in this sync.

@@ -14,8 +14,8 @@ import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.packagemanager.UnappliedSettings;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
@@ -53,7 +53,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   /// Adds the variables that count like `--no-dev` and `--no-install-project`.
   ///
   /// @param named the groups on the command line, which count even if they are default groups
-  public InstallFilter narrow(InstallFilter part, DependencySelection named) {
+  public PackageInstallFilter narrow(PackageInstallFilter part, GroupAndExtraSelection named) {
     Set<String> noGroups = new HashSet<>(part.excludedGroups());
     text("UV_NO_GROUP").stream()
         .flatMap(names -> Stream.of(names.split("\\s+")))
@@ -63,13 +63,13 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       noGroups.add("dev");
     }
     if (isOn("UV_NO_DEFAULT_GROUPS")) {
-      InstallFilter.defaultGroups(
-              new InputFileCache(variables, DependencySelection.BUILD_DEFAULTS).parse(input))
+      PackageInstallFilter.defaultGroups(
+              new InputFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS).parse(input))
           .stream()
           .filter(group -> !named.hasGroup(group))
           .forEach(noGroups::add);
     }
-    return new InstallFilter(
+    return new PackageInstallFilter(
         part.selectionOverride(),
         noGroups,
         part.noInstallProject() || isOn("UV_NO_INSTALL_PROJECT"),
@@ -96,8 +96,8 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
   /// @param createsEnvironment whether this run chooses the Python of a new environment
   public List<String> warnings(
       DependencyFileReader.ParsedFile lock,
-      InstallFilter part,
-      DependencySelection built,
+      PackageInstallFilter part,
+      GroupAndExtraSelection built,
       boolean createsEnvironment) {
     UnappliedSettings unapplied = new UnappliedSettings();
     BiConsumer<String, String> variable =
@@ -141,7 +141,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
     List<String> missing =
         naming.isEmpty()
             ? List.of()
-            : InstallFilter.defaultGroups(lock).stream()
+            : PackageInstallFilter.defaultGroups(lock).stream()
                 .filter(group -> !built.hasGroup(group) && !part.excludedGroups().contains(group))
                 .toList();
     if (!missing.isEmpty()) {

@@ -10,11 +10,11 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.MergeConflict;
+import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.sync.verified.OutputFormat;
 import org.asaman.sync.verified.VerifiedNotes;
@@ -39,7 +39,7 @@ public record VerifiedFileIndex(
       "restore it from your history, or delete it to list new hashes";
 
   public static VerifiedFileIndex read(Path file, Path input) {
-    if (Files.notExists(FileSnapshot.track(file))) {
+    if (Files.notExists(FileAccessTracker.track(file))) {
       return NONE;
     }
     FileOwnership.requireTrusted(file, input);
@@ -49,7 +49,7 @@ public record VerifiedFileIndex(
     try {
       return new VerifiedFileIndex(
           text,
-          MergeConflict.splitSides(text).stream()
+          GitMergeConflictParser.splitSides(text).stream()
               .flatMap(side -> format.listed(file, side).stream())
               .collect(
                   Collectors.groupingBy(

@@ -16,7 +16,7 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.MetadataHeaders;
 import org.asaman.formats.requirements.Release;
@@ -72,7 +72,7 @@ public record WheelFile(
   /// Hashes the wheels of a folder, and groups them by release, without local version labels.
   public static Map<Release, List<WheelFile>> readAll(Path folder) throws InterruptedException {
     List<Path> files =
-        ProjectFiles.glob(folder, "*.whl").stream()
+        ProjectDependencyFiles.glob(folder, "*.whl").stream()
             .filter(file -> WheelName.tryParse(String.valueOf(file.getFileName())).isPresent())
             .toList();
     return ParallelTasks.map(Runtime.getRuntime().availableProcessors(), files, WheelFile::read)

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -79,7 +79,7 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
           new VerifiedFileGenerator(wheels, Set.of(), target::markers, _ -> {})
               .generate(target.input().file(), file));
     }
-    DependencySelection selection = plan.request().build().packages().selection();
+    GroupAndExtraSelection selection = plan.request().build().packages().selection();
     VerifiedFile merged =
         VerifiedFile.join(parts, index -> targets.get(index).markers(), selection);
     return format.text(merged.withNotes(notes(plan)), file);

@@ -15,7 +15,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.HashPinnedRequirements;
 import org.asaman.formats.requirements.RequirementsReader;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The format of a verified file, which `asaman-generate --format` selects.
@@ -48,7 +48,7 @@ public enum OutputFormat {
     return Stream.of(input, stem + ".lock", stem + ".toml")
         .filter(candidate -> REQUIREMENTS.nameFor(candidate).equals(name))
         .map(file::resolveSibling)
-        .filter(FileSnapshot::exists)
+        .filter(FileAccessTracker::exists)
         .findFirst()
         .orElse(file);
   }
@@ -120,7 +120,7 @@ public enum OutputFormat {
 
   /// Replaces a generated file atomically.
   public static void write(Path target, String text) {
-    if (FileSnapshot.isDirectory(target)) {
+    if (FileAccessTracker.isDirectory(target)) {
       throw AsamanException.badFile(target, "is a folder", "name a file with -o");
     }
     try {

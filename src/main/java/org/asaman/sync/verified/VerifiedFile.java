@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PortablePath;
@@ -33,7 +33,7 @@ import org.asaman.formats.toml.TomlLiterals;
 public record VerifiedFile(
     List<String> options,
     SortedSet<Line> lines,
-    DependencySelection selection,
+    GroupAndExtraSelection selection,
     Optional<Map<String, WheelNote>> notes) {
   private static final String BY_SYNC = DependencyFileReader.GENERATED_HEADER + " sync";
 
@@ -77,7 +77,7 @@ public record VerifiedFile(
   public static VerifiedFile join(
       List<VerifiedFile> files,
       IntFunction<Map<String, String>> markers,
-      DependencySelection selection) {
+      GroupAndExtraSelection selection) {
     SortedSet<Line> lines = new TreeSet<>(ORDER);
     List<String> varying =
         Stream.of("python_version", "platform_machine")

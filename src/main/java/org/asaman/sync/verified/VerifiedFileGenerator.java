@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.OptionLine;
@@ -71,7 +71,7 @@ public record VerifiedFileGenerator(
       }
     }
     AsamanException.throwIfAny(problems.stream().distinct().toList());
-    return new VerifiedFile(options, lines, DependencySelection.BUILD_DEFAULTS, Optional.empty());
+    return new VerifiedFile(options, lines, GroupAndExtraSelection.BUILD_DEFAULTS, Optional.empty());
   }
 
   /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore

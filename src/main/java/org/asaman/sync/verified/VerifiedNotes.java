@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PrintableText;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.wheel.WheelName;
 
 /// Reads and writes the comments in which a verified file records its options, build inputs and
@@ -52,7 +52,7 @@ public final class VerifiedNotes {
         && line.matches(INPUTS + "( ([0-9a-f]{16}|unknown|published)){1,99}");
   }
 
-  static String of(DependencySelection selection) {
+  static String of(GroupAndExtraSelection selection) {
     return selection.toOptions().isEmpty()
         ? ""
         : OPTIONS + PrintableText.escape(String.join(" ", selection.toOptions())) + "\n";
@@ -120,7 +120,7 @@ public final class VerifiedNotes {
 
   /// Returns a test for whether one of these verified files names a wheel as built by asaman.
   public static Predicate<Path> noted(List<Path> files) {
-    String text = files.stream().map(ProjectFiles::readText).collect(Collectors.joining("\n"));
+    String text = files.stream().map(ProjectDependencyFiles::readText).collect(Collectors.joining("\n"));
     Set<String> names = wheels(text).stream().map(WheelNote::fileName).collect(Collectors.toSet());
     return wheel ->
         names.contains(String.valueOf(wheel.getFileName()))
@@ -128,10 +128,10 @@ public final class VerifiedNotes {
   }
 
   /// Reads the groups and extras that a verified file was generated with.
-  public static DependencySelection selection(Path file) {
+  public static GroupAndExtraSelection selection(Path file) {
     return ExceptionTranslator.parse(
         () ->
-            DependencySelection.parse(valuesAfter(ProjectFiles.readPrefix(file, 1 << 16), OPTIONS)),
+            GroupAndExtraSelection.parse(valuesAfter(ProjectDependencyFiles.readPrefix(file, 1 << 16), OPTIONS)),
         reason -> AsamanException.badFile(file, reason, "run asaman-generate"));
   }
 

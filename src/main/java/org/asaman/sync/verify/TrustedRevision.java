@@ -19,10 +19,10 @@ import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -80,7 +80,7 @@ record TrustedRevision(
         .extractFiles(List.of(BuildLockFile.pathFor(input), verified), copy.root());
     try {
       Config before =
-          copy.settings(ProjectRoot.settingsFolder(input).resolve("pyproject.toml"))
+          copy.settings(ProjectRootFinder.settingsFolder(input).resolve("pyproject.toml"))
               .forInput(input);
       Config now =
           FileOwnership.readVerifyConfig(Path.of(request.layout().rootSettings().file()))
@@ -92,7 +92,7 @@ record TrustedRevision(
         return Optional.empty();
       }
       DependencyFileReader reader =
-          new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);
+          new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
       copy.completeIncludes(reader);
       MultiTargetLock lock =
           BuildLockReader.read(

@@ -22,7 +22,7 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -142,7 +142,7 @@ final class WheelRebuilds implements BuildPurpose {
             built.digest(),
             engine.createRecord(built));
     Optional<WheelFile> file =
-        Optional.ofNullable(inFolder.get(key)).filter(wheel -> !LfsPointer.isPointer(wheel.file()));
+        Optional.ofNullable(inFolder.get(key)).filter(wheel -> !GitLfsPointerDetector.isPointer(wheel.file()));
     WheelWithBuildRecord tested = file.map(wheel -> withRecord(wheel, rebuilt)).orElse(rebuilt);
     Optional<Verdict> verdict = Optional.empty();
     if (file.isPresent() || isListed(rebuilt)) {

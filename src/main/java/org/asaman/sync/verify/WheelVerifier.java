@@ -23,7 +23,7 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelTag;
@@ -145,7 +145,7 @@ final class WheelVerifier {
         if (isShared) {
           continue;
         }
-        rebuilds.fileInFolder(planned).map(WheelFile::file).ifPresent(LfsPointer::rejectPointer);
+        rebuilds.fileInFolder(planned).map(WheelFile::file).ifPresent(GitLfsPointerDetector::rejectPointer);
         if (rebuilds.of(planned).isEmpty() && isUnchanged(planned)) {
           unchanged.accept(
               new Coverage.LeftOut(

@@ -21,7 +21,7 @@ import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -238,10 +238,10 @@ public final class WheelOwnership {
                 .map(table -> table.input().resolveSibling("")),
             below.filter(Files::isReadable))
         .flatMap(folders -> folders)
-        .flatMap(parent -> ProjectFiles.glob(parent, "verified-*.txt").stream())
+        .flatMap(parent -> ProjectDependencyFiles.glob(parent, "verified-*.txt").stream())
         .filter(file ->
             !RealPath.of(file).equals(RealPath.of(request.verifiedFile()))
-                && ProjectFiles.readText(file).contains(wheel.digest().hash()))
+                && ProjectDependencyFiles.readText(file).contains(wheel.digest().hash()))
         .findFirst();
   }
 }

@@ -14,7 +14,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.sync.log.SyncChange;
@@ -41,7 +41,7 @@ public record WriteStep(BuildService engine, SyncLog log) {
       return;
     }
     GeneratedFile lock = GeneratedFiles.lock(project);
-    String actual = ProjectFiles.readText(lock.path());
+    String actual = ProjectDependencyFiles.readText(lock.path());
     if (project.newLock().isPresent()
         ? !lock.isCurrent(actual)
         : lock.unknownComment(actual).isPresent()) {

@@ -28,7 +28,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
@@ -53,7 +53,7 @@ final class BuildPlannerTest {
         new BuildPlanner(
             new BuildContext(
                 "asaman", Needed.uv(), CacheStore.open(folder.resolve("store")), System.getenv()),
-            DependencySelection.BUILD_DEFAULTS,
+            GroupAndExtraSelection.BUILD_DEFAULTS,
             _ -> {});
   }
 

@@ -17,10 +17,14 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Prints the packages that asaman selects from locks, for `./check lockfiles` and
-/// `bench/locks.py`. Reads one JSON query per line from standard input.
+/// A test tool that prints the packages asaman selects from a lock. Reads one JSON query per line
+/// from standard input.
+///
+/// `./check lockfiles` compares the output with what uv, Poetry and others select. `bench/locks.py`
+/// measures the speed.
 public final class LockSelection {
-  /// A request to select packages from a lock. The component names are JSON keys.
+  /// A request to select packages from a lock. Do not rename these fields: they are the JSON keys
+  /// of the input.
   ///
   /// @param all true to select all groups and extras
   public record Query(
@@ -56,8 +60,8 @@ public final class LockSelection {
   }
 
   private static List<String> selectPackages(Query query) {
-    DependencySelection selection =
-        DependencySelection.toInstall(query.groups(), query.extras())
+    GroupAndExtraSelection selection =
+        GroupAndExtraSelection.toInstall(query.groups(), query.extras())
             .withAll(query.all(), query.all());
     try {
       return new DependencyFileReader(Map.of(), query::markers, selection)

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PackageManagerTest {
   @ParameterizedTest
   @CsvSource({"pdm, PDM", "pipenv, PIPENV", "uv, PIP", "pip, PIP"})
-  void detectsPylockManagerFromCreatedBy(
+  void detectsManagerFromCreatedByKeyInPylockToml(
       String createdBy, PackageManager expectedManager, @TempDir Path folder) throws IOException {
     Path lock =
         Files.writeString(folder.resolve("pylock.toml"), "created-by = \"" + createdBy + "\"\n");

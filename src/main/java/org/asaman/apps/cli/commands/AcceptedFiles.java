@@ -13,7 +13,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.input.VerifyTargets;
 import org.asaman.proof.policy.Policy;
@@ -46,13 +46,13 @@ public final class AcceptedFiles {
                             .anyMatch(input ->
                                 Files.isSymbolicLink(of(input))
                                     || targets
-                                        .mayBeElsewhere(ProjectFiles.settingsLookupPath(input))
+                                        .mayBeElsewhere(ProjectDependencyFiles.settingsLookupPath(input))
                                         .test(name))))
             .toList());
   }
 
   private static Path of(Path input) {
-    return AcceptedFindingsFile.pathFor(ProjectFiles.settingsLookupPath(input));
+    return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input));
   }
 
   /// A link stays a link. Its target was read as such a file, so no other file is overwritten.

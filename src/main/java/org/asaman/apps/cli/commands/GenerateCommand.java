@@ -15,8 +15,8 @@ import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.formats.applock.DependencySelection;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -169,10 +169,10 @@ public final class GenerateCommand extends ProgramCommand {
     AsamanException.throwIfAny(problems);
   }
 
-  private DependencySelection selection(Path input, DependencySelection stored) {
-    DependencySelection named = selection.over(stored, requirements);
+  private GroupAndExtraSelection selection(Path input, GroupAndExtraSelection stored) {
+    GroupAndExtraSelection named = selection.over(stored, requirements);
     return noDev
-        ? InstallFilter.WITHOUT_DEV.effectiveSelection(
+        ? PackageInstallFilter.WITHOUT_DEV.effectiveSelection(
             new InputFileCache(console.environment(), named).parse(input), named)
         : named;
   }

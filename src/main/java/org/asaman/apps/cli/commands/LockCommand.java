@@ -21,7 +21,7 @@ import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.sync.log.SyncChange;
 import org.asaman.sync.read.ProjectReader;
 import org.asaman.sync.read.SettingsUpdate;
@@ -123,7 +123,7 @@ public final class LockCommand extends ProgramCommand {
             .withWheels(
                 project
                     ? List.of()
-                    : ProjectFiles.glob(
+                    : ProjectDependencyFiles.glob(
                         FileOwnership.readConfigBeside(requirement).forInput(requirement).output(),
                         "*.whl"));
     List<String> dropped =

@@ -2,7 +2,7 @@ package org.asaman.apps.cli.commands;
 
 import java.util.List;
 import java.util.TreeSet;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import picocli.CommandLine.Option;
 
 /// The options that select everything in a lock file.
@@ -13,8 +13,8 @@ final class LockScopeOptions {
   @Option(names = "--all-extras", description = "Take all extras of the locked project.")
   boolean allExtras;
 
-  DependencySelection selection(boolean installed, List<String> groups, List<String> extras) {
-    return new DependencySelection(
+  GroupAndExtraSelection selection(boolean installed, List<String> groups, List<String> extras) {
+    return new GroupAndExtraSelection(
         installed, new TreeSet<>(groups), new TreeSet<>(extras), allGroups, allExtras);
   }
 }

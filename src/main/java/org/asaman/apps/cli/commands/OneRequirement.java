@@ -62,7 +62,7 @@ final class OneRequirement {
   /// The file of the current folder.
   private static Optional<Path> usual() {
     return SourceOptions.preferredInput()
-        .or(() -> DependencyFileFinder.findFallbackLock(Path.of("")));
+        .or(() -> DependencyFileFinder.findLowPriorityLock(Path.of("")));
   }
 
   /// The project of this file or folder, or else of the current folder.

@@ -16,7 +16,7 @@ import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.PythonName;
 import org.asaman.proof.evidence.BillOfMaterials;
 import org.asaman.proof.evidence.Part;
@@ -103,7 +103,7 @@ public final class SbomCommand extends ProgramCommand {
                 new ProjectSbom(
                         service,
                         BuildService.deduplicateMessages(progress),
-                        noDev ? InstallFilter.WITHOUT_DEV : InstallFilter.ALL,
+                        noDev ? PackageInstallFilter.WITHOUT_DEV : PackageInstallFilter.ALL,
                         pythons,
                         platforms)
                     .describe(request(project.get())));

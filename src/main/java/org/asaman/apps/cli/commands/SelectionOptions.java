@@ -4,7 +4,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -28,8 +28,8 @@ final class SelectionOptions {
   @Mixin LockScopeOptions scope = new LockScopeOptions();
 
   /// @param files the locks and requirements files of the run
-  DependencySelection of(List<Path> files, boolean installed) {
-    DependencySelection selection = scope.selection(installed, names(groups), names(extras));
+  GroupAndExtraSelection of(List<Path> files, boolean installed) {
+    GroupAndExtraSelection selection = scope.selection(installed, names(groups), names(extras));
     throwUsageIf(
         files.isEmpty() && selection.hasNamedGroupsOrExtras(),
         "--group and --extra are for lock files, and none is named",
@@ -38,11 +38,11 @@ final class SelectionOptions {
   }
 
   /// Named groups replace the recorded groups, and named extras the recorded extras.
-  DependencySelection over(DependencySelection recorded, List<Path> files) {
-    DependencySelection named = of(files, false);
-    DependencySelection ofGroups = groups.isEmpty() && !scope.allGroups ? recorded : named;
-    DependencySelection ofExtras = extras.isEmpty() && !scope.allExtras ? recorded : named;
-    return DependencySelection.toBuild(ofGroups.groups(), ofExtras.extras())
+  GroupAndExtraSelection over(GroupAndExtraSelection recorded, List<Path> files) {
+    GroupAndExtraSelection named = of(files, false);
+    GroupAndExtraSelection ofGroups = groups.isEmpty() && !scope.allGroups ? recorded : named;
+    GroupAndExtraSelection ofExtras = extras.isEmpty() && !scope.allExtras ? recorded : named;
+    return GroupAndExtraSelection.toBuild(ofGroups.groups(), ofExtras.extras())
         .withAll(ofGroups.allGroups(), ofExtras.allExtras());
   }
 

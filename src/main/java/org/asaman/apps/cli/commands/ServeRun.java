@@ -40,7 +40,7 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -102,7 +102,7 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(options.settings()))
+            FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(options.settings()))
                 .verify()
                 .withFlagIf(VerifyFlag.REPOSITORY, options.repository)
                 .withFlagIf(VerifyFlag.STRICT, options.policy == ServePolicy.STRICT));

@@ -16,7 +16,7 @@ import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.sync.read.ProjectFinder;
 import picocli.CommandLine.Mixin;
@@ -158,7 +158,7 @@ public final class SourceOptions {
       Optional<Path> file = preferredInput();
       add(
           (project ? here.or(() -> file) : file.or(() -> here))
-              .or(() -> DependencyFileFinder.findFallbackLock(folder))
+              .or(() -> DependencyFileFinder.findLowPriorityLock(folder))
               .orElseThrow(() -> nothingToBuild(folder)));
     }
     if (lockOption().isEmpty()) {
@@ -231,7 +231,7 @@ public final class SourceOptions {
 
   private static AsamanException nothingToBuild(Path folder) {
     List<String> files =
-        ProjectFiles.listRequirementsFolder(folder).stream().map(Path::toString).toList();
+        ProjectDependencyFiles.listRequirementsFolder(folder).stream().map(Path::toString).toList();
     return AsamanException.usage(
         "this folder has neither a requirements or lock file nor a project",
         files.isEmpty()

@@ -21,7 +21,7 @@ import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.formats.applock.InstallFilter;
+import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.requirements.ShellTokenizer;
@@ -152,7 +152,7 @@ public final class SyncCommand extends ProgramCommand {
         "--no-build cannot be combined with --fix or --upgrade",
         "leave it out");
     throwUsageIf(
-        noInstall && !part().equals(InstallFilter.ALL),
+        noInstall && !part().equals(PackageInstallFilter.ALL),
         "--no-dev, --no-install-project and --package choose what is installed, not what is built",
         "leave them out, or --no-install");
     if (dryRun) {
@@ -199,8 +199,8 @@ public final class SyncCommand extends ProgramCommand {
     return ExitCode.OK;
   }
 
-  private InstallFilter part() {
-    return InstallFilter.of(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
+  private PackageInstallFilter part() {
+    return PackageInstallFilter.of(noDev, noProject, Set.copyOf(CommonOptions.projects(members)));
   }
 
   private ProjectLayout find() {

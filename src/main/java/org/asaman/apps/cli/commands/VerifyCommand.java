@@ -33,7 +33,7 @@ import org.asaman.formats.config.TrustConfig;
 import org.asaman.formats.config.VerifyFlag;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PipedInput;
 import org.asaman.formats.requirements.ShellTokenizer;
@@ -256,8 +256,8 @@ public class VerifyCommand extends ProgramCommand {
             Files.isDirectory(path) ? VerifyTargets.filesOf(path).stream() : Stream.of(path))
         .filter(path -> Files.isRegularFile(path) && !PipedInput.isPipe(path))
         .findFirst()
-        .map(ProjectFiles::resolveDependencyFile)
-        .map(ProjectFiles::settingsLookupPath)
+        .map(ProjectDependencyFiles::resolveDependencyFile)
+        .map(ProjectDependencyFiles::settingsLookupPath)
         .or(() -> Optional.of(usualSettings()));
   }
 
@@ -318,7 +318,7 @@ public class VerifyCommand extends ProgramCommand {
       baseline.ifPresent(named::since);
     }
     Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
-    Config config = FileOwnership.readVerifyConfig(ProjectFiles.settingsLookupPath(project));
+    Config config = FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
     throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     throwUsageIf(
         noRebuild && config.trust().isEmpty(),
@@ -328,7 +328,7 @@ public class VerifyCommand extends ProgramCommand {
 
     throwUsageIf(
         Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
-            .map(ProjectFiles::settingsLookupPath)
+            .map(ProjectDependencyFiles::settingsLookupPath)
             .map(FileOwnership::readVerifyConfig)
             .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
         "the files have different settings of what is good enough",
@@ -444,7 +444,7 @@ public class VerifyCommand extends ProgramCommand {
         Path.of(wheels),
         named.environments.getFirst().root(),
         VerifiedNotes.noted(
-            ProjectFiles.glob(Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
+            ProjectDependencyFiles.glob(Path.of(wheels).resolve("..").normalize(), "verified-*.txt")));
   }
 
   /// What is done with the results while the engine is at hand.

@@ -14,7 +14,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import org.jline.terminal.impl.ffm.FfmTerminalProvider;
 import org.jline.terminal.spi.SystemStream;
 import picocli.CommandLine;
@@ -39,14 +39,14 @@ public final class Console {
   /// The terminal's own reads are not tracked, as colours change no result.
   private final Map<String, String> environment;
 
-  private final TrackedEnvironment trackedEnvironment;
+  private final TrackedEnvironmentVariables trackedEnvironment;
   private final PrintStream out;
   private final PrintStream err;
   private boolean reserved;
 
   public Console(Map<String, String> environment, PrintStream out, PrintStream err) {
     this.environment = Map.copyOf(environment);
-    this.trackedEnvironment = TrackedEnvironment.of(environment);
+    this.trackedEnvironment = TrackedEnvironmentVariables.of(environment);
     this.out = out;
     this.err = err;
   }

@@ -16,9 +16,9 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.applock.ShellContext;
+import org.asaman.formats.applock.CommandSuggestionContext;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -99,12 +99,12 @@ public record InstallText(
                 .collect(Collectors.joining())
             + " --force-reinstall"
             + (DependencyFileReader.isLock(request.requirements().getFirst()) ? " --no-deps" : "");
-    return installer().format().pipCommands(shell(), options);
+    return installer().lockAdapter().pipCommands(shell(), options);
   }
 
   /// The project's environment, as a word of the shell.
   private String place() {
-    return installer().format().environmentExpression(shell());
+    return installer().lockAdapter().environmentExpression(shell());
   }
 
   /// An earlier run may have left another wheel of a release, such as one without its libraries.
@@ -116,7 +116,7 @@ public record InstallText(
             .collect(Collectors.toSet());
     Set<Release> releases =
         ours.stream().map(name -> WheelName.parse(name).release()).collect(Collectors.toSet());
-    return ProjectFiles.glob(folder(), "*.whl").stream()
+    return ProjectDependencyFiles.glob(folder(), "*.whl").stream()
         .filter(file ->
             WheelName.tryParse(String.valueOf(file.getFileName()))
                 .filter(name ->
@@ -152,7 +152,7 @@ public record InstallText(
         || Files.exists(Path.of(active, OperatingSystem.current().scriptPath("pip")));
   }
 
-  private ShellContext shell() {
-    return new ShellContext(project(), environment, () -> python().name().minor(), this::hasPip);
+  private CommandSuggestionContext shell() {
+    return new CommandSuggestionContext(project(), environment, () -> python().name().minor(), this::hasPip);
   }
 }

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.proof.input.VerifyTargets;
 
 /// Lists the files of a release, and the next steps.
@@ -23,7 +23,7 @@ public final class ReleaseText {
     files.forEach((name, sha256) -> lines.add(sha256 + "  " + folder.resolve(name)));
     lines.add("");
     List<String> others =
-        ProjectFiles.glob(folder, "[!.]*").stream()
+        ProjectDependencyFiles.glob(folder, "[!.]*").stream()
             .map(file -> String.valueOf(file.getFileName()))
             .filter(name -> !files.containsKey(name))
             .toList();

@@ -23,9 +23,9 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.FileSystemQuery;
-import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Caches the result of a whole run, so that the next run can finish at once if nothing changed.
 /// The result is valid while the request and everything the run read stay the same: files,
@@ -36,7 +36,7 @@ public final class LastRunCache implements ProgressListener {
 
   private final CacheStore store;
   private final Digest key;
-  private final TrackedEnvironment environment;
+  private final TrackedEnvironmentVariables environment;
   private final ProgressListener listener;
   private final Map<Path, Optional<Digest>> fileStates = new LinkedHashMap<>();
   private final Map<String, SortedMap<Path, String>> queryResults = new LinkedHashMap<>();
@@ -97,7 +97,7 @@ public final class LastRunCache implements ProgressListener {
   ///   environment variables
   public LastRunCache(BuildContext context, List<?> request, ProgressListener listener) {
     this.store = context.store();
-    this.environment = TrackedEnvironment.of(context.environment());
+    this.environment = TrackedEnvironmentVariables.of(context.environment());
     this.key = Digest.ofUtf8("run 9\n" + Path.of("").toAbsolutePath() + "\n" + request);
     this.listener = listener;
   }
@@ -115,13 +115,13 @@ public final class LastRunCache implements ProgressListener {
             .toList();
     Predicate<Path> isWatched =
         path -> watchedPaths.stream().anyMatch(path.normalize()::startsWith);
-    for (Path file : FileSnapshot.trackedFiles()) {
+    for (Path file : FileAccessTracker.trackedFiles()) {
       if (!isWatched.test(file)) {
         fileStates.put(
-            file, HostFileCache.fingerprintTree(file).filter(_ -> !FileSnapshot.hasChanged(file)));
+            file, HostFileCache.fingerprintTree(file).filter(_ -> !FileAccessTracker.hasChanged(file)));
       }
     }
-    FileSnapshot.forEachQuery((query, firstResult) -> {
+    FileAccessTracker.forEachQuery((query, firstResult) -> {
       if (!isWatched.test(query.path())) {
         // Use the current state of watched files, which this run may have written, and the state
         // first seen for all other files.

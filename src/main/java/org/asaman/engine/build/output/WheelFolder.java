@@ -20,7 +20,7 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -153,7 +153,7 @@ public record WheelFolder(
   private static CheckedWheel validate(
       Path file, Path requirements, Release release, boolean foreign) {
     FileOwnership.requireTrusted(file, requirements);
-    LfsPointer.rejectPointer(file);
+    GitLfsPointerDetector.rejectPointer(file);
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
       wheel.requireRelease(release.name(), release.version());
       Digest digest = Digest.ofFile(file);

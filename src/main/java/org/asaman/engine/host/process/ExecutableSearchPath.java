@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Finds executables in the folders of an environment's `PATH`.
 ///
@@ -58,7 +58,7 @@ public record ExecutableSearchPath(List<Path> folders, List<String> extensions) 
   }
 
   public static boolean isExecutableFile(Path file) {
-    return FileSnapshot.isRegularFile(file) && Files.isExecutable(file);
+    return FileAccessTracker.isRegularFile(file) && Files.isExecutable(file);
   }
 
   /// Returns the file names to try for a program. On Windows `python3` also matches `python`,

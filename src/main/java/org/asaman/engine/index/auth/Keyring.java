@@ -70,7 +70,7 @@ public final class Keyring {
     for (ConfiguredIndex source : indexRouter.configuredIndexes()) {
       if (!source.name().isEmpty()
           && source.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
-        PackageManager.formats()
+        PackageManager.lockAdapters()
             .forEach(format -> format.keyringService(source.name()).ifPresent(services::add));
       }
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The index options from the command line and requirements files. They take precedence over pip's
 /// configuration.
@@ -32,7 +32,7 @@ public record IndexOptions(
 
   /// Returns the path of a `file:` URL, if it is an existing folder.
   public static Optional<Path> localFolder(URI location) {
-    return localPath(location).filter(FileSnapshot::isDirectory);
+    return localPath(location).filter(FileAccessTracker::isDirectory);
   }
 
   /// Returns the path of a `file:` URL, or empty for any other URL. The path need not exist.

@@ -17,7 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.SecretEnvironmentVariables;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the configuration files and environment variables of a project's package manager, such as
@@ -38,7 +38,7 @@ public record ManagerSettingsReader(
   }
 
   public static Optional<TomlTableReader> readTomlIfExists(Path path) {
-    return Files.isRegularFile(FileSnapshot.track(path))
+    return Files.isRegularFile(FileAccessTracker.track(path))
             || (Files.isSymbolicLink(path) && Files.notExists(path))
         ? Optional.of(TomlTableReader.readSettings(path, MAX_FILE_BYTES))
         : Optional.empty();

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Reads pip's configuration files and `PIP_*` environment variables, with pip's order of
 /// precedence. pip need not be installed.
@@ -47,10 +47,10 @@ public final class PipSettings {
   public PipSettings(Optional<Path> prefix, Map<String, String> environment) {
     this.environment = environment;
     configFiles(prefix).stream()
-        .map(FileSnapshot::track)
+        .map(FileAccessTracker::track)
         .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
         .forEach(this::parseFile);
-    TrackedEnvironment.of(environment)
+    TrackedEnvironmentVariables.of(environment)
         .matching("PIP_.*")
         .forEach((name, value) ->
             values.put(new Key(ENVIRONMENT_SECTION, name.substring("PIP_".length())), value));

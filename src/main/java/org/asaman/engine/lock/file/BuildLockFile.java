@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.MergeConflict;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.project.GitMergeConflictParser;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Locates, reads and writes build lock files. A build lock is stored next to its input:
@@ -44,7 +44,7 @@ public final class BuildLockFile {
   /// next to them.
   public static List<Path> findLockedInputs(Path folder) {
     return Stream.of(folder, folder.resolve("requirements"))
-        .flatMap(directory -> ProjectFiles.glob(directory, "*" + SUFFIX).stream())
+        .flatMap(directory -> ProjectDependencyFiles.glob(directory, "*" + SUFFIX).stream())
         .map(lock -> lock.toString().replaceFirst(Pattern.quote(SUFFIX) + "$", ""))
         .flatMap(stem ->
             Stream.of(
@@ -71,11 +71,11 @@ public final class BuildLockFile {
   }
 
   private static Optional<MultiTargetLock> read(Path file, Path input, boolean forUpdate) {
-    if (!Files.exists(FileSnapshot.track(file))) {
+    if (!Files.exists(FileAccessTracker.track(file))) {
       return Optional.empty();
     }
     FileOwnership.requireTrusted(file, input);
-    return FileSnapshot.parseCached(
+    return FileAccessTracker.parseCached(
         file, List.of(MultiTargetLock.class, forUpdate), () -> parse(file, input, forUpdate));
   }
 
@@ -92,7 +92,7 @@ public final class BuildLockFile {
         new BuildLockReader(
             file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), forUpdate);
     List<MultiTargetLock> sides =
-        (forUpdate ? MergeConflict.splitSides(text) : List.of(text))
+        (forUpdate ? GitMergeConflictParser.splitSides(text) : List.of(text))
             .stream().map(side -> reader.read(file.toString(), side)).toList();
     return Optional.of(
         forUpdate
@@ -103,10 +103,10 @@ public final class BuildLockFile {
   /// Returns the package selection recorded in a lock, or the default if the file does not exist.
   public static PackageSelection readSelection(Path file) {
     return Files.exists(file)
-        ? FileSnapshot.parseCached(
+        ? FileAccessTracker.parseCached(
             file,
             PackageSelection.class,
-            () -> LockHeader.parseSelection(file.toString(), ProjectFiles.readText(file)))
+            () -> LockHeader.parseSelection(file.toString(), ProjectDependencyFiles.readText(file)))
         : PackageSelection.DEFAULT;
   }
 
@@ -121,7 +121,7 @@ public final class BuildLockFile {
           .map(lock -> LockHeader.of(readSelection(file), lock))
           .orElse(LockHeader.NONE);
     } catch (AsamanException _) {
-      return LockHeader.recover(readSelection(file), ProjectFiles.readText(file));
+      return LockHeader.recover(readSelection(file), ProjectDependencyFiles.readText(file));
     }
   }
 

@@ -30,7 +30,7 @@ import org.asaman.engine.toolchain.platform.Platform;
 import org.asaman.engine.toolchain.platform.PythonTarget;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.MergeConflict;
+import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -64,7 +64,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   }
 
   MultiTargetLock read(String displayName, String text) {
-    if (MergeConflict.hasMarkers(text)) {
+    if (GitMergeConflictParser.hasMarkers(text)) {
       throw AsamanException.badFile(
           displayName,
           "has a merge conflict",

@@ -10,7 +10,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.project.MergeConflict;
+import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The options that a build lock was created with. They can also be read from a damaged lock, so
@@ -27,7 +27,7 @@ public record LockHeader(
   /// Returns true if a lock's text has a toolchain spec that includes Python. The rest may be
   /// invalid or in a newer format, so that damaging a hermetic lock cannot cause it to be ignored.
   public static boolean isHermetic(String text) {
-    return MergeConflict.splitSides(text).stream()
+    return GitMergeConflictParser.splitSides(text).stream()
         .map(side -> TomlTableReader.parseLeniently("", side).flatten())
         .anyMatch(LockHeader::hasPythonSpec);
   }
@@ -48,7 +48,7 @@ public record LockHeader(
 
   static LockHeader recover(PackageSelection selection, String text) {
     TomlTableReader root =
-        TomlTableReader.parseLeniently("", MergeConflict.splitSides(text).getFirst());
+        TomlTableReader.parseLeniently("", GitMergeConflictParser.splitSides(text).getFirst());
     try {
       List<TomlTableReader> targets = root.has("targets") ? root.tables("targets") : List.of(root);
       String rulesRevision = Long.toString(root.optionalNumber("build-rules").orElse(1));
@@ -106,7 +106,7 @@ public record LockHeader(
   /// `options` key in a comment.
   static PackageSelection parseSelection(String file, String text) {
     List<TomlTableReader> sides =
-        MergeConflict.splitSides(text).stream()
+        GitMergeConflictParser.splitSides(text).stream()
             .map(side ->
                 side.lines()
                     .takeWhile(line -> !line.startsWith("["))

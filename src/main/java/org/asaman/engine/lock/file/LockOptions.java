@@ -16,7 +16,7 @@ import org.asaman.formats.config.PythonName;
 import org.asaman.formats.config.SyncTable;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The options that apply to a whole build lock.
 ///
@@ -119,7 +119,7 @@ public record LockOptions(
   /// the lock would slow down a no-op sync. A wrong result only makes the lock count as outdated.
   private static List<String> scanLockedPythons(Path lock) {
     return TOOLCHAIN_SPEC_PATTERN
-        .matcher(ProjectFiles.readText(lock))
+        .matcher(ProjectDependencyFiles.readText(lock))
         .results()
         .flatMap(match ->
             ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(match.group(1))).stream())

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.toolchain.platform.PythonTarget;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.SyncTable;
@@ -22,13 +22,13 @@ import org.asaman.formats.requirements.RequirementLine;
 ///   setting
 /// @param stated the other options stated in the project's sync table, if it has one
 public record PackageSelection(
-    DependencySelection selection,
+    GroupAndExtraSelection selection,
     Set<OnlyBinary> onlyBinary,
     LockAuthor author,
     Optional<Stated> stated) {
   public static final PackageSelection DEFAULT =
       new PackageSelection(
-          DependencySelection.BUILD_DEFAULTS, Set.of(), LockAuthor.LOCK, Optional.empty());
+          GroupAndExtraSelection.BUILD_DEFAULTS, Set.of(), LockAuthor.LOCK, Optional.empty());
 
   private static final String ONLY_BINARY_PREFIX = "--only-binary=";
 
@@ -66,14 +66,14 @@ public record PackageSelection(
     return author != LockAuthor.LOCK;
   }
 
-  public PackageSelection with(DependencySelection newSelection, Set<OnlyBinary> newOnlyBinary) {
+  public PackageSelection with(GroupAndExtraSelection newSelection, Set<OnlyBinary> newOnlyBinary) {
     return new PackageSelection(newSelection, newOnlyBinary, author, stated);
   }
 
   /// Parses the command-line options that [#options] returns.
   static PackageSelection parse(List<String> options, LockAuthor author) {
     return new PackageSelection(
-        DependencySelection.parse(
+        GroupAndExtraSelection.parse(
             options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
         options.stream()
             .filter(option -> option.startsWith(ONLY_BINARY_PREFIX))

@@ -21,7 +21,7 @@ import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -93,7 +93,7 @@ public record ExpectedBuildInputs(
         wheel,
         folder.resolve("pyproject.toml"),
         Optional.empty(),
-        LocalProjects.readName(folder)
+        FirstPartyProjectDetector.readName(folder)
             .filter(wheel.name()::equals)
             .flatMap(_ -> BuildLockFile.readProject(folder))
             .map(lock -> lock.bestMatch(wheel, record))

@@ -21,11 +21,11 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.wheel.WheelName;
 
@@ -116,14 +116,14 @@ public final class UserLockFinder {
   }
 
   public static boolean hasBuildRecords(Path folder) {
-    return !ProjectFiles.glob(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
+    return !ProjectDependencyFiles.glob(folder, "*.whl" + BuildRecord.SUFFIX).isEmpty();
   }
 
   private static List<Path> findInputFiles(Path folder) {
     return Stream.of(DependencyFileFinder.find(folder), BuildLockFile.findLockedInputs(folder))
         .flatMap(List::stream)
         .distinct()
-        .filter(file -> !DependencyFileReader.isGenerated(file))
+        .filter(file -> !DependencyFileReader.isWrittenByAsaman(file))
         .toList();
   }
 
@@ -133,7 +133,7 @@ public final class UserLockFinder {
       Path file, Map<String, String> markers, Map<String, String> environment) {
     InputFileCache allGroupsCache =
         new InputFileCache(
-            environment, DependencySelection.BUILD_DEFAULTS.withAllGroups().withAllExtras());
+            environment, GroupAndExtraSelection.BUILD_DEFAULTS.withAllGroups().withAllExtras());
     InputFileCache selectedGroupsCache =
         new InputFileCache(environment, request.packages().selection());
     return ExceptionTranslator.tryGet(() -> allGroupsCache.selectAllowingUnhashed(file, markers))

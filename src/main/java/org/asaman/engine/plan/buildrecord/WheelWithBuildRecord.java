@@ -33,7 +33,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.LfsPointer;
+import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
@@ -76,7 +76,7 @@ public record WheelWithBuildRecord(
 
   /// Like [#read], but accepts a wheel that has changed since its record was written.
   public static WheelWithBuildRecord readWithoutHashCheck(Path wheel) {
-    LfsPointer.rejectPointer(wheel);
+    GitLfsPointerDetector.rejectPointer(wheel);
     Path recordFile = Path.of(wheel + BuildRecord.SUFFIX);
     if (!Files.isRegularFile(recordFile)) {
       throw AsamanException.badFile(

@@ -19,7 +19,7 @@ import org.asaman.engine.index.settings.PipSettings;
 import org.asaman.engine.plan.packagemanager.InstallerConfig.Place;
 import org.asaman.engine.plan.packagemanager.SettingsAdapter.BuildSettingsKind;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings.Constraint;
@@ -27,8 +27,8 @@ import org.asaman.formats.config.InstallerSettings.Kind;
 import org.asaman.formats.config.InstallerSettings.Setting;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.InlineScript;
-import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.ProjectName;
@@ -39,7 +39,7 @@ import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.requirements.RequirementsOption;
 import org.asaman.formats.requirements.RequirementsReader;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the build settings of uv and pip. In order of precedence, they come from environment
@@ -96,7 +96,7 @@ public final class InstallerConfigReader {
     }
     adapter.reportUnapplied(settingsReader, unappliedSettings);
     readSources();
-    Optional<ProjectName> projectName = LocalProjects.readName(uvFiles.findProjectFolder());
+    Optional<ProjectName> projectName = FirstPartyProjectDetector.readName(uvFiles.findProjectFolder());
     nonIndexPackages.forEach(name ->
         nonIndexSources.putIfAbsent(
             name,
@@ -254,7 +254,7 @@ public final class InstallerConfigReader {
   }
 
   private Optional<TomlTableReader> readScriptSettings() {
-    return InlineScript.readForLock(input).map(script -> script.metadata().tableAt("tool.uv"));
+    return InlineScriptMetadata.readForLock(input).map(script -> script.metadata().tableAt("tool.uv"));
   }
 
   /// Collects the non-index packages from `[tool.uv.sources]` and the workspace members. The
@@ -269,7 +269,7 @@ public final class InstallerConfigReader {
         .map(this::requireTrustedOwner)
         .forEach(this::readSources);
     for (Path member : projects) {
-      LocalProjects.readName(member)
+      FirstPartyProjectDetector.readName(member)
           .filter(name ->
               !member.equals(uvFiles.findProjectFolder()) || nonIndexSources.containsKey(name))
           .ifPresent(
@@ -385,11 +385,11 @@ public final class InstallerConfigReader {
     boolean isProjectBuild = input.endsWith("pyproject.toml");
     Path lock = PackageManager.UV.lockIn(uvFiles.workspaceProjects().getFirst());
     List<RequirementLine> runtimeRequirements =
-        isProjectBuild && FileSnapshot.isRegularFile(lock)
+        isProjectBuild && FileAccessTracker.isRegularFile(lock)
             ? new DependencyFileReader(
                     settingsReader.environment(),
                     settingsReader::markerEnvironment,
-                    DependencySelection.BUILD_DEFAULTS)
+                    GroupAndExtraSelection.BUILD_DEFAULTS)
                 .read(lock, new ArrayList<>())
                 .lines()
             : requirements;
@@ -426,7 +426,7 @@ public final class InstallerConfigReader {
               source
                   .parseOptional(
                       "path", path -> Path.of(source.file()).resolveSibling(path).normalize())
-                  .filter(FileSnapshot::isDirectory);
+                  .filter(FileAccessTracker::isDirectory);
           nonIndexSources.put(
               sources.parseValue(name, name, ProjectName::of),
               new Place("[tool.uv.sources]", folder));

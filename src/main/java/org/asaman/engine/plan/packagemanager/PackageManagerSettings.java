@@ -11,7 +11,7 @@ import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.project.InlineScript;
+import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
@@ -39,7 +39,7 @@ public final class PackageManagerSettings {
     Path file = input.toAbsolutePath().normalize();
     ManagerSettingsReader settings = ManagerSettingsReader.forInputFile(file, environment, markers);
     Optional<TomlTableReader> script =
-        InlineScript.readForLock(file)
+        InlineScriptMetadata.readForLock(file)
             .map(inlineScript -> inlineScript.metadata().tableAt("tool.uv"));
     if (script.isPresent()) {
       return UvIndexes.forSync(settings, script).read();

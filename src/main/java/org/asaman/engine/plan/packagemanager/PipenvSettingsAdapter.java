@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Reads the index and build settings of Pipenv.
 final class PipenvSettingsAdapter implements SettingsAdapter {
@@ -20,7 +20,7 @@ final class PipenvSettingsAdapter implements SettingsAdapter {
 
   @Override
   public boolean declaresIndexes(Path project) {
-    return FileSnapshot.exists(project.resolve("Pipfile"));
+    return FileAccessTracker.exists(project.resolve("Pipfile"));
   }
 
   @Override

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Reads the index and build settings of Poetry.
 final class PoetrySettingsAdapter implements SettingsAdapter {
@@ -29,7 +29,7 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
         ManagerSettingsReader.readToolTable(settings.folder(), "poetry"),
         "build-constraints",
         UnappliedSettings.BUILD_REQUIRES_HINT);
-    TrackedEnvironment.of(settings.environment())
+    TrackedEnvironmentVariables.of(settings.environment())
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
         .keySet()
         .forEach(name ->

@@ -13,7 +13,7 @@ import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Finds uv's configuration files and the members of a uv workspace.
@@ -83,7 +83,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   private Path findWorkspaceRoot() {
     Path project = findProjectFolder();
     for (Path ancestor = project.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
-      if (FileSnapshot.exists(ancestor.resolve("pyproject.toml"))) {
+      if (FileAccessTracker.exists(ancestor.resolve("pyproject.toml"))) {
         return findMembers(ancestor).contains(project) ? ancestor : project;
       }
     }
@@ -94,8 +94,8 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   /// folder if there is none.
   public Path findProjectFolder() {
     for (Path folder = settings.folder(); folder != null; folder = folder.getParent()) {
-      if (Files.exists(FileSnapshot.track(folder.resolve("uv.toml")))
-          || FileSnapshot.exists(folder.resolve("pyproject.toml"))) {
+      if (Files.exists(FileAccessTracker.track(folder.resolve("uv.toml")))
+          || FileAccessTracker.exists(folder.resolve("pyproject.toml"))) {
         return folder;
       }
     }
@@ -148,7 +148,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
           .toList();
     }
     return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
-        .filter(FileSnapshot::isDirectory)
+        .filter(FileAccessTracker::isDirectory)
         .filter(entry -> ConfiguredIndex.compileGlob(pattern).matches(entry.getFileName()))
         .toList();
   }

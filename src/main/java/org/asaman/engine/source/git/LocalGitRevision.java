@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.project.ProjectRoot;
+import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
 
@@ -75,7 +75,7 @@ public record LocalGitRevision(GitRunner git, String commit) {
           .run("ls-files", "--", ":(literal,icase)" + path.getName(0))
           .isEmpty();
     } catch (AsamanException _) {
-      return Files.exists(ProjectRoot.ancestorsInRepository(folder).getLast().resolve(".git"));
+      return Files.exists(ProjectRootFinder.ancestorsInRepository(folder).getLast().resolve(".git"));
     }
   }
 

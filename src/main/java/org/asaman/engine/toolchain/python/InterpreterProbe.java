@@ -24,8 +24,8 @@ import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.resource.Resource;
-import org.asaman.formats.snapshot.FileSnapshot;
-import org.asaman.formats.snapshot.TrackedEnvironment;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -78,7 +78,7 @@ record InterpreterProbe(
     if (context.isHost()) {
       cacheDependencies(program, info)
           .orElseGet(() -> shimFiles(program, info))
-          .forEach(FileSnapshot::track);
+          .forEach(FileAccessTracker::track);
     }
     int major = info.at("/version/0").asInt(0);
     int minor = info.at("/version/1").asInt(0);
@@ -251,7 +251,7 @@ record InterpreterProbe(
   /// shims (pyenv, asdf, mise) need to find their interpreter.
   private Map<String, String> minimalEnvironment() {
     Map<String, String> variables =
-        TrackedEnvironment.of(environment)
+        TrackedEnvironmentVariables.of(environment)
             .matching(
                 "PATH|HOME|USERPROFILE|(LOCAL)?APPDATA|XDG_(CONFIG|DATA)_HOME|(PYENV|ASDF|MISE)_.*");
     variables.put("LC_ALL", "C.UTF-8");

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.config.PythonName;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The Python version requested by a project file such as `.python-version`. These files are
 /// untrusted, so they can select a version but never a program to run.
@@ -90,7 +90,7 @@ public record PythonRequest(
   }
 
   private static Stream<String> readLines(Path file) {
-    return ProjectFiles.readPrefix(file, MAX_FILE_BYTES)
+    return ProjectDependencyFiles.readPrefix(file, MAX_FILE_BYTES)
         .lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty() && !line.startsWith("#"));

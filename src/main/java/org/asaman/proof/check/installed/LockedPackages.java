@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.SyncTable;
-import org.asaman.formats.project.LocalProjects;
-import org.asaman.formats.project.ProjectFiles;
+import org.asaman.formats.project.FirstPartyProjectDetector;
+import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.ProjectName;
@@ -32,7 +32,7 @@ public record LockedPackages(
     List<Path> files, List<RequirementLine> lines, Optional<ProjectName> project) {
   /// The lock of the folder that holds the environment, or else that of the current folder.
   public static Optional<LockedPackages> of(VirtualEnvironment environment) {
-    return in(ProjectFiles.projectFolderOf(environment.root().normalize()))
+    return in(ProjectDependencyFiles.projectFolderOf(environment.root().normalize()))
         .or(() -> in(Path.of("")));
   }
 
@@ -45,7 +45,7 @@ public record LockedPackages(
                     .map(SyncTable::input)
                     .filter(Files::isRegularFile))
             .distinct()
-            .filter(file -> !DependencyFileReader.isGenerated(file))
+            .filter(file -> !DependencyFileReader.isWrittenByAsaman(file))
             .toList();
     List<RequirementLine> lines =
         files.stream().flatMap(file -> DependencyFileReader.readAllEntries(file).stream()).toList();
@@ -57,7 +57,7 @@ public record LockedPackages(
             || lines.stream()
                 .anyMatch(line -> Dependency.of(line).isPresent() || !line.hashes().isEmpty());
     return locks
-        ? Optional.of(new LockedPackages(files, lines, LocalProjects.readName(project)))
+        ? Optional.of(new LockedPackages(files, lines, FirstPartyProjectDetector.readName(project)))
         : Optional.empty();
   }
 
@@ -117,7 +117,7 @@ public record LockedPackages(
   /// Whether a lock takes this package from this real path, wherever that lies.
   boolean hasFolder(ProjectName name, Path folder) {
     DependencyFileReader reader =
-        new DependencyFileReader(Map.of(), Map::of, DependencySelection.BUILD_DEFAULTS);
+        new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
     return names(name)
         && files.stream()
             .filter(DependencyFileReader::isLock)

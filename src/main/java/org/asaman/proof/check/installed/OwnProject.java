@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.checkout.GeneratedDirectories;
-import org.asaman.formats.project.LocalProjects;
+import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.DirectReference;
 import org.asaman.formats.requirements.ProjectName;
@@ -25,7 +25,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   /// The installer's note only says where to look. The user's files must confirm both the folder
   /// and the name.
   static List<OwnProject> in(VirtualEnvironment environment) {
-    LocalProjects local = new LocalProjects(Path.of(""), environment.root().normalize());
+    FirstPartyProjectDetector local = new FirstPartyProjectDetector(Path.of(""), environment.root().normalize());
     Supplier<Optional<LockedPackages>> lock = new Lazy<>(() -> LockedPackages.of(environment));
     return environment.packages().stream()
         .flatMap(installed -> of(installed, local, lock).stream())
@@ -34,7 +34,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   }
 
   private static Optional<OwnProject> of(
-      InstalledPackage installed, LocalProjects local, Supplier<Optional<LockedPackages>> lock) {
+      InstalledPackage installed, FirstPartyProjectDetector local, Supplier<Optional<LockedPackages>> lock) {
     ProjectName name = installed.release().name();
     Optional<DirectReference> origin = installed.origin();
     boolean editable = origin.filter(DirectReference::editable).isPresent();

@@ -16,9 +16,9 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.settings.PipSettings;
 import org.asaman.engine.toolchain.BuildContext;
 import org.asaman.formats.project.FolderListing;
-import org.asaman.formats.project.ProjectFiles;
-import org.asaman.formats.project.ProjectRoot;
-import org.asaman.formats.snapshot.FileSnapshot;
+import org.asaman.formats.project.ProjectDependencyFiles;
+import org.asaman.formats.project.ProjectRootFinder;
+import org.asaman.formats.snapshot.FileAccessTracker;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,14 +40,14 @@ final class LastRunCacheTest {
     variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
     BuildContext context = newContext();
     LastRunCache runCache = new LastRunCache(context, List.of(), _ -> {});
-    FileSnapshot.runWithChildThreads(() -> {
+    FileAccessTracker.runWithChildThreads(() -> {
       ParallelTasks.runAll(() -> {
         assertThat(context.environment().get("TOKEN")).isEqualTo(SECRET);
         assertThat(context.environment().getOrDefault("UNSET", "")).isEmpty();
         assertThat(ExecutableSearchPath.of(context.environment()).find("python3")).isEmpty();
-        assertThat(ProjectFiles.glob(project, "*.lock")).isEmpty();
-        assertThat(ProjectFiles.readText(project.resolve("settings"))).isEmpty();
-        assertThat(ProjectRoot.ancestorsInRepository(project)).contains(project);
+        assertThat(ProjectDependencyFiles.glob(project, "*.lock")).isEmpty();
+        assertThat(ProjectDependencyFiles.readText(project.resolve("settings"))).isEmpty();
+        assertThat(ProjectRootFinder.ancestorsInRepository(project)).contains(project);
         PipSettings _ = new PipSettings(Optional.empty(), context.environment());
       });
       runCache.watchReads();

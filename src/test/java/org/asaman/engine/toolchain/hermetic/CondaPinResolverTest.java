@@ -42,7 +42,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.RattlerClient;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -407,7 +407,7 @@ final class CondaPinResolverTest {
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return IndexClients.of(
-            new BuildPlanner(context, DependencySelection.BUILD_DEFAULTS, _ -> {})
+            new BuildPlanner(context, GroupAndExtraSelection.BUILD_DEFAULTS, _ -> {})
                 .planWithoutPackages(request),
             context,
             _ -> {})

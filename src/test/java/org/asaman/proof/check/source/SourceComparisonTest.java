@@ -25,7 +25,7 @@ import org.asaman.engine.source.git.GitFixtures;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.formats.applock.DependencySelection;
+import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.source.SourceComparison.Outcome;
@@ -421,7 +421,7 @@ class SourceComparisonTest {
             service
                 .openRebuildSession(
                     request,
-                    DependencySelection.BUILD_DEFAULTS,
+                    GroupAndExtraSelection.BUILD_DEFAULTS,
                     VerificationInterpreters.Scope.TARGET,
                     _ -> {})
                 .rebuilders()

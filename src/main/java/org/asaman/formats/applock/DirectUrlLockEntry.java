@@ -1,0 +1,135 @@
+package org.asaman.formats.applock;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.DirectSource;
+import org.asaman.formats.requirements.GitSource;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// A locked package that comes from git, a URL or a path instead of an index. This class handles
+/// all TOML lock formats, because they use nearly the same keys.
+record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Marker> marker) {
+  RequirementLine toRequirement(BuildOrInstall purpose) {
+    if (purpose == BuildOrInstall.BUILD && isFolder()) {
+      return LockEntryConverter.workspaceProject(entry, marker);
+    }
+    Optional<Version> version = LockEntryConverter.versionIfValid(entry);
+    Optional<String> gitUrl =
+        findFirstString("git")
+            .or(() ->
+                findFirstString("url").filter(_ -> findStrings("type").anyMatch("git"::equals)));
+    Optional<RequirementTarget> buildableTarget =
+        purpose == BuildOrInstall.INSTALL
+            ? Optional.empty()
+            : gitUrl.isEmpty()
+                ? parseArchive()
+                : GitSource.parse(
+                        gitUrl.get(),
+                        findFirstString("resolved_reference", "commit-id", "revision"),
+                        findFirstString("subdirectory"))
+                    .map(gitSource ->
+                        new RequirementTarget.Git(
+                            name,
+                            version,
+                            marker,
+                            gitSource.withRevision(
+                                findFirstString("reference", "requested-revision", "ref"))));
+    return buildableTarget
+        .map(target -> LockEntryConverter.create(entry, target, hashes()))
+        .orElseGet(() ->
+            LockEntryConverter.create(
+                entry,
+                new RequirementTarget.NonIndexDependency(name, version, marker, directSource()),
+                List.of()));
+  }
+
+  private boolean isFolder() {
+    return entry.has("directory")
+        || findStrings("type").anyMatch("directory"::equals)
+        || (entry.has("path") && !entry.has("git") && parseArchive().isEmpty());
+  }
+
+  private Optional<RequirementTarget> parseArchive() {
+    return findFirstString("url", "path")
+        .filter(_ -> findFirstString("subdirectory").isEmpty())
+        .flatMap(location -> parseArchive(location, Path.of(entry.file()), name, marker));
+  }
+
+  /// Parses the URL or path of an sdist or wheel. Returns empty for any other location.
+  static Optional<RequirementTarget> parseArchive(
+      String location, Path lock, ProjectName name, Optional<Marker> marker) {
+    String path = location.replaceFirst("[?#].*", "").replace("file:///${PROJECT_ROOT}", ".");
+    if (!ArchiveExtensions.isSdist(path) && !ArchiveExtensions.isWheel(path)) {
+      return Optional.empty();
+    }
+    return ExceptionTranslator.tryParse(() ->
+        location.matches("https?://[^/]+/.*")
+            ? new RequirementTarget.Url(
+                Optional.of(name),
+                new TreeSet<>(),
+                URI.create(location.replaceFirst("#.*", "")),
+                marker)
+            : new RequirementTarget.ArchivePath(
+                Optional.of(name),
+                new TreeSet<>(),
+                path.startsWith("file:")
+                    ? Path.of(URI.create(path))
+                    : lock.toAbsolutePath().resolveSibling(path).normalize(),
+                marker));
+  }
+
+  private List<Hash> hashes() {
+    return Stream.of(
+            entry.optionalTable("sdist").stream().toList(),
+            entry.tables("wheels"),
+            entry.tables("files"))
+        .flatMap(List::stream)
+        .flatMap(file -> file.parseOptional("hash", Hash::parse).stream())
+        .toList();
+  }
+
+  private DirectSource directSource() {
+    return new DirectSource(
+        findStrings(
+                "git",
+                "url",
+                "path",
+                "directory",
+                "editable",
+                "resolved_reference",
+                "commit-id",
+                "revision",
+                "subdirectory")
+            .collect(Collectors.joining(" ")));
+  }
+
+  private Optional<String> findFirstString(String... keys) {
+    return findStrings(keys).findFirst();
+  }
+
+  private Stream<String> findStrings(String... keys) {
+    List<TomlTableReader> tables =
+        Stream.concat(
+                Stream.of("source", "vcs", "archive", "directory")
+                    .filter(entry::isTable)
+                    .map(entry::table),
+                Stream.of(entry))
+            .toList();
+    return Stream.of(keys)
+        .flatMap(key ->
+            tables.stream().filter(table -> table.isString(key)).map(table -> table.string(key)));
+  }
+}

@@ -1,0 +1,166 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.ProjectName;
+
+/// The dependency groups and extras to select from a lock such as `uv.lock`.
+///
+/// @param forInstall true to select what an installer may download, including wheels; false to
+///   select the sources to build
+/// @param groups the groups to add to the default dependencies
+/// @param allGroups true for `--all-groups`; includes groups that conflict with each other
+/// @param allExtras true for `--all-extras`; includes extras that conflict with each other
+public record GroupAndExtraSelection(
+    boolean forInstall,
+    Set<String> groups,
+    Set<String> extras,
+    boolean allGroups,
+    boolean allExtras) {
+  public static final GroupAndExtraSelection BUILD_DEFAULTS = toBuild(Set.of(), Set.of());
+
+  /// Selects the packages to build, with these groups and extras.
+  public static GroupAndExtraSelection toBuild(Set<String> groups, Set<String> extras) {
+    return of(BuildOrInstall.BUILD, groups, extras);
+  }
+
+  /// Selects the packages that an installer installs, with these groups and extras.
+  static GroupAndExtraSelection toInstall(Set<String> groups, Set<String> extras) {
+    return of(BuildOrInstall.INSTALL, groups, extras);
+  }
+
+  private static GroupAndExtraSelection of(
+      BuildOrInstall purpose, Set<String> groups, Set<String> extras) {
+    return new GroupAndExtraSelection(
+        purpose == BuildOrInstall.INSTALL,
+        groups,
+        extras,
+        /* allGroups= */ false,
+        /* allExtras= */ false);
+  }
+
+  BuildOrInstall purpose() {
+    return forInstall ? BuildOrInstall.INSTALL : BuildOrInstall.BUILD;
+  }
+
+  public GroupAndExtraSelection withAllGroups() {
+    return new GroupAndExtraSelection(forInstall, groups, extras, /* allGroups= */ true, allExtras);
+  }
+
+  public GroupAndExtraSelection withAllExtras() {
+    return new GroupAndExtraSelection(forInstall, groups, extras, allGroups, /* allExtras= */ true);
+  }
+
+  /// Returns a copy that also selects all groups, all extras or both.
+  public GroupAndExtraSelection withAll(boolean addAllGroups, boolean addAllExtras) {
+    return new GroupAndExtraSelection(
+        forInstall, groups, extras, allGroups || addAllGroups, allExtras || addAllExtras);
+  }
+
+  GroupAndExtraSelection withInstallPurpose() {
+    return toInstall(groups, extras).withAll(allGroups, allExtras);
+  }
+
+  /// Returns the equivalent command-line options, such as `--group=dev`.
+  public List<String> toOptions() {
+    return Stream.of(
+            groups.stream().sorted().map("--group="::concat),
+            extras.stream().sorted().map("--extra="::concat),
+            Stream.of("--all-groups").filter(_ -> allGroups),
+            Stream.of("--all-extras").filter(_ -> allExtras))
+        .flatMap(options -> options)
+        .toList();
+  }
+
+  /// Parses options such as `--group=dev` and `--all-extras`. This is the inverse of [#toOptions].
+  public static GroupAndExtraSelection parse(List<String> options) {
+    Set<String> groups = new TreeSet<>();
+    Set<String> extras = new TreeSet<>();
+    for (String option : options) {
+      if (option.matches("--(group|extra)=.+")) {
+        (option.startsWith("--group") ? groups : extras).add(option.split("=", 2)[1]);
+      } else if (!option.matches("--all-(groups|extras)")) {
+        throw new IllegalArgumentException("'" + option + "' chooses no packages");
+      }
+    }
+    return toBuild(groups, extras)
+        .withAll(options.contains("--all-groups"), options.contains("--all-extras"));
+  }
+
+  public boolean hasNamedGroupsOrExtras() {
+    return !groups.isEmpty() || !extras.isEmpty();
+  }
+
+  /// Returns true if `--all-groups` or `--all-extras` was given.
+  public boolean hasAllGroupsOrExtras() {
+    return allGroups || allExtras;
+  }
+
+  /// Returns a selection with the groups and extras of both selections.
+  public GroupAndExtraSelection union(GroupAndExtraSelection other) {
+    return new GroupAndExtraSelection(
+        forInstall,
+        normalize(Stream.concat(groups.stream(), other.groups.stream())),
+        normalize(Stream.concat(extras.stream(), other.extras.stream())),
+        allGroups || other.allGroups,
+        allExtras || other.allExtras);
+  }
+
+  /// Returns true if this selection contains all groups and extras of `other`.
+  public boolean includes(GroupAndExtraSelection other) {
+    return (allGroups || !other.allGroups)
+        && (allExtras || !other.allExtras)
+        && other.groups.stream().allMatch(this::hasGroup)
+        && other.extras.stream().allMatch(this::hasExtra);
+  }
+
+  public boolean hasGroup(String name) {
+    return allGroups || containsNormalized(groups, name);
+  }
+
+  boolean hasExtra(String name) {
+    return allExtras || containsNormalized(extras, name);
+  }
+
+  private static boolean containsNormalized(Collection<String> names, String name) {
+    return names.stream().map(ProjectName::normalize).anyMatch(ProjectName.normalize(name)::equals);
+  }
+
+  /// Keeps only the selected groups of `knownNames`, and normalizes their names.
+  Set<String> filterGroups(Collection<String> knownNames) {
+    return normalize(knownNames.stream().filter(this::hasGroup));
+  }
+
+  Set<String> filterExtras(Collection<String> knownNames) {
+    return normalize(knownNames.stream().filter(this::hasExtra));
+  }
+
+  private static Set<String> normalize(Stream<String> names) {
+    return names.map(ProjectName::normalize).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Throws if a selected group or extra does not exist in the lock.
+  void requireKnownNames(
+      String file, Collection<String> knownGroups, Collection<String> knownExtras) {
+    requireKnownNames(file, "group", groups, knownGroups);
+    requireKnownNames(file, "extra", extras, knownExtras);
+  }
+
+  private static void requireKnownNames(
+      String file, String kind, Set<String> requestedNames, Collection<String> knownNames) {
+    for (String name : requestedNames) {
+      if (!containsNormalized(knownNames, name)) {
+        throw AsamanException.badFile(
+            Path.of(file),
+            "has no " + kind + " '" + name + "'",
+            knownNames.isEmpty() ? "" : "it has " + String.join(", ", new TreeSet<>(knownNames)));
+      }
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Describes one package manager, such as uv or Poetry: how to find and read its lock, and which
+/// commands to suggest to its users.
+public interface LockFileAdapter {
+  /// The priority of a lock format, highest first. If a project has several locks or requirements
+  /// files, asaman reads the one with the highest priority.
+  enum Precedence {
+    BEFORE_PYLOCK,
+    PYLOCK,
+    BEFORE_REQUIREMENTS,
+    AFTER_REQUIREMENTS
+  }
+
+  /// Returns the usual file name of the lock, such as `uv.lock`.
+  String lockName();
+
+  /// Returns true if the file's name identifies it as a lock of this format.
+  default boolean recognizesName(Path file) {
+    return String.valueOf(file.getFileName()).equals(lockName());
+  }
+
+  /// Returns a pattern that recognizes this lock format by content. It is used for piped input,
+  /// which has no file name.
+  Pattern lockSignature();
+
+  default Precedence precedence() {
+    return Precedence.AFTER_REQUIREMENTS;
+  }
+
+  ParsedLockFile readLock(Path file);
+
+  /// Returns the Python version that a lock asks for, such as `python_version` in `Pipfile.lock`.
+  default Optional<String> preferredPython(Path lock) {
+    return Optional.empty();
+  }
+
+  /// Returns true if the package manager uses `pylock.toml` as its primary lock, and not just as an
+  /// export format.
+  default boolean canUsePylockAsMainLock() {
+    return false;
+  }
+
+  /// Checks that a `pylock.toml` satisfies the project's declared dependencies, and records the
+  /// differences in `lockCheck`.
+  default void comparePylock(Path file, OutdatedLockCheck lockCheck) {
+    PylockToml.compareWithProject(file, lockCheck);
+  }
+
+  /// Returns true if the common build backends never read this lock file. If so, a difference in
+  /// the lock is harmless when comparing an sdist with its git repository.
+  default boolean isLockIgnoredByBuilds() {
+    return false;
+  }
+
+  /// Reads the package manager's section of a `pyproject.toml`, such as `[tool.poetry]`.
+  default PyprojectToolSection pyprojectSection(TomlTableReader pyproject) {
+    return new PyprojectToolSection() {};
+  }
+
+  /// Returns the names of the package manager's settings files, such as `uv.toml`. Excludes
+  /// `pyproject.toml`.
+  List<String> settingsFiles();
+
+  /// Returns the keyring service name that the package manager uses for an index's credentials,
+  /// such as `poetry-repository-NAME`.
+  default Optional<String> keyringService(String indexName) {
+    return Optional.empty();
+  }
+
+  /// Returns the command that installs the locked packages, such as `uv sync`.
+  String installCommand();
+
+  /// Returns a command that installs the locked packages without removing others, such as `uv sync
+  /// --inexact`.
+  default String installWithoutRemovalCommand() {
+    return installCommand();
+  }
+
+  /// Returns the commands that run pip, or its equivalent, in the project's environment.
+  ///
+  /// @param arguments pip's arguments, quoted for a shell and with a leading space
+  List<String> pipCommands(CommandSuggestionContext shell, String arguments);
+
+  /// Returns a shell expression that expands to the path of the project's virtual environment.
+  String environmentExpression(CommandSuggestionContext shell);
+}

@@ -1,0 +1,156 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+import org.asaman.formats.project.FirstPartyProjectDetector;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedFile;
+import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Selects the packages for given groups and extras from a lock of any format. Also explains why
+/// the other packages were left out.
+record LockedPackageSelector(Path file, ParsedLockFile contents, Supplier<Map<String, String>> markers) {
+  /// Parses a TOML lock from a file or a pipe.
+  static TomlTableReader readToml(Path file) {
+    String text =
+        PipedInput.capturedText(file)
+            .orElseGet(() -> TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES, ""));
+    return TomlTableReader.parseLock(file.toString(), text, "");
+  }
+
+  /// Returns the requirements for the selected groups and extras.
+  ///
+  /// For a build, malformed lock entries are moved to `problems`. Otherwise they stay in the
+  /// result, so that `asaman verify` can report each one.
+  RequirementsFile select(GroupAndExtraSelection selection, List<Problem> problems) {
+    List<RequirementLine> requirements = new ArrayList<>();
+    for (RequirementLine requirement : distinctDependencies(contents.select(selection, markers))) {
+      if (!selection.forInstall()
+          && requirement.target() instanceof RequirementTarget.Invalid invalidEntry) {
+        problems.add(invalidEntry.problem());
+      } else {
+        requirements.add(requirement);
+      }
+    }
+    return new RequirementsFile(file, List.of(file), requirements, List.of(), List.of());
+  }
+
+  /// Removes workspace projects and duplicates from the list. Duplicates occur when a lock repeats
+  /// a package for several groups or extras.
+  static List<RequirementLine> distinctDependencies(List<RequirementLine> requirements) {
+    record Key(
+        RequirementTarget target,
+        List<Hash> hashes,
+        List<LockedFile> files,
+        Optional<LockedIndex> index) {}
+    Set<Key> seenKeys = new HashSet<>();
+    return requirements.stream()
+        .filter(
+            requirement -> !(requirement.target() instanceof RequirementTarget.WorkspaceProject))
+        .filter(requirement ->
+            seenKeys.add(
+                new Key(
+                    requirement.target(),
+                    requirement.hashes(),
+                    requirement.files(),
+                    requirement.index())))
+        .toList();
+  }
+
+  /// Finds the locked packages that were not selected, and classifies each by reason: an unselected
+  /// group, an unselected extra, or a marker.
+  UnselectedPackages findOmissions(
+      GroupAndExtraSelection selection, RequirementsFile selectedRequirements) {
+    Set<String> seenPackages =
+        displayNames(
+                selection.forInstall()
+                    ? selectedRequirements
+                    : select(selection.withInstallPurpose(), new ArrayList<>()))
+            .collect(Collectors.toCollection(HashSet::new));
+    List<String> allPackages =
+        distinctDependencies(contents.allEntries()).stream()
+            .map(UnselectedPackages::displayName)
+            .distinct()
+            .toList();
+    List<String> localProjects = selection.forInstall() ? List.of() : findLocalProjects(selection);
+    if (seenPackages.containsAll(allPackages) && localProjects.isEmpty()) {
+      return UnselectedPackages.NONE;
+    }
+    List<String> unselectedGroups =
+        contents.optionalGroups().stream()
+            .filter(group -> !selection.hasGroup(group))
+            .distinct()
+            .sorted()
+            .toList();
+    List<Problem> problems = new ArrayList<>();
+    List<String> byGroup =
+        unselectedGroups.isEmpty()
+            ? List.of()
+            : findAddedPackages(selection.withAllGroups(), seenPackages, problems);
+    List<String> omittedGroups =
+        byGroup.isEmpty() && problems.isEmpty() ? List.of() : unselectedGroups;
+    List<String> byExtra =
+        selection.allExtras()
+            ? List.of()
+            : findAddedPackages(selection.withAllGroups().withAllExtras(), seenPackages, problems);
+    return new UnselectedPackages(
+        omittedGroups,
+        contents instanceof UvLock && !omittedGroups.isEmpty()
+            ? UvLock.defaultGroups(file, omittedGroups)
+            : List.of(),
+        byGroup,
+        byExtra,
+        allPackages.stream().filter(displayName -> !seenPackages.contains(displayName)).toList(),
+        localProjects);
+  }
+
+  private List<String> findLocalProjects(GroupAndExtraSelection selection) {
+    Optional<ProjectName> rootProject = FirstPartyProjectDetector.readName(file.resolveSibling(""));
+    return contents.select(selection, markers).stream()
+        .map(RequirementLine::target)
+        .filter(target ->
+            target instanceof RequirementTarget.WorkspaceProject
+                && !target.name().equals(rootProject))
+        .map(RequirementTarget::toString)
+        .distinct()
+        .toList();
+  }
+
+  /// Returns the packages of `widerSelection` that are not yet in `seenPackages`, and adds them to
+  /// that set.
+  ///
+  /// Errors are collected in `problems` instead of thrown, because the user did not ask for these
+  /// packages.
+  private List<String> findAddedPackages(
+      GroupAndExtraSelection widerSelection, Set<String> seenPackages, List<Problem> problems) {
+    try {
+      return displayNames(select(widerSelection.withInstallPurpose(), problems))
+          .filter(seenPackages::add)
+          .toList();
+    } catch (AsamanException e) {
+      problems.add(e.problem());
+      return List.of();
+    }
+  }
+
+  private Stream<String> displayNames(RequirementsFile selectedRequirements) {
+    return selectedRequirements.applicableLines(markers.get()).stream()
+        .map(UnselectedPackages::displayName);
+  }
+}

@@ -1,0 +1,30 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.SpecifierSet;
+
+/// A parsed lock such as `uv.lock` or `poetry.lock`, with one implementation per format. A
+/// malformed entry is returned as a [RequirementTarget.Invalid] instead of failing the whole file.
+interface ParsedLockFile {
+  /// Returns the requirements that the package manager installs for the selected groups and extras.
+  /// The caller must still evaluate any markers on them.
+  List<RequirementLine> select(
+      GroupAndExtraSelection selection, Supplier<Map<String, String>> markers);
+
+  /// Returns every locked package with all its files, regardless of groups and markers.
+  List<RequirementLine> allEntries();
+
+  /// Returns the dependency groups that the user must ask for with `--group`, such as `dev`.
+  List<String> optionalGroups();
+
+  Optional<SpecifierSet> requiresPython();
+
+  /// Compares the lock with its manifest, such as `pyproject.toml`, and records the differences in
+  /// `lockCheck`.
+  void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck);
+}

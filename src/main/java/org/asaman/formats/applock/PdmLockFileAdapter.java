@@ -1,0 +1,69 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Recognizes and reads `pdm.lock`, and supplies the PDM commands to suggest to the user.
+final class PdmLockFileAdapter implements LockFileAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("(?m)^lock_version *= *[\"']");
+
+  @Override
+  public String lockName() {
+    return "pdm.lock";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public ParsedLockFile readLock(Path file) {
+    return PdmLock.of(file, LockedPackageSelector.readToml(file));
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of("pdm.toml");
+  }
+
+  @Override
+  public String installCommand() {
+    return "pdm sync";
+  }
+
+  @Override
+  public List<String> pipCommands(CommandSuggestionContext shell, String arguments) {
+    String runCommand = shell.withProjectOption("pdm run", "-p");
+    return List.of(runCommand + " python -m ensurepip", runCommand + " python -m pip" + arguments);
+  }
+
+  @Override
+  public String environmentExpression(CommandSuggestionContext shell) {
+    return ShellTokenizer.quote(shell.project().resolve(".venv"));
+  }
+
+  @Override
+  public boolean canUsePylockAsMainLock() {
+    return true;
+  }
+
+  @Override
+  public boolean isLockIgnoredByBuilds() {
+    return true;
+  }
+
+  @Override
+  public PyprojectToolSection pyprojectSection(TomlTableReader pyproject) {
+    return new PdmPyprojectSection(pyproject);
+  }
+
+  @Override
+  public Optional<String> keyringService(String indexName) {
+    return Optional.of("pdm-pypi-" + indexName);
+  }
+}

@@ -1,0 +1,58 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Recognizes and reads `pylock.toml`, and supplies the pip or `uv pip` commands to suggest to the
+/// user.
+final class PipLockFileAdapter implements LockFileAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("(?m)^lock-version *= *[\"']");
+
+  @Override
+  public String lockName() {
+    return "pylock.toml";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public ParsedLockFile readLock(Path file) {
+    return PylockToml.of(file, LockedPackageSelector.readToml(file));
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of();
+  }
+
+  @Override
+  public String installCommand() {
+    return "pip install -r";
+  }
+
+  @Override
+  public List<String> pipCommands(CommandSuggestionContext shell, String arguments) {
+    // Pass --no-config, because a `no-binary` setting would make uv refuse to install wheels.
+    return List.of(
+        shell.hasPip().getAsBoolean() ? "pip" + arguments : "uv pip" + arguments + " --no-config");
+  }
+
+  @Override
+  public String environmentExpression(CommandSuggestionContext shell) {
+    return "\"$VIRTUAL_ENV\"";
+  }
+
+  @Override
+  public boolean recognizesName(Path file) {
+    return String.valueOf(file.getFileName()).matches("pylock(\\.[^.]+)?\\.toml");
+  }
+
+  @Override
+  public Precedence precedence() {
+    return Precedence.PYLOCK;
+  }
+}

@@ -1,0 +1,69 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.ShellTokenizer;
+
+/// Recognizes and reads `Pipfile.lock`, and supplies the Pipenv commands to suggest to the user.
+final class PipenvLockFileAdapter implements LockFileAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("\"pipfile-spec\" *:");
+
+  @Override
+  public String lockName() {
+    return "Pipfile.lock";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public ParsedLockFile readLock(Path file) {
+    return PipfileLock.read(file);
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of("Pipfile");
+  }
+
+  @Override
+  public String installCommand() {
+    return "pipenv sync --dev";
+  }
+
+  @Override
+  public List<String> pipCommands(CommandSuggestionContext shell, String arguments) {
+    return List.of(baseCommand(shell) + " run pip" + arguments);
+  }
+
+  @Override
+  public String environmentExpression(CommandSuggestionContext shell) {
+    return "\"$(" + baseCommand(shell) + " --venv)\"";
+  }
+
+  @Override
+  public Optional<String> preferredPython(Path lock) {
+    return PipfileLock.read(lock).pythonVersion();
+  }
+
+  @Override
+  public boolean canUsePylockAsMainLock() {
+    return true;
+  }
+
+  @Override
+  public void comparePylock(Path file, OutdatedLockCheck lockCheck) {
+    Pipfile.readForCheck(file, lockCheck)
+        .ifPresent(pipfile -> pipfile.dependencies().forEach(lockCheck::checkLocked));
+  }
+
+  private static String baseCommand(CommandSuggestionContext shell) {
+    return shell.isInProject()
+        ? "pipenv"
+        : "PIPENV_PIPFILE=" + ShellTokenizer.quote(shell.project().resolve("Pipfile")) + " pipenv";
+  }
+}

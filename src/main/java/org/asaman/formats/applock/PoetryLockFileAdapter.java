@@ -1,0 +1,71 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Recognizes and reads `poetry.lock`, and supplies the Poetry commands to suggest to the user.
+final class PoetryLockFileAdapter implements LockFileAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("(?m)^content-hash *= *[\"']");
+
+  @Override
+  public String lockName() {
+    return "poetry.lock";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public ParsedLockFile readLock(Path file) {
+    return PoetryLock.of(file, LockedPackageSelector.readToml(file));
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of("poetry.toml");
+  }
+
+  @Override
+  public String installCommand() {
+    return "poetry install";
+  }
+
+  @Override
+  public List<String> pipCommands(CommandSuggestionContext shell, String arguments) {
+    return List.of(baseCommand(shell) + " run pip" + arguments);
+  }
+
+  @Override
+  public String environmentExpression(CommandSuggestionContext shell) {
+    return "\"$(" + baseCommand(shell) + " env info --path)\"";
+  }
+
+  @Override
+  public Precedence precedence() {
+    return Precedence.BEFORE_REQUIREMENTS;
+  }
+
+  @Override
+  public boolean isLockIgnoredByBuilds() {
+    return true;
+  }
+
+  @Override
+  public PyprojectToolSection pyprojectSection(TomlTableReader pyproject) {
+    return new PoetryPyprojectSection(pyproject);
+  }
+
+  @Override
+  public Optional<String> keyringService(String indexName) {
+    return Optional.of("poetry-repository-" + indexName);
+  }
+
+  private static String baseCommand(CommandSuggestionContext shell) {
+    return shell.withProjectOption("poetry", "-P");
+  }
+}

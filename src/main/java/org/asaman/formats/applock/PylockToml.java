@@ -1,0 +1,194 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.Marker;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Reads `pylock.toml` (PEP 751).
+record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
+  private static final Pattern EXTRA_OR_GROUP_PATTERN =
+      Pattern.compile("\\b(extras?|dependency_groups)\\b");
+  private static final String RELOCK_HINT = "lock it again with the tool that wrote it";
+
+  static PylockToml of(Path file, TomlTableReader root) {
+    String version = root.string("lock-version");
+    if (!version.matches("1\\.[0-9]+")) {
+      throw root.error(
+          "lock-version", "pylock.toml of format " + version + " is not known", "1.0 is");
+    }
+    return new PylockToml(file.toAbsolutePath().resolveSibling(""), root);
+  }
+
+  @Override
+  public List<RequirementLine> select(
+      GroupAndExtraSelection selection, Supplier<Map<String, String>> markers) {
+    selection.requireKnownNames(
+        root.file(), root.strings("dependency-groups"), root.strings("extras"));
+    Set<String> groups = new TreeSet<>(root.parseEach("default-groups", ProjectName::normalize));
+    groups.addAll(selection.filterGroups(root.strings("dependency-groups")));
+    Map<String, Set<String>> extrasAndGroups =
+        Map.of(
+            "extras", selection.filterExtras(root.strings("extras")), "dependency_groups", groups);
+    return LockEntryConverter.convertEntries(
+        root.tables("packages"),
+        entry -> {
+          Optional<Marker> marker = entry.parseOptional("marker", Marker::parse);
+          // Keep a platform marker on the requirement, so that generated requirements files can
+          // include it. Markers that test extras or groups are evaluated below instead.
+          if (marker.isEmpty()
+              || (!selection.forInstall()
+                  && !EXTRA_OR_GROUP_PATTERN.matcher(marker.get().toString()).find())) {
+            return LockEntryConverter.convertWithMarker(
+                entry, marker, markers, () -> toRequirement(entry, marker, selection.purpose()));
+          }
+          boolean isNeeded =
+              selection.hasAllGroupsOrExtras()
+                  ? new MarkerSatisfiabilitySolver(entry, markers.get(), extrasAndGroups, List.of())
+                      .isSatisfiable(marker.get())
+                  : LockEntryConverter.evaluateMarker(
+                      entry, marker.get(), markers.get(), extrasAndGroups);
+          return isNeeded
+              ? Optional.of(toRequirement(entry, Optional.empty(), selection.purpose()))
+              : Optional.empty();
+        });
+  }
+
+  @Override
+  public List<RequirementLine> allEntries() {
+    return LockEntryConverter.convertEntries(
+        root.tables("packages"),
+        entry ->
+            Optional.of(
+                toRequirement(
+                    entry,
+                    entry.parseOptional("marker", Marker::parse),
+                    BuildOrInstall.INSTALL)));
+  }
+
+  @Override
+  public Optional<SpecifierSet> requiresPython() {
+    return root.parseOptional("requires-python", SpecifierSet::parse);
+  }
+
+  private RequirementLine toRequirement(
+      TomlTableReader entry, Optional<Marker> marker, BuildOrInstall purpose) {
+    ProjectName name = entry.parseRequired("name", ProjectName::of);
+    List<TomlTableReader> sdist = entry.optionalTable("sdist").stream().toList();
+    List<TomlTableReader> files =
+        Stream.concat(sdist.stream(), entry.tables("wheels").stream()).toList();
+    if (Stream.of("vcs", "directory", "archive").filter(entry::has).count()
+        > (files.isEmpty() ? 1 : 0)) {
+      throw entry.error("name", name + " is locked from several sources", RELOCK_HINT);
+    }
+    if (entry
+        .optionalTable("directory")
+        .filter(directory ->
+            LockEntryConverter.isWorkspaceProjectPath(
+                directory.string("path"), directory.isTrue("editable")))
+        .isPresent()) {
+      return LockEntryConverter.workspaceProject(entry, marker);
+    }
+    if (files.isEmpty()) {
+      return purpose == BuildOrInstall.BUILD && entry.has("archive")
+          ? toArchiveRequirement(entry.table("archive"), name, marker)
+          : new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
+    }
+    return LockEntryConverter.withIndex(
+        LockedIndex.of(entry.optionalString("index"), Optional.empty()),
+        LockEntryConverter.pinnedWithFiles(
+            entry,
+            name,
+            files,
+            file ->
+                purpose == BuildOrInstall.INSTALL || sdist.contains(file)
+                    ? requireStrongHashes(file, name)
+                    : readStrongHashes(file),
+            marker,
+            purpose));
+  }
+
+  private static List<Hash> requireStrongHashes(TomlTableReader file, ProjectName name) {
+    List<Hash> hashes = readStrongHashes(file);
+    if (hashes.isEmpty()) {
+      throw file.error("hashes", "a file of " + name + " has no strong hash", RELOCK_HINT);
+    }
+    return hashes;
+  }
+
+  /// Returns the SHA-256, SHA-384 and SHA-512 hashes of a file, ignoring weak ones such as MD5.
+  private static List<Hash> readStrongHashes(TomlTableReader file) {
+    TomlTableReader hashes = file.tableOrEmpty("hashes");
+    return hashes.keys().stream()
+        .filter(Set.of("sha256", "sha384", "sha512")::contains)
+        .map(algorithm -> hashes.parseRequired(algorithm, hex -> new Hash(algorithm, hex)))
+        .toList();
+  }
+
+  private RequirementLine toArchiveRequirement(
+      TomlTableReader archive, ProjectName name, Optional<Marker> marker) {
+    List<Hash> hashes = readStrongHashes(archive);
+    if (hashes.isEmpty()) {
+      throw archive.error(
+          "hashes", "the archive of " + name + " has no hash that is taken", RELOCK_HINT);
+    }
+    if (archive.has("subdirectory")) {
+      throw archive.error(
+          "subdirectory",
+          "the source of " + name + " is a folder of its archive",
+          "name it as directory in asaman.toml, and leave it out here");
+    }
+    RequirementTarget target =
+        archive.has("path")
+            ? new RequirementTarget.ArchivePath(
+                Optional.of(name),
+                new TreeSet<>(),
+                archive.parseRequired("path", text -> folder.resolve(text).normalize()),
+                marker)
+            : new RequirementTarget.Url(
+                Optional.of(name), new TreeSet<>(), archive.httpUrl("url"), marker);
+    return LockEntryConverter.create(archive, target, hashes);
+  }
+
+  @Override
+  public List<String> optionalGroups() {
+    return root.strings("dependency-groups").stream()
+        .filter(group -> !root.strings("default-groups").contains(group))
+        .toList();
+  }
+
+  @Override
+  public void compareWithManifest(Path lockFile, OutdatedLockCheck lockCheck) {
+    lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.ADDITIONS);
+    root.optionalString("created-by")
+        .flatMap(PackageManager::ofPylockCreator)
+        .orElse(PackageManager.PIP)
+        .lockAdapter()
+        .comparePylock(lockFile, lockCheck);
+  }
+
+  /// Compares a `pylock.toml` with `pyproject.toml`. Skips locks that may cover only part of the
+  /// project, such as `pylock.dev.toml`.
+  static void compareWithProject(Path file, OutdatedLockCheck lockCheck) {
+    if (file.endsWith("pylock.toml") && !PipCompileOutput.read(file).isPartial()) {
+      lockCheck
+          .readPyproject(file)
+          .ifPresent(project -> lockCheck.checkLocked(project.dependencies(), project));
+    } else {
+      lockCheck.limitDetectionTo(OutdatedLockCheck.DetectableChanges.NOTHING);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package org.asaman.formats.applock;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.asaman.formats.requirements.ProjectName;
+
+/// A package manager's section of `pyproject.toml`, such as `[tool.poetry]`, which may declare
+/// dependencies and groups.
+interface PyprojectToolSection {
+  /// Returns true if this section can replace the `[project]` table, as `[tool.poetry]` can.
+  default boolean describesProject() {
+    return false;
+  }
+
+  default Optional<ProjectName> name() {
+    return Optional.empty();
+  }
+
+  /// Returns true if this section has a setting such as uv's `override-dependencies`. The lock may
+  /// then differ from the declared requirements.
+  default boolean hasOverrides() {
+    return false;
+  }
+
+  /// Returns true if this section supplies the dependencies when `[project]` marks them as
+  /// `dynamic`, as `[tool.poetry.dependencies]` does.
+  default boolean listsDynamicDependencies() {
+    return false;
+  }
+
+  default List<DependencyEdge> dependencies() {
+    return List.of();
+  }
+
+  default List<String> groups() {
+    return List.of();
+  }
+
+  /// Returns the dependencies of the group with this normalized name.
+  ///
+  /// @param includeGroup receives the name of each group that this group includes
+  default List<DependencyEdge> groupDependencies(String name, Consumer<String> includeGroup) {
+    return List.of();
+  }
+
+  /// A group can be defined both in this section and in `[dependency-groups]`. Returns true if this
+  /// section's dependencies come first when the two lists are merged.
+  default boolean precedesStandardGroups() {
+    return false;
+  }
+
+  /// Returns the dependencies that deprecated tables, such as `[tool.poetry.dev-dependencies]`, add
+  /// to the named groups.
+  default List<DependencyEdge> legacyGroupDependencies(Set<String> names) {
+    return List.of();
+  }
+}

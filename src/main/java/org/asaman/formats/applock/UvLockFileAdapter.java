@@ -1,0 +1,98 @@
+package org.asaman.formats.applock;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.project.InlineScriptMetadata;
+import org.asaman.formats.requirements.ShellTokenizer;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Recognizes and reads `uv.lock`, and supplies the uv commands to suggest to the user.
+final class UvLockFileAdapter implements LockFileAdapter {
+  private static final Pattern SIGNATURE = Pattern.compile("(?m)^version *= *\\d+$");
+
+  @Override
+  public String lockName() {
+    return "uv.lock";
+  }
+
+  @Override
+  public Pattern lockSignature() {
+    return SIGNATURE;
+  }
+
+  @Override
+  public ParsedLockFile readLock(Path file) {
+    return UvLock.of(LockedPackageSelector.readToml(file));
+  }
+
+  @Override
+  public List<String> settingsFiles() {
+    return List.of("uv.toml");
+  }
+
+  @Override
+  public String installCommand() {
+    return "uv sync";
+  }
+
+  @Override
+  public List<String> pipCommands(CommandSuggestionContext shell, String arguments) {
+    String venv = environmentExpression(shell);
+    // Pass --no-config, because a `no-binary` setting would make uv refuse to install wheels.
+    String pipCommand = "uv pip" + arguments + " --no-config --python " + venv;
+    return Files.exists(venvPath(shell))
+        ? List.of(pipCommand)
+        : List.of("uv venv --python " + shell.pythonVersion().get() + " " + venv, pipCommand);
+  }
+
+  @Override
+  public String environmentExpression(CommandSuggestionContext shell) {
+    return ShellTokenizer.quote(venvPath(shell));
+  }
+
+  @Override
+  public String installWithoutRemovalCommand() {
+    return installCommand() + " --inexact";
+  }
+
+  @Override
+  public boolean recognizesName(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.equals(lockName())
+        || name.endsWith(".py.lock")
+        || InlineScriptMetadata.readForLock(file).isPresent();
+  }
+
+  @Override
+  public Precedence precedence() {
+    return Precedence.BEFORE_PYLOCK;
+  }
+
+  @Override
+  public boolean isLockIgnoredByBuilds() {
+    return true;
+  }
+
+  @Override
+  public PyprojectToolSection pyprojectSection(TomlTableReader pyproject) {
+    return new UvPyprojectSection(pyproject);
+  }
+
+  private static Path venvPath(CommandSuggestionContext shell) {
+    return shell
+        .project()
+        .resolve(shell.environment().getOrDefault("UV_PROJECT_ENVIRONMENT", ".venv"));
+  }
+
+  private record UvPyprojectSection(TomlTableReader pyproject) implements PyprojectToolSection {
+
+    @Override
+    public boolean hasOverrides() {
+      return Stream.of("override-dependencies", "exclude-dependencies")
+          .anyMatch(pyproject.tableAt("tool.uv")::has);
+    }
+  }
+}

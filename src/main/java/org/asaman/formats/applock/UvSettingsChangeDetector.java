@@ -1,0 +1,242 @@
+package org.asaman.formats.applock;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Finds the settings of a uv project that have changed since its `uv.lock` was generated.
+record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
+  private static final int MAX_PYTHON_MINOR = 30;
+
+  /// Returns the names of the settings that changed since `uv.lock` was written, such as
+  /// `requires-python`.
+  ///
+  /// @param workspaceFolders the member folders from `[tool.uv.workspace]`
+  List<String> findChangedSettings(List<Path> workspaceFolders) {
+    Path pyproject = Path.of(lock.root().file()).resolveSibling("pyproject.toml");
+    if (!FileAccessTracker.isRegularFile(pyproject)) {
+      return List.of();
+    }
+    TomlTableReader uvSettings =
+        TomlTableReader.readSettings(pyproject, TomlTableReader.MAX_LOCK_BYTES).tableAt("tool.uv");
+    Map<String, Boolean> upToDateBySetting = new LinkedHashMap<>();
+    upToDateBySetting.put("requires-python", matchesRequiresPython());
+    upToDateBySetting.put(
+        "workspace", workspaceFolders.stream().allMatch(this::isMemberLockedOrIgnored));
+    upToDateBySetting.put("conflicts", matchesConflicts(uvSettings.tableLists("conflicts")));
+    upToDateBySetting.put(
+        "sources",
+        uvSettings.has("no-sources")
+            || uvSettings.has("no-sources-package")
+            || (matchesSources(uvSettings) && matchesIndexes(uvSettings)));
+    upToDateBySetting.put(
+        "environments", uvSettings.has("environments") || !lock.root().has("supported-markers"));
+    upToDateBySetting.put(
+        "resolution",
+        uvSettings
+            .optionalString("resolution")
+            .map(
+                lock.root().tableAt("options").optionalString("resolution-mode").orElse("highest")
+                    ::equals)
+            .orElse(true));
+    // `uv lock --preview` omits the `metadata` tables, and also unused constraints and overrides.
+    // So compare the following settings only if the lock has `metadata`.
+    if (lock.memberEntries().stream().anyMatch(member -> member.has("metadata"))) {
+      upToDateBySetting.put(
+          "constraint-dependencies",
+          matchesRequirements(uvSettings, "constraint-dependencies", "constraints"));
+      upToDateBySetting.put(
+          "override-dependencies",
+          matchesRequirements(uvSettings, "override-dependencies", "overrides"));
+      upToDateBySetting.put(
+          "exclude-dependencies",
+          Set.copyOf(uvSettings.parseEach("exclude-dependencies", ProjectName::of))
+              .equals(
+                  Set.copyOf(
+                      lock.root().tableAt("manifest").parseEach("excludes", ProjectName::of))));
+    }
+    return upToDateBySetting.entrySet().stream()
+        .filter(check -> !check.getValue())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /// Returns true if the declared and locked `requires-python` allow the same minor versions. The
+  /// specifiers cannot be compared directly, because uv rewrites them.
+  private boolean matchesRequiresPython() {
+    List<PyprojectDependencies> members =
+        lock.memberFolders().values().stream()
+            .flatMap(folder ->
+                PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder)).stream())
+            .toList();
+    Optional<SpecifierSet> declaredRange =
+        members.stream()
+            .flatMap(member ->
+                member
+                    .root()
+                    .tableAt("project")
+                    .parseOptional("requires-python", SpecifierSet::parse)
+                    .stream())
+            .reduce(SpecifierSet::and);
+    // Skip the comparison if a member's pyproject.toml is missing, as in a Docker build that has
+    // copied only the root's.
+    return declaredRange.isEmpty()
+        || members.size() < lock.memberEntries().size()
+        || lock.requiresPython().isEmpty()
+        || IntStream.rangeClosed(0, MAX_PYTHON_MINOR)
+            .mapToObj(minor -> Version.parse("3." + minor + ".99"))
+            .allMatch(python ->
+                declaredRange.get().contains(python)
+                    == lock.requiresPython().get().contains(python));
+  }
+
+  private boolean isMemberLockedOrIgnored(Path folder) {
+    return lock.memberFolders().containsValue(RealPath.of(folder))
+        || PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder))
+            .filter(member ->
+                member.root().has("project") && !member.root().tableAt("tool.uv").has("managed"))
+            .isEmpty();
+  }
+
+  /// Returns true if the lock agrees with the `conflicts` setting in `pyproject.toml`. The lock may
+  /// list additional conflicts that uv has inferred.
+  private boolean matchesConflicts(List<List<TomlTableReader>> declaredConflicts) {
+    List<Set<String>> lockedConflicts =
+        lock.root().tableLists("conflicts").stream()
+            .map(UvSettingsChangeDetector::conflictItemNames)
+            .toList();
+    return lockedConflicts.containsAll(
+            declaredConflicts.stream().map(UvSettingsChangeDetector::conflictItemNames).toList())
+        && (lockedConflicts.isEmpty()
+            || !declaredConflicts.isEmpty()
+            || lock.memberEntries().size() > 1);
+  }
+
+  private static Set<String> conflictItemNames(List<TomlTableReader> conflict) {
+    return conflict.stream()
+        .flatMap(item ->
+            Stream.of("extra", "group")
+                .flatMap(kind ->
+                    item
+                        .optionalString(kind)
+                        .map(name -> kind + " " + ProjectName.normalize(name))
+                        .stream()))
+        .collect(Collectors.toSet());
+  }
+
+  /// Returns true if the lock agrees with the git references and indexes in `[tool.uv.sources]`.
+  /// Skips the check in a workspace with several members, because each member may override a
+  /// source.
+  private boolean matchesSources(TomlTableReader uvSettings) {
+    TomlTableReader sources = uvSettings.tableOrEmpty("sources");
+    Map<ProjectName, List<TomlTableReader>> entries =
+        LockEntryConverter.groupByName(lock.entries());
+    return lock.memberEntries().size() > 1
+        || sources.keys().stream()
+            .filter(name -> sources.isTable(name) && isDirectDependency(ProjectName.of(name)))
+            .allMatch(name ->
+                entries.getOrDefault(ProjectName.of(name), List.of()).stream()
+                    .anyMatch(entry ->
+                        matchesSource(entry.tableAt("source"), sources.table(name), uvSettings)));
+  }
+
+  private static boolean matchesSource(
+      TomlTableReader lockedSource, TomlTableReader declaredSource, TomlTableReader uvSettings) {
+    if (declaredSource.has("git")) {
+      String gitUrl =
+          URLDecoder.decode(
+              lockedSource.optionalString("git").orElse("").replace("+", "%2B"), UTF_8);
+      return lockedSource.has("git")
+          && Stream.of("tag", "branch", "rev")
+              .flatMap(key -> declaredSource.optionalString(key).stream())
+              .allMatch(reference -> gitUrl.contains("=" + reference + "#"));
+    }
+    return declaredSource.has("marker")
+        || findIndexUrl(declaredSource, uvSettings)
+            .map(
+                url -> url.equals(normalizeUrl(lockedSource.optionalString("registry").orElse(""))))
+            .orElse(true);
+  }
+
+  /// Returns false if the lock ties a dependency to a specific index, but `[tool.uv.sources]` no
+  /// longer does.
+  private boolean matchesIndexes(TomlTableReader uvSettings) {
+    TomlTableReader sources = uvSettings.tableOrEmpty("sources");
+    return lock.memberEntries().size() > 1
+        || lock.memberEntries().stream()
+            .map(project -> project.tableAt("metadata"))
+            .flatMap(metadata ->
+                Stream.concat(
+                    metadata.tables("requires-dist").stream(),
+                    metadata.tableAt("requires-dev").keys().stream()
+                        .flatMap(group -> metadata.tableAt("requires-dev").tables(group).stream())))
+            .filter(requirement -> requirement.has("index"))
+            .allMatch(requirement ->
+                PyprojectDependencies.matchingKeys(sources, requirement.string("name")).stream()
+                    .flatMap(name ->
+                        sources.isTable(name)
+                            ? Stream.of(sources.table(name))
+                            : sources.tables(name).stream())
+                    .anyMatch(source ->
+                        source.has("index")
+                            && findIndexUrl(source, uvSettings)
+                                .map(normalizeUrl(requirement.string("index"))::equals)
+                                .orElse(true)));
+  }
+
+  /// Returns the index URL for a `[tool.uv.sources]` entry such as `{ index = "pytorch" }`. Returns
+  /// empty for local paths and URLs with credentials, because uv rewrites those in the lock.
+  private static Optional<String> findIndexUrl(TomlTableReader source, TomlTableReader uvSettings) {
+    return uvSettings.tables("index").stream()
+        .filter(index ->
+            source.has("index")
+                && index.optionalString("name").equals(source.optionalString("index")))
+        .map(index -> normalizeUrl(index.string("url")))
+        .filter(url -> url.matches("https?://[^@$]*"))
+        .findFirst();
+  }
+
+  private static String normalizeUrl(String url) {
+    return url.toLowerCase(Locale.ROOT).replaceFirst(":(80|443)/", "/").replaceFirst("/$", "");
+  }
+
+  /// Returns true if a workspace member requires the package directly. uv applies
+  /// `[tool.uv.sources]` only to such dependencies.
+  private boolean isDirectDependency(ProjectName name) {
+    return lock.memberEntries().stream()
+        .flatMap(member -> NormalizedUvRequirement.fromLocked(member, markers).stream())
+        .anyMatch(requirement -> requirement.projectName().equals(name));
+  }
+
+  private boolean matchesRequirements(
+      TomlTableReader uvSettings, String setting, String manifestKey) {
+    Set<NormalizedUvRequirement> declaredRequirements =
+        NormalizedUvRequirement.fromDeclared("", uvSettings.parseEach(setting, Requirement::parse), markers);
+    Set<NormalizedUvRequirement> lockedRequirements =
+        NormalizedUvRequirement.fromLocked("", lock.root().tableAt("manifest").tables(manifestKey), markers);
+    return declaredRequirements.stream()
+            .allMatch(requirement ->
+                lockedRequirements.stream()
+                    .anyMatch(lockedRequirement -> lockedRequirement.matches(requirement)))
+        && lockedRequirements.stream()
+            .allMatch(lockedRequirement ->
+                declaredRequirements.stream().anyMatch(lockedRequirement::matches));
+  }
+}

@@ -1,0 +1,198 @@
+package org.asaman.formats.project;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.DirectSource;
+import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.requirements.Version;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Decides whether a path or git requirement is the user's code, as with `-e .`, or a third-party
+/// dependency.
+public final class FirstPartyProjectDetector {
+  private static final long MAX_PYPROJECT_BYTES = 4L << 20;
+  private final Path workingFolder;
+  private final List<Path> projectRoots;
+
+  /// Creates a detector that treats two projects as first-party: the one in `workingFolder`, and
+  /// the one that contains `input`.
+  ///
+  /// @param input a requirements file or virtual environment
+  public FirstPartyProjectDetector(Path workingFolder, Path input) {
+    this.workingFolder = workingFolder;
+    this.projectRoots =
+        Stream.of(workingFolder, ProjectDependencyFiles.projectFolderOf(input))
+            .map(RealPath::of)
+            .distinct()
+            .toList();
+  }
+
+  /// Classifies a path or URL requirement. Returns a `WorkspaceProject` for the user's code, such
+  /// as `-e .`, and a `NonIndexDependency` for a third-party folder with a known project name.
+  /// Otherwise returns empty.
+  public Optional<RequirementTarget> identify(DirectReference reference) {
+    Optional<Path> folder = reference.resolveFolder(workingFolder).map(RealPath::of);
+    if (folder.isEmpty()) {
+      return isCurrentCheckout(reference)
+          ? Optional.of(
+              new RequirementTarget.WorkspaceProject(
+                  reference.name(),
+                  reference.marker(),
+                  Optional.of(LocalFolder.editableAt(projectRoots.getFirst()))))
+          : Optional.empty();
+    }
+    Optional<ProjectName> declaredName = readName(folder.get());
+    Optional<ProjectName> name = reference.name().or(() -> declaredName);
+    if ((declaredName.isEmpty() || declaredName.equals(name))
+        && (isInWorkspace(folder.get())
+            || (reference.editable() && isInsideProject(folder.get())))) {
+      return Optional.of(
+          new RequirementTarget.WorkspaceProject(
+              name,
+              reference.marker(),
+              Optional.of(new LocalFolder(folder.get(), reference.editable()))));
+    }
+    return name.map(projectName ->
+        new RequirementTarget.NonIndexDependency(
+            projectName,
+            readVersion(folder.get()),
+            reference.marker(),
+            new DirectSource(reference.location())));
+  }
+
+  /// Returns true for `-e git+URL@COMMIT` if the user has `COMMIT` checked out. `pip freeze` prints
+  /// the user's editable project in this form.
+  ///
+  /// The commit is compared because any repository could use the same project name.
+  private boolean isCurrentCheckout(DirectReference reference) {
+    return reference.editable()
+        && reference.location().matches("git\\+[^?]*")
+        && projectRoots.stream()
+            .flatMap(root -> GitHeadReader.findCommit(root).stream())
+            .anyMatch(commit -> reference.location().endsWith("@" + commit));
+  }
+
+  /// Returns true if the folder is the user's project or a member of its workspace. The path must
+  /// have its symlinks resolved.
+  public boolean isInWorkspace(Path folder) {
+    return projectRoots.stream()
+        .anyMatch(root -> folder.equals(root) || isWorkspaceMember(root, folder));
+  }
+
+  /// Returns true if the folder is inside the user's project, but not in a nested repository or
+  /// virtual environment. The path must have its symlinks resolved.
+  public boolean isInsideProject(Path folder) {
+    return projectRoots.stream().anyMatch(root -> isPartOf(root, folder));
+  }
+
+  /// Returns true if a `path` entry in the project's `[tool.uv.sources]` points to the folder. The
+  /// caller must resolve symlinks in `folder` first.
+  public boolean isUvSource(Path folder) {
+    return projectRoots.stream()
+        .anyMatch(root ->
+            readPyproject(
+                    root,
+                    pyproject -> {
+                      TomlTableReader sources = pyproject.tableAt("tool.uv.sources");
+                      return sources.keys().stream()
+                          .filter(sources::isTable)
+                          .flatMap(name -> sources.table(name).optionalString("path").stream())
+                          .filter(path -> RealPath.of(root.resolve(path)).equals(folder))
+                          .findFirst();
+                    })
+                .isPresent());
+  }
+
+  /// Returns true if the folder belongs to the project at `root`. Nested repositories and virtual
+  /// environments are excluded, because pip clones third-party editable dependencies there.
+  private static boolean isPartOf(Path root, Path folder) {
+    return folder.startsWith(root)
+        && containsAny(root, "pyproject.toml", "setup.py", ".git")
+        && Stream.iterate(
+                folder, ancestor -> !ancestor.equals(root), ancestor -> ancestor.resolveSibling(""))
+            .noneMatch(ancestor -> containsAny(ancestor, "pyvenv.cfg", ".git", ".hg"));
+  }
+
+  private static boolean containsAny(Path folder, String... names) {
+    return Stream.of(names).map(folder::resolve).anyMatch(FileAccessTracker::exists);
+  }
+
+  private static boolean isWorkspaceMember(Path root, Path folder) {
+    return readPyproject(
+            root,
+            pyproject ->
+                pyproject
+                    .tableAt("tool.uv")
+                    .optionalTable("workspace")
+                    .filter(workspace ->
+                        matchesAnyGlob(workspace.strings("members"), root.relativize(folder))
+                            && !matchesAnyGlob(
+                                workspace.strings("exclude"), root.relativize(folder))))
+        .isPresent();
+  }
+
+  private static boolean matchesAnyGlob(List<String> globs, Path path) {
+    return globs.stream()
+        .filter(glob -> glob.startsWith("..") == path.startsWith(".."))
+        .anyMatch(glob ->
+            path.getFileSystem()
+                .getPathMatcher("glob:" + glob.replaceAll("^\\./|/$", ""))
+                .matches(path));
+  }
+
+  /// Returns the project name from the folder's `pyproject.toml`.
+  public static Optional<ProjectName> readName(Path folder) {
+    return readField(folder, "name", ProjectName::of);
+  }
+
+  public static Optional<Version> readVersion(Path folder) {
+    return readField(folder, "version", Version::parse);
+  }
+
+  /// Returns the `project.dependencies` of the folder's `pyproject.toml`, without extras and
+  /// groups.
+  public static List<Requirement> readDependencies(Path folder) {
+    return readPyproject(
+            folder,
+            pyproject ->
+                Optional.of(
+                    pyproject
+                        .tableOrEmpty("project")
+                        .parseEach("dependencies", Requirement::parse)))
+        .orElse(List.of());
+  }
+
+  private static <T> Optional<T> readField(Path folder, String key, Function<String, T> parser) {
+    return readPyproject(
+        folder,
+        pyproject ->
+            pyproject
+                .tableOrEmpty("project")
+                .parseOptional(key, parser)
+                .or(() -> pyproject.tableAt("tool.poetry").parseOptional(key, parser)));
+  }
+
+  /// Applies `reader` to the folder's `pyproject.toml`. Returns empty if the file is missing or
+  /// invalid.
+  private static <T> Optional<T> readPyproject(
+      Path folder, Function<TomlTableReader, Optional<T>> reader) {
+    Path file = folder.resolve("pyproject.toml");
+    try {
+      return Files.isRegularFile(FileAccessTracker.track(file))
+          ? reader.apply(TomlTableReader.readSettings(file, MAX_PYPROJECT_BYTES))
+          : Optional.empty();
+    } catch (AsamanException | IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+}

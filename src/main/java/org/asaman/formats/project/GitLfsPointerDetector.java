@@ -1,0 +1,31 @@
+package org.asaman.formats.project;
+
+import java.nio.file.Path;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.Problem;
+
+/// Detects Git LFS pointers: the small placeholder files that git checks out when LFS is not
+/// installed.
+public final class GitLfsPointerDetector {
+  private static final String POINTER_PREFIX = "version https://git-lfs.github.com/spec/";
+
+  private GitLfsPointerDetector() {}
+
+  public static boolean isPointer(Path file) {
+    return ProjectDependencyFiles.readPrefix(file, POINTER_PREFIX.length()).equals(POINTER_PREFIX);
+  }
+
+  /// Throws if the file is a Git LFS pointer instead of a wheel.
+  public static void rejectPointer(Path file) {
+    if (isPointer(file)) {
+      throw new AsamanException(problem(file));
+    }
+  }
+
+  public static Problem problem(Path file) {
+    return new Problem.BadFile(
+        file.toString(),
+        "is a pointer of Git LFS, and not the wheel",
+        "run git lfs pull, or give actions/checkout the input lfs: true");
+  }
+}

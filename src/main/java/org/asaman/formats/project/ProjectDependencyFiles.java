@@ -1,0 +1,119 @@
+package org.asaman.formats.project;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ExceptionTranslator;
+import org.asaman.formats.snapshot.FileAccessTracker;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Locates and reads a project's locks and requirements files.
+public final class ProjectDependencyFiles {
+  private static final String REQUIREMENTS_FOLDER = "requirements";
+
+  private static final Pattern CONDA_FILE_PATTERN =
+      Pattern.compile("pixi\\.(lock|toml)|.*\\.ya?ml");
+
+  private ProjectDependencyFiles() {}
+
+  /// Maps a script such as `tool.py` to its lock, `tool.py.lock`. Returns any other path unchanged.
+  ///
+  /// @throws AsamanException if a script has no lock, or `input` is a conda or pixi file
+  public static Path resolveDependencyFile(Path input) {
+    String name = String.valueOf(input.getFileName());
+    if (CONDA_FILE_PATTERN.matcher(name).matches()
+        || readPrefix(input, 4096)
+            .lines()
+            .anyMatch(line -> line.equals("@EXPLICIT") || line.startsWith("# $ conda create "))) {
+      throw AsamanException.badFile(
+          input,
+          "is in a format of conda or pixi, which asaman does not read",
+          "for its packages from an index, run in that environment: pip freeze | grep == | asaman verify -");
+    }
+    Path lock = input.resolveSibling(name + InlineScriptMetadata.LOCK_SUFFIX);
+    if (!name.endsWith(".py") && InlineScriptMetadata.read(input).isEmpty()) {
+      return input;
+    }
+    if (!FileAccessTracker.isRegularFile(lock)) {
+      throw AsamanException.badFile(
+          input,
+          "is a script, and " + lock + " is missing",
+          InlineScriptMetadata.read(input).isPresent()
+              ? "run uv lock --script " + input
+              : "name a lock or requirements file");
+    }
+    return lock;
+  }
+
+  /// Returns the `.txt` files in the project's `requirements` folder. Skips constraints files,
+  /// READMEs and the `verified-*.txt` files that asaman generates.
+  public static List<Path> listRequirementsFolder(Path project) {
+    return glob(
+            project.endsWith(REQUIREMENTS_FOLDER) ? project : project.resolve(REQUIREMENTS_FOLDER),
+            "*.txt")
+        .stream()
+        .filter(file ->
+            !String.valueOf(file.getFileName()).matches("(?i)(.*constraints|verified-|readme).*"))
+        .toList();
+  }
+
+  /// Returns the project folder of a dependency file: `app` for both `app/uv.lock` and
+  /// `app/requirements/dev.txt`.
+  public static Path projectFolderOf(Path file) {
+    Path folder = file.resolveSibling("");
+    return folder.toAbsolutePath().normalize().endsWith(REQUIREMENTS_FOLDER)
+        ? folder.resolve("..").normalize()
+        : folder;
+  }
+
+  /// Returns a path that has the applicable `asaman.toml` or `pyproject.toml` as a sibling. This is
+  /// usually `file`.
+  ///
+  /// For `app/requirements/dev.txt` with no settings beside it, returns `app/requirements`, so that
+  /// the settings in `app` are found.
+  public static Path settingsLookupPath(Path file) {
+    Path folder = file.resolveSibling("");
+    return folder.endsWith(REQUIREMENTS_FOLDER)
+            && findFirstFile(folder, "asaman.toml", "pyproject.toml").isEmpty()
+        ? folder
+        : file;
+  }
+
+  /// Reads up to `maxBytes` of a file as UTF-8, dropping any BOM. Returns `""` if it is not a
+  /// regular file.
+  public static String readPrefix(Path file, int maxBytes) {
+    if (!Files.isRegularFile(FileAccessTracker.track(file))) {
+      return "";
+    }
+    return ExceptionTranslator.read(
+        file,
+        () -> new String(FileAccessTracker.read(file, maxBytes), UTF_8).replaceFirst("^\uFEFF", ""));
+  }
+
+  /// Reads a file as UTF-8, up to the size limit for locks. Returns `""` if the file is missing.
+  public static String readText(Path file) {
+    return readPrefix(file, (int) TomlTableReader.MAX_LOCK_BYTES);
+  }
+
+  private static Optional<Path> findFirstFile(Path folder, String... names) {
+    return Stream.of(names).map(folder::resolve).filter(FileAccessTracker::isRegularFile).findFirst();
+  }
+
+  /// Returns the regular files in a folder that match a glob, sorted by name.
+  public static List<Path> glob(Path folder, String glob) {
+    if (!FileAccessTracker.isDirectory(folder)) {
+      return List.of();
+    }
+    return ExceptionTranslator.read(folder.toAbsolutePath(), () -> FolderListing.glob(folder, glob))
+        .stream()
+        .filter(FileAccessTracker::isRegularFile)
+        .sorted()
+        .toList();
+  }
+}

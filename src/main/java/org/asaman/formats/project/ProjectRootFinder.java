@@ -1,0 +1,57 @@
+package org.asaman.formats.project;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.asaman.formats.snapshot.FileAccessTracker;
+
+/// Finds a project's root folder, which holds its settings, wheels and virtual environment.
+public final class ProjectRootFinder {
+  private ProjectRootFinder() {}
+
+  /// Returns the project root for a lock or requirements file.
+  ///
+  /// For a conventional path such as `app/uv.lock` or `app/requirements/dev.txt`, the root is
+  /// `app`. For other paths, searches upwards for a `pyproject.toml` or `asaman.toml`.
+  public static Path find(Path input) {
+    Path folder = ProjectDependencyFiles.projectFolderOf(input);
+    boolean isConventionalPath =
+        !folder.equals(input.resolveSibling(""))
+            || String.valueOf(input.getFileName()).matches(".*\\.(lock|toml)|requirements.*");
+    return isConventionalPath
+        ? folder
+        : ancestorsInRepository(folder).stream()
+            .filter(ProjectRootFinder::hasSettings)
+            .findFirst()
+            .orElse(folder);
+  }
+
+  /// Returns the folder to read settings from. A `pyproject.toml` or `asaman.toml` next to `input`
+  /// takes priority over the project root.
+  public static Path settingsFolder(Path input) {
+    return hasSettings(input.resolveSibling("")) ? input.resolveSibling("") : find(input);
+  }
+
+  public static boolean hasSettings(Path folder) {
+    return Stream.of("pyproject.toml", "asaman.toml")
+        .map(folder::resolve)
+        .map(FileAccessTracker::track)
+        .anyMatch(Files::exists);
+  }
+
+  /// Returns the folder and its ancestors, nearest first, stopping at the root of a git repository.
+  public static List<Path> ancestorsInRepository(Path start) {
+    List<Path> folders = new ArrayList<>();
+    for (Path folder = start.toAbsolutePath().normalize();
+        folder != null;
+        folder = folder.getParent()) {
+      folders.add(start.isAbsolute() ? folder : Path.of("").toAbsolutePath().relativize(folder));
+      if (FileAccessTracker.exists(folder.resolve(".git"))) {
+        break;
+      }
+    }
+    return folders;
+  }
+}

@@ -1,0 +1,179 @@
+package org.asaman.formats.snapshot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Records which files a command reads, so that the next run can be skipped if none has changed.
+/// Also caches parsed files, so that each is parsed once per command.
+///
+/// Only the thread that calls [#run] uses the cache. To record the reads of other threads too, use
+/// [#runWithChildThreads].
+public final class FileAccessTracker {
+  private static final ScopedValue<FileAccessTracker> CURRENT = ScopedValue.newInstance();
+  private static final InheritableThreadLocal<FileAccessTracker> INHERITED =
+      new InheritableThreadLocal<>();
+
+  /// The metadata of each tracked file at its first access, or empty if the file was missing.
+  private final Map<Path, Optional<FileStat>> initialStats = new ConcurrentHashMap<>();
+
+  /// The file type checks and folder listings that this command has made, each with its first
+  /// result. The keys come from [FileSystemQuery#serialize].
+  private final Map<String, SortedMap<Path, String>> queryResults = new ConcurrentHashMap<>();
+
+  private final Map<CacheKey, Object> parseCache = new HashMap<>();
+
+  private record FileStat(@Nullable Object inode, long size, FileTime modifiedTime) {}
+
+  /// Identifies a cached parse result. Includes the file's size and modification time, so that a
+  /// changed file is parsed again.
+  private record CacheKey(Path file, Optional<FileStat> stat, Object format) {}
+
+  private FileAccessTracker() {}
+
+  /// Runs a command while recording and caching the files that it reads. Nested calls share one
+  /// tracker.
+  public static <T, X extends Throwable> T run(ScopedValue.CallableOp<T, X> command) throws X {
+    return CURRENT.isBound()
+        ? command.call()
+        : ScopedValue.where(CURRENT, new FileAccessTracker()).call(command);
+  }
+
+  /// Like [#run], but also tracks the reads of threads that the command starts. Do not use it for a
+  /// server, whose list of tracked files would grow without bound.
+  public static <T, X extends Throwable> T runWithChildThreads(ScopedValue.CallableOp<T, X> command)
+      throws X {
+    return run(() -> {
+      FileAccessTracker previousTracker = INHERITED.get();
+      INHERITED.set(CURRENT.get());
+      try {
+        return command.call();
+      } finally {
+        INHERITED.set(previousTracker);
+      }
+    });
+  }
+
+  private static @Nullable FileAccessTracker current() {
+    return CURRENT.isBound() ? CURRENT.get() : INHERITED.get();
+  }
+
+  /// Parses a file with `parser`, or returns the cached result.
+  ///
+  /// @param format a cache key that distinguishes different ways of parsing the same file
+  @SuppressWarnings("unchecked")
+  public static <T, X extends Throwable> T parseCached(
+      Path file, Object format, ScopedValue.CallableOp<T, X> parser) throws X {
+    track(file);
+    if (!CURRENT.isBound()) {
+      return parser.call();
+    }
+    CacheKey key = new CacheKey(file.toAbsolutePath(), stat(file), format);
+    Map<CacheKey, Object> parseCache = CURRENT.get().parseCache;
+    T value = (T) parseCache.get(key);
+    if (value == null) {
+      value = parser.call();
+      parseCache.put(key, value);
+    }
+    return value;
+  }
+
+  /// Reads at most `maxBytes` of a file. The array is cached, so the caller must not modify it.
+  public static byte[] read(Path file, int maxBytes) throws IOException {
+    return parseCached(
+        file,
+        Math.min(maxBytes, Files.size(file)),
+        () -> {
+          try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(maxBytes);
+          }
+        });
+  }
+
+  /// Records that the command depends on a file, and returns the path. Also call it for a missing
+  /// file whose creation would change the result.
+  public static Path track(Path file) {
+    FileAccessTracker tracker = current();
+    if (tracker != null) {
+      tracker.initialStats.computeIfAbsent(file.toAbsolutePath(), FileAccessTracker::stat);
+    }
+    return file;
+  }
+
+  /// Records that the command depends on a path's existence and file type, but not on its content.
+  /// Returns the path.
+  public static Path trackType(Path path) {
+    recordQuery(new FileSystemQuery.FileType(path.toAbsolutePath()));
+    return path;
+  }
+
+  /// Like [Files#exists], but records the result so that the next run can detect a change.
+  public static boolean exists(Path path) {
+    return Files.exists(trackType(path));
+  }
+
+  /// Like [Files#isRegularFile], but records the result so that the next run can detect a change.
+  public static boolean isRegularFile(Path path) {
+    return Files.isRegularFile(trackType(path));
+  }
+
+  /// Like [Files#isDirectory], but records the result so that the next run can detect a change.
+  public static boolean isDirectory(Path path) {
+    return Files.isDirectory(trackType(path));
+  }
+
+  /// Records which files in a folder match a glob, so that the next run can detect added or removed
+  /// files. Returns `folder`.
+  public static Path trackListing(Path folder, String glob) {
+    recordQuery(new FileSystemQuery.Listing(folder.toAbsolutePath(), glob));
+    return folder;
+  }
+
+  private static void recordQuery(FileSystemQuery query) {
+    FileAccessTracker tracker = current();
+    if (tracker != null) {
+      tracker.queryResults.computeIfAbsent(query.serialize(), _ -> query.execute());
+    }
+  }
+
+  /// Calls `visitor` for each file type check and folder listing that this command has made. Passes
+  /// the result that the command first saw.
+  public static void forEachQuery(BiConsumer<FileSystemQuery, SortedMap<Path, String>> visitor) {
+    CURRENT
+        .get()
+        .queryResults
+        .forEach((serializedQuery, result) ->
+            visitor.accept(FileSystemQuery.parse(serializedQuery), result));
+  }
+
+  /// Returns every file that this command has read or looked for.
+  public static List<Path> trackedFiles() {
+    return List.copyOf(CURRENT.get().initialStats.keySet());
+  }
+
+  /// Returns true if a tracked file has changed since this command first accessed it.
+  public static boolean hasChanged(Path file) {
+    return !stat(file).equals(CURRENT.get().initialStats.get(file));
+  }
+
+  private static Optional<FileStat> stat(Path file) {
+    try {
+      BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+      return Optional.of(
+          new FileStat(attributes.fileKey(), attributes.size(), attributes.lastModifiedTime()));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+}
