@@ -13,7 +13,7 @@ import org.asaman.engine.index.IndexPageFuzzTarget;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.archive.ArchiveFuzz;
+import org.asaman.formats.archive.ArchiveFuzzTarget;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.ConfigReader;
@@ -75,8 +75,8 @@ enum Reader {
   MACHINE_CODE(MachineFuzz::read),
   INDEX_JSON(data -> IndexPageFuzzTarget.parse("application/vnd.pypi.simple.v1+json", data)),
   INDEX_HTML(data -> IndexPageFuzzTarget.parse("text/html", data)),
-  TAR(data -> ArchiveFuzz.tar(data, Folder.PATH)),
-  ZIP(data -> ArchiveFuzz.zip(data, Folder.PATH)),
+  TAR(data -> ArchiveFuzzTarget.tar(data, Folder.PATH)),
+  ZIP(data -> ArchiveFuzzTarget.zip(data, Folder.PATH)),
   WHEEL(data ->
       ValidatedWheel.open(write("tool-1.0-py3-none-any.whl", data), ArchiveLimits.DEFAULT).close()),
   SERVER_RESULT(data -> Server.RESULTS.read(data));

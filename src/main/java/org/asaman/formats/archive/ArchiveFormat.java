@@ -55,8 +55,8 @@ enum ArchiveFormat {
     return Stream.of(values()).map(format -> format.suffixes).collect(Collectors.joining(", "));
   }
 
-  /// Returns the decompressed content of `file`, which must hold exactly one compressed stream and
-  /// no trailing bytes. ZIP is not supported.
+  /// Returns the decompressed content of a gzip, bzip2 or xz file. Reading fails if any bytes
+  /// follow the first compressed stream.
   InputStream decompress(InputStream file, ArchiveReadContext context) {
     InputStream compressed = new SizeLimitedInputStream(file, Long.MAX_VALUE, context);
     try {
@@ -76,8 +76,8 @@ enum ArchiveFormat {
 
   /// Returns an allocator that limits the total memory requested by the xz decoder.
   ///
-  /// In a malicious file, every tiny block can request a new, large dictionary. In a normal file,
-  /// all blocks but the last fill their dictionary, so the total stays close to the unpacked size.
+  /// A malicious file can have many tiny blocks that each request a large dictionary. A normal file
+  /// requests about as much memory as it unpacks, so the limit on the unpacked size is reused here.
   private static ArrayCache limitAllocations(ArchiveReadContext context) {
     return new ArrayCache() {
       private long allocatedBytes = -1024L * MAX_XZ_MEMORY_KIB;

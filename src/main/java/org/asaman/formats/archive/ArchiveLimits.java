@@ -19,14 +19,13 @@ public record ArchiveLimits(long maxUnpackedBytes, int maxMembers, long maxCompr
   static final int MAX_SEGMENT_BYTES = 255;
   static final int MAX_PATH_DEPTH = 100;
 
-  /// Returns these limits with the size limit reduced by `usedBytes`, so that several archives can
-  /// share one budget.
+  /// Subtracts `usedBytes` from the size limit, so that several archives can share one budget.
   public ArchiveLimits minusBytes(long usedBytes) {
     return new ArchiveLimits(
         Math.max(0, maxUnpackedBytes - usedBytes), maxMembers, maxCompressionRatio);
   }
 
-  /// Returns the maximum unpacked size of an archive of `compressedSize` bytes.
+  /// Returns how many bytes an archive of `compressedSize` bytes is allowed to unpack to.
   long maxUnpackedBytesFor(long compressedSize) {
     boolean limitedByRatio = compressedSize < maxUnpackedBytes / maxCompressionRatio;
     return limitedByRatio
@@ -35,8 +34,7 @@ public record ArchiveLimits(long maxUnpackedBytes, int maxMembers, long maxCompr
         : maxUnpackedBytes;
   }
 
-  /// Returns the limit on the combined length of all member paths, which is 1 KiB per allowed
-  /// member.
+  /// Returns the limit on the combined length of all paths in an archive.
   long maxTotalPathBytes() {
     return maxMembers * 1024L;
   }

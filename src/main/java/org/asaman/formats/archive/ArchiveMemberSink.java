@@ -5,23 +5,26 @@ import java.io.InputStream;
 
 /// Receives the members of an archive in the order in which they are stored.
 ///
-/// Every path is already validated: it is relative, uses `/` as its separator, has no `.` or `..`
-/// segment, and is not below a file or symlink. Paths are unique, and for [ArchiveKind#SOURCE]
-/// remain so after Unicode normalization and case folding. Parent folders may be omitted.
+/// Every path is already validated. It is unique and relative, uses `/` as its separator, and has
+/// no `.` or `..` segment. None of its parents is a file or symlink. In
+/// [ArchiveValidationMode#SOURCE] mode, no two paths differ only in case or Unicode form.
+///
+/// An archive need not list parent folders: `a/b.txt` can arrive without `a`.
 public interface ArchiveMemberSink {
-  /// Receives a directory. Does nothing by default.
   default void directory(String path) {}
 
   /// Receives a regular file. The sink does not have to read or close `content`.
   void file(String path, boolean executable, InputStream content) throws IOException;
 
-  /// Receives a symlink, which may be dangling. Unless the archive is read as a rootfs, `target` is
-  /// relative, has `..` segments only at its start, and stays inside the symlink's top-level
-  /// folder.
+  /// Receives a symlink, which may be dangling.
+  ///
+  /// In a source archive, `target` is relative, and has `..` only at its start. A symlink below
+  /// `demo-1.0/` never points outside that folder. In a root file system, a symlink may point
+  /// anywhere.
   void symlink(String path, String target);
 
-  /// Receives a member's tar header metadata, just before the member itself. Not called for ZIP
-  /// archives.
+  /// Receives a tar member's mode, owner and timestamp. Called just before [#file], [#directory] or
+  /// a link method receives that member. Not called for ZIP archives.
   default void tarMetadata(String path, TarMemberMetadata metadata) {}
 
   /// Receives a hard link to `target`, a regular file that appeared earlier in the archive.

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.asaman.formats.problem.AsamanException;
 
-/// The name, kind and limits of the archive being read, with helpers to report it as invalid.
-record ArchiveReadContext(String archiveName, ArchiveKind kind, ArchiveLimits limits) {
+/// The name, validation mode and size limits of the archive being read. Also creates the errors
+/// that reject the archive.
+record ArchiveReadContext(String archiveName, ArchiveValidationMode validationMode, ArchiveLimits limits) {
   void rejectIf(boolean condition, String memberName, String message) {
     if (condition) {
       throw badArchive(memberName, message);
@@ -20,15 +21,16 @@ record ArchiveReadContext(String archiveName, ArchiveKind kind, ArchiveLimits li
     return AsamanException.badArchive(archiveName, memberName, message);
   }
 
-  /// Checks that a symlink stays inside its top-level folder, and returns its target without empty
-  /// and `.` segments. In a rootfs, a symlink may point anywhere, because it is resolved with the
-  /// tree as `/`, so a well-formed target is returned unchanged.
+  /// Rejects a symlink that could point outside its top-level folder, such as `demo-1.0/`. Returns
+  /// the normalized target: `./a//b` becomes `a/b`.
   ///
-  /// `..` is allowed only at the start of the target. There it traverses real folders, because no
-  /// member is below a symlink, and any symlink on the way back down has passed this same check. A
-  /// `..` after a name is unsafe, because that name could itself be a symlink.
+  /// `..` is allowed only at the start. `../a` is safe to check by counting, because a member's
+  /// parents are never symlinks. `a/../b` is rejected, because `a` could be a symlink.
+  ///
+  /// In a root file system, symlinks are resolved as in a `chroot` and cannot escape. Any
+  /// well-formed target is then returned unchanged.
   String validateLinkTarget(String path, String target) {
-    boolean isRootfs = kind == ArchiveKind.ROOTFS;
+    boolean isRootfs = validationMode == ArchiveValidationMode.ROOTFS;
     rejectIf(
         target.length() > ArchiveLimits.MAX_PATH_BYTES,
         path,

@@ -28,7 +28,6 @@ public final class CanonicalTarGzWriter {
 
   public sealed interface Item {
     record File(Path content, boolean executable) implements Item {
-      /// Creates a file that is not executable.
       public File(Path content) {
         this(content, /* executable= */ false);
       }

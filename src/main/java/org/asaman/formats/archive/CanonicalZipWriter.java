@@ -16,12 +16,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32;
 
-/// Writes reproducible ZIP archives, whose bytes depend only on the items and the timestamp.
+/// Writes reproducible ZIP archives: the same files and timestamp always give the same bytes.
 ///
 /// Compression uses [ParallelDeflater], so the output does not depend on the JDK or its zlib. A
-/// member that fits in one chunk is stored uncompressed if deflating does not shrink it. The
-/// archive has no directory entries, extra fields, comments or data descriptors, and has ZIP64
-/// records only for more than 65,534 members.
+/// file under 512 KiB is stored uncompressed if deflating does not shrink it.
+///
+/// The archive has no directory entries, extra fields, comments or data descriptors. ZIP64 is used
+/// only for more than 65,534 members.
 public final class CanonicalZipWriter {
   private static final int SYSTEM_UNIX = 3;
   private static final int ZIP_VERSION = 20;
@@ -32,7 +33,8 @@ public final class CanonicalZipWriter {
   private final int dosTime;
   private final ByteArrayOutputStream centralDirectory = new ByteArrayOutputStream();
 
-  /// The file offset just past the last finished member, where the next local header starts.
+  /// The position in the ZIP file at which the current member starts. Advances when that member is
+  /// complete.
   private long memberOffset;
 
   private CanonicalZipWriter(FileChannel channel, int dosTime) {
@@ -53,7 +55,6 @@ public final class CanonicalZipWriter {
 
   /// A regular file to add to the archive.
   public record Item(String name, boolean executable, Content content) {
-    /// Creates a file that is not executable.
     public Item(String name, Content content) {
       this(name, /* executable= */ false, content);
     }
@@ -85,8 +86,9 @@ public final class CanonicalZipWriter {
     }
   }
 
-  /// Writes one member, chunk by chunk. The local header precedes the data but holds its size and
-  /// CRC, so for a member with several chunks it is rewritten after the last one.
+  /// Writes one ZIP member, chunk by chunk. The member's header comes first, but its size and CRC
+  /// are known only at the end. If there are several chunks, the header is therefore rewritten
+  /// after the last chunk.
   private final class MemberWriter implements ParallelDeflater.ChunkSink {
     private final Item item;
     private final byte[] name;
@@ -138,8 +140,8 @@ public final class CanonicalZipWriter {
           .putShort((short) (SYSTEM_UNIX << 8 | ZIP_VERSION));
       putCommonFields(header, stored);
       header.putShort((short) 0); // comment length
-      header.putShort((short) 0); // disk
-      header.putShort((short) 0); // internal attributes
+      header.putShort((short) 0); // disk number
+      header.putShort((short) 0); // internal file attributes
       header.putInt((ZipMember.TYPE_REGULAR | (item.executable() ? 0755 : 0644)) << 16);
       return toByteArray(header.putInt((int) memberOffset).put(name));
     }
@@ -157,8 +159,8 @@ public final class CanonicalZipWriter {
     }
   }
 
-  /// Returns the end of central directory record, preceded by the ZIP64 end record and locator if
-  /// the member count requires them.
+  /// Returns the ZIP's "end of central directory" record. With 65,535 or more members, the ZIP64
+  /// end record and its locator come first.
   private byte[] endRecords(int memberCount) {
     int directorySize = centralDirectory.size();
     ByteBuffer records =

@@ -5,8 +5,10 @@ import com.jcraft.jzlib.GZIPException;
 import com.jcraft.jzlib.JZlib;
 import java.io.ByteArrayOutputStream;
 
-/// Deflates one chunk of a stream with JZlib. The output of this exact sequence of calls is part of
-/// the canonical wheel format, so changing the calls can change wheel hashes.
+/// Deflates one chunk of a stream with JZlib, a pure Java port of zlib.
+///
+/// Do not change the calls to JZlib. Different calls can produce different compressed bytes, which
+/// would change the hashes of built wheels.
 final class ChunkDeflater {
   /// The size of the deflate window: how many preceding bytes a chunk can refer back to.
   static final int WINDOW_SIZE = 1 << 15;

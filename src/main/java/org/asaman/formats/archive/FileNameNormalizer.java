@@ -27,8 +27,8 @@ public final class FileNameNormalizer {
     return WINDOWS_RESERVED_PATTERN.matcher(name).matches();
   }
 
-  /// Returns true if some file system may treat `name` as an alias of a different name, for a
-  /// reason other than ASCII case.
+  /// Returns true if `name` could open a differently named file on Windows or macOS. For example,
+  /// Windows treats `setup.py.` as `setup.py`. Plain ASCII case differences do not count.
   public static boolean canAliasAnotherName(String name) {
     return isReservedOnWindows(name)
         || SHORT_NAME_PATTERN.matcher(name).matches()
@@ -39,14 +39,14 @@ public final class FileNameNormalizer {
                         || fold(Character.toString(c)).matches("\\p{ASCII}+")));
   }
 
-  /// Applies [#fold] to a path, and strips trailing dots and spaces from each segment, as Windows
-  /// does.
+  /// Normalizes a path for comparison: `Docs./README` becomes `docs/readme`. Folds case and Unicode
+  /// forms, and strips trailing dots and spaces from each segment, as Windows does.
   public static String foldPath(String path) {
     return TRAILING_DOTS_AND_SPACES.matcher(fold(path)).replaceAll("");
   }
 
-  /// Case-folds and Unicode-normalizes a name, so that names compare as on a case-insensitive or
-  /// normalizing file system.
+  /// Converts a file name to lower case and Unicode NFC. Two names with the same result may be the
+  /// same file on Windows or macOS.
   public static String fold(String name) {
     if (name.chars().allMatch(c -> c <= '~')) {
       return name.toLowerCase(Locale.ROOT);

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 
 /// Reads a byte range of a file without changing the channel's position.
-final class FileRangeInputStream extends BulkInputStream {
+final class FileRangeInputStream extends BulkReadInputStream {
   private final FileChannel channel;
   private final long end;
   private long position;

@@ -6,15 +6,15 @@ import java.util.Arrays;
 
 /// The content of an archive member whose size is known from its header. Most members are small, so
 /// this stream uses the size to avoid oversized buffers.
-abstract class FixedSizeInputStream extends BulkInputStream {
+abstract class FixedSizeInputStream extends BulkReadInputStream {
   private static final int MAX_BUFFER_BYTES = 1 << 16;
 
   /// The size in a member's header is untrusted, so at most this much is allocated before the data
   /// is read.
   private static final int MAX_PREALLOCATED_BYTES = 1 << 20;
 
-  /// Returns the number of unread bytes according to the header. Reading fails if the data ends
-  /// earlier.
+  /// Returns the number of bytes left to read, based on the size in the archive member's header.
+  /// Reading fails if the data is shorter.
   abstract long remainingBytes();
 
   @Override

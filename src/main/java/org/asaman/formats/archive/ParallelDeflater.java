@@ -16,17 +16,17 @@ import java.util.concurrent.FutureTask;
 /// Deflates a sequence of streams on all processors. Each stream is split into fixed-size chunks,
 /// which are compressed concurrently and written in order.
 ///
-/// The output depends only on the content. The chunk size is part of the canonical wheel format, so
-/// changing it would change wheel hashes.
+/// The output does not depend on the number of threads. It does depend on [#CHUNK_SIZE], so
+/// changing that would change the hashes of built wheels.
 final class ParallelDeflater {
   static final int CHUNK_SIZE = 1 << 19;
 
-  /// Small files are batched up to this size, because waking a worker thread costs as much as
-  /// deflating one of them.
+  /// Small files are compressed in batches of at least this size. Waking a worker thread for each
+  /// small file would take as long as compressing the file.
   private static final int MIN_BATCH_BYTES = 1 << 18;
 
-  /// Each chunk counts this many extra bytes toward the batch size, so that empty files also fill a
-  /// batch.
+  /// Added to each chunk's size when measuring a batch. Otherwise a batch of empty files would
+  /// never become full.
   private static final int CHUNK_OVERHEAD_BYTES = 1 << 10;
 
   private static final int MAX_BATCHES_IN_FLIGHT = 2 * Runtime.getRuntime().availableProcessors();
@@ -39,7 +39,7 @@ final class ParallelDeflater {
   /// A chunk to compress.
   ///
   /// @param window the bytes that precede `content`, which deflate can refer back to
-  @SuppressWarnings("ArrayRecordComponent") // Chunks are never compared.
+  @SuppressWarnings("ArrayRecordComponent") // The record's equals() is never used.
   private record Chunk(byte[] window, byte[] content, boolean isLast, ChunkSink sink) {}
 
   private record Batch(List<Chunk> chunks, FutureTask<List<byte[]>> task) {}
@@ -85,7 +85,8 @@ final class ParallelDeflater {
     }
   }
 
-  /// Moves the pending chunks into a new batch, and queues it without starting its task.
+  /// Moves the pending chunks into a new batch at the end of `batchesInFlight`. Does not start
+  /// compressing them.
   private Batch enqueueBatch() {
     List<Chunk> chunks = List.copyOf(pendingChunks);
     pendingChunks.clear();

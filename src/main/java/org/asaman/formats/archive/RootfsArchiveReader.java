@@ -9,10 +9,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.asaman.formats.problem.AsamanException;
 
-/// Reads an untrusted tar archive of a root file system, or of one of its folders.
+/// Reads an untrusted tar archive that contains all or part of a Linux root file system.
 ///
-/// Devices and FIFOs are skipped. Symlink targets are passed on unchanged, so callers must resolve
-/// them with the extracted tree as `/`.
+/// Devices and FIFOs are skipped. Symlinks may point anywhere, so callers must resolve them inside
+/// the extracted tree, as `chroot` does.
 public final class RootfsArchiveReader {
   public static final ArchiveLimits LIMITS = new ArchiveLimits(16L << 30, 1_000_000, 1000);
 
@@ -22,7 +22,7 @@ public final class RootfsArchiveReader {
   /// archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     ArchiveReadContext context =
-        new ArchiveReadContext(archive.toString(), ArchiveKind.ROOTFS, limits);
+        new ArchiveReadContext(archive.toString(), ArchiveValidationMode.ROOTFS, limits);
     try (FileChannel channel = FileChannel.open(archive);
         InputStream file = new BufferedInputStream(Channels.newInputStream(channel), 1 << 16)) {
       ByteBuffer firstBlock = TarHeader.readFirstBlock(channel);
@@ -48,7 +48,7 @@ public final class RootfsArchiveReader {
   public static void readTarStream(
       InputStream archive, String displayName, ArchiveLimits limits, ArchiveMemberSink sink)
       throws IOException {
-    ArchiveReadContext context = new ArchiveReadContext(displayName, ArchiveKind.ROOTFS, limits);
+    ArchiveReadContext context = new ArchiveReadContext(displayName, ArchiveValidationMode.ROOTFS, limits);
     TarReader.read(archive, limits.maxUnpackedBytes(), context, sink);
   }
 

@@ -49,8 +49,8 @@ public record SandboxTarWriter(OutputStream out) {
     out.write(ZEROS, 0, -content.length & (BLOCK_SIZE - 1));
   }
 
-  /// Puts `name` into a header field. If it does not fit, first writes a GNU long-name member that
-  /// holds the full name.
+  /// Puts a path or link target into a 100-byte field of the tar header. A longer value is
+  /// truncated there, and written in full as a GNU `@LongLink` entry before the header.
   private void putName(byte[] header, int offset, String name, char longNameType)
       throws IOException {
     byte[] bytes = name.getBytes(UTF_8);

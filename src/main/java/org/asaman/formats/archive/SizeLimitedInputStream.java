@@ -6,7 +6,7 @@ import java.util.concurrent.CancellationException;
 
 /// Rejects an archive once more than a given number of bytes is read, and reports I/O errors as a
 /// damaged archive.
-final class SizeLimitedInputStream extends BulkInputStream {
+final class SizeLimitedInputStream extends BulkReadInputStream {
   private final InputStream in;
   private final ArchiveReadContext context;
   private long remainingBytes;

@@ -19,14 +19,14 @@ public final class SourceArchiveReader {
   /// Passes each member of a `.tar.gz`, `.tgz`, `.tar.bz2`, `.tar.xz` or `.zip` file to `sink`, in
   /// archive order. Throws as soon as the archive turns out to be invalid.
   public static void read(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
-    read(archive, new ArchiveReadContext(archive.toString(), ArchiveKind.SOURCE, limits), sink);
+    read(archive, new ArchiveReadContext(archive.toString(), ArchiveValidationMode.SOURCE, limits), sink);
   }
 
   private static void read(Path archive, ArchiveReadContext context, ArchiveMemberSink sink) {
-    DuplicateMemberFilter duplicateFilter = new DuplicateMemberFilter(context);
+    DuplicateArchiveMemberFilter duplicateFilter = new DuplicateArchiveMemberFilter(context);
     readOnce(archive, context, sink, duplicateFilter);
     if (!duplicateFilter.hasNoDuplicates()) {
-      readOnce(archive, context, duplicateFilter, new DuplicateMemberFilter(context));
+      readOnce(archive, context, duplicateFilter, new DuplicateArchiveMemberFilter(context));
     }
   }
 
@@ -34,7 +34,7 @@ public final class SourceArchiveReader {
       Path archive,
       ArchiveReadContext context,
       ArchiveMemberSink sink,
-      DuplicateMemberFilter duplicateFilter) {
+      DuplicateArchiveMemberFilter duplicateFilter) {
     ZipArchive.requireFile(archive);
     try (FileChannel channel = FileChannel.open(archive)) {
       ArchiveFormat format = detectFormat(context.archiveName(), channel, context);
@@ -56,20 +56,21 @@ public final class SourceArchiveReader {
     }
   }
 
-  /// Like [#read], but allows file and folder names that differ only in case.
+  /// Passes each member of a source archive to `sink`. Unlike [#read], accepts an archive with both
+  /// `readme` and `README`.
   ///
   /// @param fileName the archive's original name, which determines its format and appears in errors
   public static void readCaseSensitive(
       String fileName, Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     read(
-        archive, new ArchiveReadContext(fileName, ArchiveKind.CASE_SENSITIVE_SOURCE, limits), sink);
+        archive, new ArchiveReadContext(fileName, ArchiveValidationMode.CASE_SENSITIVE_SOURCE, limits), sink);
   }
 
   /// Passes each member of an uncompressed tar archive to `sink`.
   public static void readTar(Path archive, ArchiveLimits limits, ArchiveMemberSink sink) {
     ZipArchive.requireFile(archive);
     ArchiveReadContext context =
-        new ArchiveReadContext(archive.toString(), ArchiveKind.SOURCE, limits);
+        new ArchiveReadContext(archive.toString(), ArchiveValidationMode.SOURCE, limits);
     try (InputStream tar = Files.newInputStream(archive)) {
       TarReader.read(tar, limits.maxUnpackedBytes(), context, sink);
     } catch (IOException e) {
@@ -108,7 +109,7 @@ public final class SourceArchiveReader {
       Path file,
       ArchiveReadContext context,
       ArchiveMemberSink sink,
-      DuplicateMemberFilter duplicateFilter)
+      DuplicateArchiveMemberFilter duplicateFilter)
       throws IOException {
     try (ZipArchive archive = ZipArchive.openAllowingDuplicates(file, context)) {
       for (ZipMember member : archive.members()) {

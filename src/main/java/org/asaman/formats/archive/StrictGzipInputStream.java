@@ -10,8 +10,8 @@ import java.util.zip.CRC32;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
-/// Decompresses a gzip file (RFC 1952) that has exactly one member. Further members and trailing
-/// bytes are rejected, because tools disagree on how to handle them.
+/// Decompresses a gzip file (RFC 1952). Rejects concatenated gzip streams and trailing bytes,
+/// because tools disagree on how to handle them.
 public final class StrictGzipInputStream extends InflaterInputStream {
   private static final int FLAG_HEADER_CRC = 2;
   private static final int FLAG_EXTRA = 4;
@@ -31,8 +31,8 @@ public final class StrictGzipInputStream extends InflaterInputStream {
     crc.reset();
   }
 
-  /// Returns the gzip header's fields for display, such as `time 0`. The list always has time,
-  /// level, system, name and flags, in that order.
+  /// Returns the gzip header's fields as text for display, always in the same order. Example:
+  /// `[time 0, level 2, system 3, name none, flags 0]`.
   public List<String> headerFields() {
     return headerFields;
   }

@@ -25,7 +25,8 @@ final class TarExtendedHeaders {
   private final ArchiveReadContext context;
   private final Set<Character> seenTypes = new HashSet<>();
 
-  /// The overriding values by PAX keyword. GNU long names are stored as `path` and `linkpath`.
+  /// The values that replace fields of the next tar header, by PAX keyword such as `path` or
+  /// `size`. GNU long names are stored here too, as `path` and `linkpath`.
   private final Map<String, String> overrides = new HashMap<>();
 
   private String formatSuffix = "";
@@ -93,9 +94,9 @@ final class TarExtendedHeaders {
     return records;
   }
 
-  /// Decodes a PAX value. Only the path, link target and size affect extraction, so only they are
-  /// validated. The timestamp and owner are truncated and passed on as text. Other values may be
-  /// arbitrary bytes, and are discarded.
+  /// Decodes the value of a PAX header record. The path, link target and size affect extraction, so
+  /// they are validated. The timestamp and owner are only displayed, so they are just limited in
+  /// length. Any other value may be binary, and becomes an empty string.
   private String decodeValue(String key, byte[] value) {
     return switch (key) {
       case "path", "linkpath", "size" ->
@@ -135,8 +136,10 @@ final class TarExtendedHeaders {
             metadata.headerFormat() + formatSuffix));
   }
 
-  /// Parses a PAX size. A size that would fit in the ustar header must equal `headerSize`, or else
-  /// a tool without PAX support would look for the next header at a different offset.
+  /// Parses the `size` in a PAX header, and rejects it if it contradicts the regular tar header.
+  /// Tools with and without PAX support would otherwise extract different files.
+  ///
+  /// A size of 8 GiB or more does not fit in the regular header, so `headerSize` may then be 0.
   private long parseSize(String digits, long headerSize, String memberName) {
     context.rejectIf(
         !SIZE_PATTERN.matcher(digits).matches(), memberName, "has a malformed PAX size");

@@ -89,8 +89,8 @@ record TarHeader(
     return (metadata.mode() & 0111) != 0;
   }
 
-  /// Returns the modification time in seconds since 1970, as text. Earlier times (negative base-256
-  /// numbers) are not validated, because other tools tolerate malformed ones.
+  /// Returns the modification time in seconds since 1970, as text. A negative time becomes "before
+  /// 1970" and is not validated, because other tar tools accept malformed negative times.
   private static String parseMtime(byte[] block, String path, ArchiveReadContext context) {
     return block[136] == (byte) 0xff
         ? "before 1970"
@@ -111,8 +111,8 @@ record TarHeader(
 
   /// Returns the sum of a header's bytes, counting the checksum field as spaces.
   static int checksum(byte[] block) {
-    // Use Adler32 to add the bytes, because it runs in native code. For up to 256 bytes, its low 16
-    // bits are their sum plus 1.
+    // This is a fast way to sum bytes, because Adler32 runs in native code. For an input of up to
+    // 256 bytes, the low 16 bits of the Adler-32 checksum equal 1 + the sum of the bytes.
     Adler32 adler = new Adler32();
     int sum = 0;
     for (int i = 0; i < BLOCK_SIZE; i += 256) {

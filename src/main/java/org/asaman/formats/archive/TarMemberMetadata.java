@@ -1,12 +1,12 @@
 package org.asaman.formats.archive;
 
-/// The mode, owner, timestamp and header format of a tar member, as stored in its headers.
+/// The mode, owner, timestamp and header format of a tar member.
 ///
-/// The IDs and the timestamp are strings, because PAX records can hold arbitrary text.
+/// The IDs and the timestamp are strings, because PAX extended headers can hold arbitrary text.
 ///
-/// @param mtime seconds since 1970, which may have a fraction in a PAX record
-/// @param headerFormat `ustar`, `gnu` or `v7`, followed by any extended headers, as in `ustar, pax
-///   mtime path`
+/// @param mtime seconds since 1970, possibly with a fraction
+/// @param headerFormat a description for display, such as `gnu` or `v7`. `ustar, pax mtime` means a
+///   ustar header plus a PAX header that sets `mtime`
 public record TarMemberMetadata(
     long mode,
     String uid,

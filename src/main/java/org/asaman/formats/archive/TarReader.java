@@ -20,8 +20,8 @@ final class TarReader {
   private final InputStream in;
   private final ArchiveReadContext context;
   private final ArchiveMemberSink sink;
-  private final MemberPathValidator pathValidator;
-  private final Optional<DuplicateMemberFilter> duplicateFilter;
+  private final ArchivePathValidator pathValidator;
+  private final Optional<DuplicateArchiveMemberFilter> duplicateFilter;
 
   /// The sizes of the regular files read so far, by path. Hard links may only point to these files.
   private final Map<String, Long> fileSizes = new HashMap<>();
@@ -34,12 +34,12 @@ final class TarReader {
       InputStream in,
       ArchiveReadContext context,
       ArchiveMemberSink sink,
-      Optional<DuplicateMemberFilter> duplicateFilter) {
+      Optional<DuplicateArchiveMemberFilter> duplicateFilter) {
     this.duplicateFilter = duplicateFilter;
     this.in = in;
     this.context = context;
     this.sink = sink;
-    this.pathValidator = new MemberPathValidator(context);
+    this.pathValidator = new ArchivePathValidator(context);
   }
 
   /// Passes each member of an uncompressed tar stream to `sink`. Throws if the stream is longer
@@ -57,7 +57,7 @@ final class TarReader {
       long maxBytes,
       ArchiveReadContext context,
       ArchiveMemberSink sink,
-      Optional<DuplicateMemberFilter> duplicateFilter)
+      Optional<DuplicateArchiveMemberFilter> duplicateFilter)
       throws IOException {
     InputStream in =
         new BufferedInputStream(new SizeLimitedInputStream(tar, maxBytes, context), 1 << 16);
@@ -87,8 +87,8 @@ final class TarReader {
     requireEndOfArchive();
   }
 
-  /// Checks that the first zero block of the end-of-archive marker is followed by a second one, and
-  /// then only by zeros.
+  /// Checks the end of a tar archive, which must be two zero blocks and optional zero padding. The
+  /// caller has already read the first zero block.
   private void requireEndOfArchive() throws IOException {
     byte[] bytes = readFully(TarHeader.BLOCK_SIZE);
     for (int n = bytes.length; n >= 0; n = in.read(bytes)) {
@@ -137,7 +137,7 @@ final class TarReader {
     MemberInputStream content = new MemberInputStream(path, header.size());
     if (duplicateFilter.isEmpty()
         || duplicateFilter.get().isFirstOccurrence(path, header.metadata().mode(), content)) {
-      pathValidator.add(path, MemberPathValidator.MemberType.FILE);
+      pathValidator.add(path, ArchivePathValidator.MemberType.FILE);
       fileSizes.put(path, header.size());
       sink.tarMetadata(path, header.metadata());
       sink.file(path, header.isExecutable(), content);
@@ -152,7 +152,7 @@ final class TarReader {
     String path =
         stripLeadingDotSlash(name.endsWith("/") ? name.substring(0, name.length() - 1) : name);
     if (!path.equals(".")) {
-      pathValidator.add(path, MemberPathValidator.MemberType.FOLDER);
+      pathValidator.add(path, ArchivePathValidator.MemberType.FOLDER);
       sink.tarMetadata(path, header.metadata());
       sink.directory(path);
     }
@@ -167,8 +167,9 @@ final class TarReader {
       throw context.badArchive(
           path, "is a hard link to '" + target + "', which is not a regular file before it");
     }
-    pathValidator.add(path, MemberPathValidator.MemberType.FILE);
-    // A hard link may be extracted as a copy, so count its full size.
+    pathValidator.add(path, ArchivePathValidator.MemberType.FILE);
+    // A hard link may be extracted as a copy of its target, so count the target's size toward the
+    // size limit.
     fileSizes.put(path, size);
     totalHardLinkBytes += size;
     if (totalHardLinkBytes > context.limits().maxUnpackedBytes()) {
@@ -185,15 +186,15 @@ final class TarReader {
   private void readSymlink(TarHeader header) {
     requireNoContent(header);
     String path = stripLeadingDotSlash(header.name());
-    pathValidator.add(path, MemberPathValidator.MemberType.LINK);
+    pathValidator.add(path, ArchivePathValidator.MemberType.LINK);
     sink.tarMetadata(path, header.metadata());
     sink.symlink(path, context.validateLinkTarget(path, header.linkTarget()));
   }
 
   private void skipDevice(TarHeader header) {
-    context.rejectIf(context.kind() != ArchiveKind.ROOTFS, header.name(), "is a device or FIFO");
+    context.rejectIf(context.validationMode() != ArchiveValidationMode.ROOTFS, header.name(), "is a device or FIFO");
     requireNoContent(header);
-    pathValidator.add(stripLeadingDotSlash(header.name()), MemberPathValidator.MemberType.DEVICE);
+    pathValidator.add(stripLeadingDotSlash(header.name()), ArchivePathValidator.MemberType.DEVICE);
   }
 
   private void requireNoContent(TarHeader header) {
@@ -208,8 +209,9 @@ final class TarReader {
     return name.substring(start);
   }
 
-  /// Reads the content of a PAX header. The total size of all PAX headers is limited too, because a
-  /// sink may hold the metadata of every member in memory.
+  /// Reads the content of a PAX extended header. Rejects the archive if this header, or all PAX
+  /// headers together, are too large. The total matters because callers may keep every member's
+  /// metadata in memory.
   private byte[] readPaxHeader(TarHeader header) throws IOException {
     long maxTotalBytes = Math.max(MAX_PAX_HEADER_BYTES, context.limits().maxTotalPathBytes() / 4);
     totalPaxBytes += header.size();

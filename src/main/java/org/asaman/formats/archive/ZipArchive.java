@@ -43,23 +43,23 @@ public final class ZipArchive implements AutoCloseable {
     return open(file.toString(), file, limits);
   }
 
-  /// Opens and validates an archive that is stored under a different name, as in the cache.
+  /// Opens and validates a ZIP file that has lost its original name, such as a wheel that is cached
+  /// under its hash.
   ///
-  /// @param fileName the original name, which appears in errors and supplies a wheel's platform
-  ///   tags
+  /// @param fileName the original name, used in errors and to recognize Linux wheels
   public static ZipArchive open(String fileName, Path file, ArchiveLimits limits) {
     return open(
         file,
         new ArchiveReadContext(
             fileName,
-            isForLinux(fileName) ? ArchiveKind.CASE_SENSITIVE_SOURCE : ArchiveKind.SOURCE,
+            isForLinux(fileName) ? ArchiveValidationMode.CASE_SENSITIVE_SOURCE : ArchiveValidationMode.SOURCE,
             limits),
         /* allowDuplicates= */ false);
   }
 
-  /// Returns true if the archive will be extracted on Linux, where file names may differ only in
-  /// case. For a wheel, the platform tags decide. Any other archive is extracted on the current
-  /// system.
+  /// Returns true if the archive will be extracted on Linux, where file names are case-sensitive.
+  /// For a wheel, checks the platform tags in its name. For any other archive, checks the current
+  /// operating system.
   private static boolean isForLinux(String fileName) {
     String platformTags = fileName.replaceFirst("(?s).*-([^-/]+)\\.whl|.*", "$1");
     return Stream.of(platformTags.split("\\."))
@@ -90,8 +90,8 @@ public final class ZipArchive implements AutoCloseable {
     }
   }
 
-  /// Returns the file names in the central directory, or empty if it is unreadable. Nothing is
-  /// validated, and the rest of the archive may be missing.
+  /// Lists the files in a ZIP archive without validating it, or returns empty if it is unreadable.
+  /// Reads only the central directory, so this also works on a partial download.
   public static Optional<List<String>> listFileNames(Path file) {
     try (java.util.zip.ZipFile zip = new java.util.zip.ZipFile(file.toFile())) {
       return Optional.of(
@@ -112,7 +112,7 @@ public final class ZipArchive implements AutoCloseable {
 
   /// Returns true if the archive is meant for a case-sensitive file system.
   public boolean isCaseSensitive() {
-    return context.kind() == ArchiveKind.CASE_SENSITIVE_SOURCE;
+    return context.validationMode() == ArchiveValidationMode.CASE_SENSITIVE_SOURCE;
   }
 
   /// Returns the members in central directory order.
@@ -147,7 +147,7 @@ public final class ZipArchive implements AutoCloseable {
         endRecord.entryCount() > maxMembers,
         "",
         "has more than the limit of " + maxMembers + " members");
-    MemberPathValidator pathValidator = new MemberPathValidator(context);
+    ArchivePathValidator pathValidator = new ArchivePathValidator(context);
     long remainingBytes = context.limits().maxUnpackedBytesFor(channel.size());
     List<ZipMember> centralDirectory = new ArrayList<>();
     Set<String> seenFiles = new HashSet<>();
@@ -160,10 +160,10 @@ public final class ZipArchive implements AutoCloseable {
         pathValidator.add(
             member.name(),
             member.isDirectory()
-                ? MemberPathValidator.MemberType.FOLDER
+                ? ArchivePathValidator.MemberType.FOLDER
                 : member.isSymlink()
-                    ? MemberPathValidator.MemberType.LINK
-                    : MemberPathValidator.MemberType.FILE);
+                    ? ArchivePathValidator.MemberType.LINK
+                    : ArchivePathValidator.MemberType.FILE);
       }
       if (member.size() > remainingBytes) {
         throw context.badArchive(

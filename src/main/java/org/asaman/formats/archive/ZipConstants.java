@@ -17,7 +17,8 @@ final class ZipConstants {
   static final int ZIP64_END_SIZE = 56;
   static final int ZIP64_LOCATOR_SIZE = 20;
 
-  /// The highest accepted value of a header's "version needed to extract" field, which means 6.3.
+  /// The newest supported ZIP format version, 6.3, as encoded in a header's "version needed to
+  /// extract" field.
   static final int MAX_VERSION = 63;
 
   static final int STORED = 0;

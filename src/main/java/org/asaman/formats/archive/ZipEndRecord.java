@@ -48,8 +48,8 @@ record ZipEndRecord(long entryCount, long directoryOffset, long directorySize) {
     return false;
   }
 
-  /// Reads enough bytes from the end of a file to hold an end record with the longest possible
-  /// comment.
+  /// Reads the last 64 KiB or so of a file. A ZIP end record can be anywhere in this range, because
+  /// a comment of up to 65,535 bytes may follow it.
   static ByteBuffer readTail(FileChannel channel) throws IOException {
     int length = (int) Math.min(channel.size(), ZipConstants.END_RECORD_SIZE + MAX_U16);
     return FileRangeInputStream.readFully(channel, channel.size() - length, length);

@@ -32,8 +32,8 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
       throw context.badArchive(name, "uses a zip feature that is not supported");
     }
     context.rejectIf(ZipConstants.u16(fields, 34) != 0, name, "lies in another file");
-    ZipSizes sizes =
-        new ZipSizes(
+    ZipMemberSizes sizes =
+        new ZipMemberSizes(
                 ZipConstants.u32(fields, 24),
                 ZipConstants.u32(fields, 20),
                 ZipConstants.u32(fields, 42))
@@ -114,11 +114,11 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
     context.rejectIf(member.isDirectory() && member.size() != 0, name, "is a folder with content");
   }
 
-  /// Checks a member's local header against the central directory, and returns the member with its
-  /// data offset.
+  /// Checks that a ZIP member's local header matches the central directory. Returns a copy of
+  /// `member` with its data offset filled in.
   ///
-  /// @param limit the offset of the next member or the central directory, which this member must
-  ///   not overlap
+  /// @param limit the file offset by which the member must end, because the next member or the
+  ///   central directory starts there
   ZipMember readLocalHeader(ZipMember member, long limit) throws IOException {
     String memberName = member.name();
     String overlapMessage = "overlaps what follows it";
@@ -137,8 +137,8 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
     if (member.compressedSize() > limit - dataOffset) {
       throw context.badArchive(memberName, overlapMessage);
     }
-    ZipSizes sizes =
-        new ZipSizes(ZipConstants.u32(fields, 22), ZipConstants.u32(fields, 18), 0)
+    ZipMemberSizes sizes =
+        new ZipMemberSizes(ZipConstants.u32(fields, 22), ZipConstants.u32(fields, 18), 0)
             .applyExtraFields(extraFields, memberName, context);
     String centralName = member.isDirectory() ? memberName + "/" : memberName;
     boolean headersMatch =
@@ -156,9 +156,10 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
     return member.withLocalHeader(dataOffset, extraFields.capacity() > 0);
   }
 
-  /// Returns true if the local header's CRC and sizes match the central directory. With a data
-  /// descriptor, they may instead all be zero.
-  private static boolean matchesCrcAndSizes(long crc, ZipSizes sizes, ZipMember member) {
+  /// Returns true if the local header has the same CRC and sizes as the central directory. A
+  /// streamed member stores these values after its content, in a data descriptor. Its local header
+  /// may have three zeros instead.
+  private static boolean matchesCrcAndSizes(long crc, ZipMemberSizes sizes, ZipMember member) {
     boolean valuesMatch =
         crc == member.crc()
             && sizes.size() == member.size()
@@ -167,8 +168,9 @@ record ZipHeaderReader(FileChannel channel, ArchiveReadContext context) {
     return valuesMatch || (member.hasDataDescriptor() && valuesOmitted);
   }
 
-  /// Checks that the data descriptor matches the central directory. It must end exactly at `limit`,
-  /// so that no tool can find a descriptor at a different offset.
+  /// Checks the data descriptor (the CRC and sizes after a member's content) against the central
+  /// directory. The descriptor must fill the range from `offset` to `limit`. Spare bytes could make
+  /// another ZIP tool read a different descriptor.
   private void checkDescriptor(long offset, long limit, ZipMember member, boolean isZip64)
       throws IOException {
     int sizeWithoutSignature = isZip64 ? 20 : 12;

@@ -39,14 +39,14 @@ public record ZipMember(
     return createSystem == SYSTEM_UNIX || createSystem == SYSTEM_MACOS ? mode : 0;
   }
 
-  /// Returns true if pip installs the member as executable. pip requires the regular file type in
-  /// the mode, and ignores [#createSystem].
+  /// Returns true if pip would install this member as executable. pip requires a mode that marks a
+  /// regular file and has an execute bit. It does not check which OS created the archive.
   public boolean isExecutableForPip() {
     return (mode & TYPE_MASK) == TYPE_REGULAR && (mode & 0111) != 0;
   }
 
-  /// Returns true if uv installs the member as executable. uv ignores both the file type and
-  /// [#createSystem].
+  /// Returns true if uv would install this member as executable. uv checks only the execute bits,
+  /// not the file type or the OS that created the archive.
   public boolean isExecutableForUv() {
     return (mode & 0111) != 0;
   }
@@ -72,7 +72,7 @@ public record ZipMember(
     return (flags & ZipConstants.FLAG_DESCRIPTOR) != 0;
   }
 
-  /// Returns a copy with the values that only the local header provides.
+  /// Returns a copy with `dataOffset` and `hasExtraFields` updated from the member's local header.
   ZipMember withLocalHeader(long newDataOffset, boolean hasLocalExtraFields) {
     return new ZipMember(
         name,

@@ -17,15 +17,15 @@ public final class ZipTimestampCopier {
 
   private ZipTimestampCopier() {}
 
-  /// Copies `archive` to `target`, giving each member the timestamp of the member with the same
-  /// name in `reference`. All other bytes are unchanged.
+  /// Copies the ZIP file `archive` to `target`, changing only the timestamps. If `reference` has a
+  /// member with the same name, its timestamp is used.
   public static void copy(Path archive, Path reference, Path target) throws IOException {
     Map<String, Integer> timesByName = new HashMap<>();
     try (ZipArchive referenceZip = ZipArchive.open(reference, ArchiveLimits.DEFAULT)) {
       referenceZip.members().forEach(member -> timesByName.put(member.name(), member.dosTime()));
     }
-    // Stream into a new file, because a file system copy of a read-only archive would be read-only
-    // too.
+    // Create `target` and stream the bytes into it. Files.copy(Path, Path) would also copy
+    // read-only permissions, and the timestamps could then not be written.
     try (ZipArchive zip = ZipArchive.open(archive, ArchiveLimits.DEFAULT);
         FileChannel channel =
             FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

@@ -6,7 +6,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.Adler32;
 
-/// Writes zlib streams (RFC 1950), which `InflaterInputStream` reads.
+/// Compresses data in the zlib format (RFC 1950). The JDK's `InflaterInputStream` can read the
+/// result.
 public final class ZlibWriter {
   /// The zlib header for deflate with a 32 KiB window and the default compression level.
   private static final byte[] HEADER = {0x78, (byte) 0x9c};

@@ -5,9 +5,9 @@ import io.airlift.compress.v3.zstd.ZstdInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Decompresses zstd in pure Java, because asaman's wheel does not bundle the library's native
-/// decoder.
-final class ZstdDecompressor extends BulkInputStream {
+/// Decompresses a zstd stream. Uses a pure Java decoder, because asaman does not ship a native zstd
+/// library.
+final class ZstdDecompressor extends BulkReadInputStream {
   private final InputStream decoder;
 
   ZstdDecompressor(InputStream file, ArchiveReadContext context) {

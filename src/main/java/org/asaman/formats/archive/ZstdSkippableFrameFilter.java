@@ -8,19 +8,20 @@ import java.nio.ByteOrder;
 
 /// Removes the skippable frames from a zstd stream (RFC 8878), because the decoder rejects them.
 /// Container image layers in the `zstd:chunked` format store their index in such frames.
-final class ZstdSkippableFrameFilter extends BulkInputStream {
+final class ZstdSkippableFrameFilter extends BulkReadInputStream {
   private static final int FRAME_MAGIC = 0xfd2fb528;
   private static final int MAX_BLOCK_BYTES = 128 << 10;
   private static final int RUN_LENGTH_BLOCK = 1;
 
-  /// The largest window that the decoder supports, which is enough for `zstd -19`.
+  /// The largest zstd window size that the decoder supports. It is enough for files compressed with
+  /// `zstd -19`.
   private static final long MAX_WINDOW_BYTES = 8 << 20;
 
   private final InputStream in;
   private final ArchiveReadContext context;
 
-  /// The pending output: either a frame header, or one block with its header and any trailing
-  /// checksum.
+  /// The bytes that `read` returns next. Holds either a zstd frame header or one block. The
+  /// capacity allows for a 3-byte block header and a 4-byte checksum.
   private final ByteBuffer buffer = ByteBuffer.allocate(3 + MAX_BLOCK_BYTES + 4).limit(0);
 
   private boolean inFrame;
@@ -81,7 +82,7 @@ final class ZstdSkippableFrameFilter extends BulkInputStream {
     int flags = (int) copyNumber(1);
     boolean isSingleSegment = (flags & 0x20) != 0;
     int windowDescriptor = (int) copyNumber(isSingleSegment ? 0 : 1);
-    copyBytes((1 << (flags & 3)) / 2); // dictionary ID
+    copyBytes((1 << (flags & 3)) / 2); // the frame's dictionary ID: 0, 1, 2 or 4 bytes
     int sizeFlag = flags >> 6;
     long contentSize = copyNumber(sizeFlag == 0 && !isSingleSegment ? 0 : 1 << sizeFlag);
     long windowSize =

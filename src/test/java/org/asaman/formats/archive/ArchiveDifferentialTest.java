@@ -16,13 +16,13 @@ import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compares asaman's archive readers with Python's on randomly corrupted archives. Each archive
-/// that asaman accepts must yield the same members in both.
+/// Compares asaman's tar and ZIP readers with Python's on randomly corrupted archives. If asaman
+/// accepts an archive, Python must read the same files from it.
 class ArchiveDifferentialTest {
   @TempDir Path folder;
 
   @Test
-  void agreesWithPythonOnMutatedArchives() throws Exception {
+  void readsSameFilesAsPythonFromCorruptedArchives() throws Exception {
     byte[] tar =
         TarBuilder.tar()
             .extendedHeader('g', TarBuilder.paxRecords("comment", "x"))
@@ -45,7 +45,7 @@ class ArchiveDifferentialTest {
 
     List<String> asamanMembers = new ArrayList<>();
     asamanMembers.addAll(
-        listAcceptedMutants(".tar.gz", tar, bytes -> HostileArchive.gzip(fixChecksums(bytes))));
+        listAcceptedMutants(".tar.gz", tar, bytes -> HostileArchiveCase.gzip(fixChecksums(bytes))));
     int tarMemberCount = asamanMembers.size();
     asamanMembers.addAll(listAcceptedMutants(".zip", zip, bytes -> bytes));
 
@@ -62,9 +62,9 @@ class ArchiveDifferentialTest {
     for (int seed = 0; seed < 1500; seed++) {
       String name = seed + suffix;
       Path file = folder.resolve(name);
-      Files.write(file, postProcessor.apply(ByteMutator.mutate(validArchive, new Random(seed))));
+      Files.write(file, postProcessor.apply(RandomByteMutator.mutate(validArchive, new Random(seed))));
       try {
-        MemberListingSink sink = new MemberListingSink();
+        ArchiveMemberHashCollector sink = new ArchiveMemberHashCollector();
         SourceArchiveReader.read(file, ArchiveLimits.DEFAULT, sink);
         sink.members.forEach(
             (path, description) -> lines.add(name + " " + hex(path) + " " + description));

@@ -45,8 +45,8 @@ final class BufferedHeaderReaderTest {
     }
   }
 
-  /// The names are sized so that some local headers exceed their 256-byte read buffer, and the
-  /// central directory exceeds two 64 KiB buffers.
+  /// Uses many long file names to force buffer refills. Some local headers exceed their 256-byte
+  /// buffer, and the central directory exceeds its 64 KiB buffer.
   @Test
   void readsZipHeadersAcrossBufferBoundaries() throws IOException {
     List<String> names =

@@ -66,7 +66,7 @@ class CanonicalZipWriterTest {
   }
 
   @Test
-  void outputIsIndependentOfReadSizes() throws IOException {
+  void writesSameBytesWhenInputArrivesInSmallChunks() throws IOException {
     byte[] content = partlyCompressibleBytes(new Random(7), 300_000);
     Content shortReads =
         () ->

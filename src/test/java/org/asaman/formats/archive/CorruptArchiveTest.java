@@ -44,16 +44,16 @@ class CorruptArchiveTest {
 
     // Mutate the tar before compressing it. Otherwise nearly every mutation would just fail the
     // gzip checksum.
-    assertHandlesMutations("p-1.tar.gz", tar, HostileArchive::gzip, 800);
+    assertHandlesMutations("p-1.tar.gz", tar, HostileArchiveCase::gzip, 800);
   }
 
   @Test
   void handlesCorruptCompressionWithoutCrashing() throws IOException {
     byte[] tar = TarBuilder.tar().file("p-1/a", "a".repeat(70)).file("p-1/b").build();
 
-    assertHandlesMutations("p-1.tar.gz", HostileArchive.gzip(tar), bytes -> bytes, 150);
-    assertHandlesMutations("p-1.tar.bz2", HostileArchive.bzip2(tar), bytes -> bytes, 150);
-    assertHandlesMutations("p-1.tar.xz", HostileArchive.xz(tar), bytes -> bytes, 150);
+    assertHandlesMutations("p-1.tar.gz", HostileArchiveCase.gzip(tar), bytes -> bytes, 150);
+    assertHandlesMutations("p-1.tar.bz2", HostileArchiveCase.bzip2(tar), bytes -> bytes, 150);
+    assertHandlesMutations("p-1.tar.xz", HostileArchiveCase.xz(tar), bytes -> bytes, 150);
   }
 
   @Test
@@ -71,7 +71,7 @@ class CorruptArchiveTest {
   }
 
   @Test
-  void roundTripsRandomFilesThroughZip() throws IOException {
+  void readsBackRandomFilesFromUncorruptedZip() throws IOException {
     for (long seed = 0; seed < 40; seed++) {
       Random random = new Random(seed);
       TreeMap<String, byte[]> files = new TreeMap<>();
@@ -111,10 +111,10 @@ class CorruptArchiveTest {
       throws IOException {
     Path file = folder.resolve(name);
     Files.write(file, postProcessor.apply(validArchive));
-    assertThat(RecordingSink.read(file)).isNotEmpty();
+    assertThat(ArchiveMemberRecorder.read(file)).isNotEmpty();
     int rejectedCount = 0;
     for (long seed = 0; seed < rounds; seed++) {
-      Files.write(file, postProcessor.apply(ByteMutator.mutate(validArchive, new Random(seed))));
+      Files.write(file, postProcessor.apply(RandomByteMutator.mutate(validArchive, new Random(seed))));
       rejectedCount += tryRead(file, seed) ? 0 : 1;
     }
     assertThat(rejectedCount).isBetween(rounds / 4, rounds);
@@ -124,7 +124,7 @@ class CorruptArchiveTest {
     long allocatedBefore = THREAD_BEAN.getCurrentThreadAllocatedBytes();
     boolean isAccepted = true;
     try {
-      RecordingSink.read(file);
+      ArchiveMemberRecorder.read(file);
     } catch (AsamanException e) {
       isAccepted = false;
       assertThat(e.getMessage()).as("seed %d", seed).startsWith(file.toString());

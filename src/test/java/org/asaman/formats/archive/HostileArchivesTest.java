@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Checks that each malicious or malformed archive in the corpus is rejected with the expected
 /// error.
 class HostileArchivesTest {
-  /// The memory that the reader may allocate before it rejects an archive, even a decompression
-  /// bomb.
+  /// The most memory that reading a malicious archive may allocate. This also applies to
+  /// decompression bombs.
   private static final long MAX_ALLOCATED_BYTES = 32L << 20;
 
   private static final ThreadMXBean THREAD_BEAN =
@@ -30,18 +30,18 @@ class HostileArchivesTest {
 
   @TempDir Path folder;
 
-  private static final List<HostileArchive> CORPUS =
-      Stream.of(HostileTars.all(), HostileZips.all(), HostileCompressedFiles.all())
+  private static final List<HostileArchiveCase> CORPUS =
+      Stream.of(HostileTarCases.all(), HostileZipCases.all(), HostileCompressionCases.all())
           .flatMap(archives -> archives)
           .toList();
 
-  static List<HostileArchive> corpus() {
+  static List<HostileArchiveCase> corpus() {
     return CORPUS;
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("corpus")
-  void rejectsArchiveWithExpectedError(HostileArchive archive) throws IOException {
+  void rejectsArchiveWithExpectedError(HostileArchiveCase archive) throws IOException {
     Path file = Files.write(folder.resolve(archive.fileName()), archive.bytes());
 
     long allocatedBefore = THREAD_BEAN.getCurrentThreadAllocatedBytes();
@@ -64,13 +64,14 @@ class HostileArchivesTest {
   }
 
   @Test
-  void attackNamesAreUnique() {
+  void testCasesHaveUniqueNames() {
     assertThat(CORPUS.stream().map(archive -> archive.fileName() + " " + archive.attack()))
         .doesNotHaveDuplicates()
         .hasSizeGreaterThan(440);
   }
 
-  /// A sink that leaves most of each file unread, so the reader has to validate the rest itself.
+  /// Consumes only three bytes of each file. The archive reader must still detect corruption in the
+  /// unread bytes.
   private static final class IgnoringSink implements ArchiveMemberSink {
     @Override
     public void directory(String path) {}

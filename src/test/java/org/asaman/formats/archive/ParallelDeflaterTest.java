@@ -42,7 +42,7 @@ class ParallelDeflaterTest {
   }
 
   @Test
-  void roundTripsLengthsNearBufferBoundaries() throws Exception {
+  void roundTripsInputsSizedNearBufferLimits() throws Exception {
     for (int boundary :
         new int[] {
           4, 1 << 15, 1 << 16, ParallelDeflater.CHUNK_SIZE, 2 * ParallelDeflater.CHUNK_SIZE
@@ -58,7 +58,7 @@ class ParallelDeflaterTest {
   }
 
   @Test
-  void batchingPreservesStreamOrderAndOutput() throws IOException {
+  void batchedOutputEqualsCompressingEachStreamAlone() throws IOException {
     Random random = new Random(3);
     ParallelDeflater deflater = new ParallelDeflater();
     ByteArrayOutputStream batchedOutput = new ByteArrayOutputStream();

@@ -23,12 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Tests the validation of rootfs archives, which is more permissive than that of source archives.
+/// Tests reading tar archives of a Linux root file system. Unlike sdists, they may contain devices
+/// and absolute symlinks.
 class RootfsArchiveReaderTest {
   @TempDir Path folder;
 
   @Test
-  void acceptsLinuxOnlyNamesAndAbsoluteSymlinks() throws IOException {
+  void acceptsPathsAndSymlinksThatAreValidOnLinux() throws IOException {
     TarBuilder rootfs =
         tar()
             .folder("./")

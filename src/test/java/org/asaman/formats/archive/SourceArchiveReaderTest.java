@@ -66,13 +66,13 @@ class SourceArchiveReaderTest {
     byte[] bytes = ZipBuilder.zip().file("p-1/a").file("p-1/a").build();
     Path file = Files.write(folder.resolve("p-1.zip"), bytes);
 
-    assertThat(RecordingSink.read(file)).hasSize(1);
+    assertThat(ArchiveMemberRecorder.read(file)).hasSize(1);
     assertThatThrownBy(() -> ZipArchive.open(file, ArchiveLimits.DEFAULT))
         .hasMessageContaining("more than once");
   }
 
   @Test
-  void allowsCaseCollisionsExceptForSymlinks() throws IOException {
+  void allowsNamesDifferingOnlyInCaseExceptForSymlinks() throws IOException {
     assertThatCode(() -> readCaseSensitive(tar().file("p-1/a").file("p-1/A")))
         .doesNotThrowAnyException();
     assertThatCode(() -> readCaseSensitive(tar().file("p-1/a/b").file("p-1/A/b").file("p-1/A/B/c")))
@@ -96,7 +96,7 @@ class SourceArchiveReaderTest {
       out.write(tar.build());
     }
     SourceArchiveReader.readCaseSensitive(
-        "p-1.tar.gz", file, ArchiveLimits.DEFAULT, new RecordingSink());
+        "p-1.tar.gz", file, ArchiveLimits.DEFAULT, new ArchiveMemberRecorder());
   }
 
   /// Each hard link may be extracted as a separate copy, so many links could fill the disk.
@@ -111,7 +111,7 @@ class SourceArchiveReaderTest {
       out.write(tar.build());
     }
     ArchiveLimits limits = new ArchiveLimits(1 << 20, 100, 1000);
-    assertThatThrownBy(() -> SourceArchiveReader.read(file, limits, new RecordingSink()))
+    assertThatThrownBy(() -> SourceArchiveReader.read(file, limits, new ArchiveMemberRecorder()))
         .hasMessageContaining("p-1/b17")
         .hasMessageContaining("makes all hard links larger than the limit of 1048576 bytes");
   }
@@ -132,7 +132,7 @@ class SourceArchiveReaderTest {
       }
     }
     ArchiveLimits limits = new ArchiveLimits(1 << 20, 10, 1000);
-    assertThatThrownBy(() -> SourceArchiveReader.read(bomb, limits, new RecordingSink()))
+    assertThatThrownBy(() -> SourceArchiveReader.read(bomb, limits, new ArchiveMemberRecorder()))
         .hasMessageContaining("more xz blocks");
   }
 
@@ -149,7 +149,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void readsGnuPaxAndUstarLongNames() throws IOException {
+  void readsLongFileNamesInEveryTarFormat() throws IOException {
     List<String> expected = List.of(LONG_PATH + " = content");
 
     assertThat(read(tar().extendedHeader('L', LONG_PATH + "\0").file("p-1/long")))
@@ -194,7 +194,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void parsesUnusualNumericFieldEncodings() throws IOException {
+  void parsesPaddedAndBase256NumbersInTarHeaders() throws IOException {
     assertThat(
             read(
                 tar()
@@ -207,7 +207,7 @@ class SourceArchiveReaderTest {
   }
 
   @Test
-  void toleratesMalformedUnusedMetadata() throws IOException {
+  void acceptsTarWithInvalidTimestampsOrAttributes() throws IOException {
     byte[] attribute = paxRecords("SCHILY.xattr.user.x", "x");
     attribute[attribute.length - 2] = (byte) 0xff;
 
@@ -238,13 +238,13 @@ class SourceArchiveReaderTest {
     "../e, ../e",
     "b.., b.."
   })
-  void acceptsAndNormalizesSafeSymlinks(String target, String expectedTarget) throws IOException {
+  void normalizesSymlinkTargets(String target, String expectedTarget) throws IOException {
     assertThat(read(tar().symlink("p-1/d/a", target)))
         .containsExactly("p-1/d/a -> " + expectedTarget);
   }
 
   @Test
-  void readsZipsWithFoldersLinksAndDescriptors() throws IOException {
+  void readsAllSupportedKindsOfZipEntry() throws IOException {
     Path file = folder.resolve("p-1.zip");
     Files.write(
         file,
@@ -259,7 +259,7 @@ class SourceArchiveReaderTest {
                 entry("p-1/e", "").stored().withDataDescriptor())
             .build());
 
-    assertThat(RecordingSink.read(file))
+    assertThat(ArchiveMemberRecorder.read(file))
         .containsExactly(
             "p-1/",
             "p-1/a = 1",
@@ -281,7 +281,7 @@ class SourceArchiveReaderTest {
     }
     Path file = Files.write(folder.resolve("p-1.zip"), bytes.toByteArray());
 
-    assertThat(RecordingSink.read(file))
+    assertThat(ArchiveMemberRecorder.read(file))
         .containsExactly("p-1/", "p-1/a = content", "p-1/\u00fc = content");
   }
 
@@ -316,7 +316,7 @@ class SourceArchiveReaderTest {
         """;
     run("python3", "-X", "utf8", "-c", script, file.toString(), parts[0], parts[1]);
 
-    assertThat(RecordingSink.read(file))
+    assertThat(ArchiveMemberRecorder.read(file))
         .containsExactly(
             "p-1/",
             "p-1/run* = 1",
@@ -349,8 +349,8 @@ class SourceArchiveReaderTest {
     List<String> expected =
         List.of("p-1/", "p-1/a = 1", "p-1/c -> a", "p-1/" + "x".repeat(150) + " = 2");
 
-    assertThat(RecordingSink.read(folder.resolve("gnu.tgz"))).isEqualTo(expected);
-    assertThat(RecordingSink.read(folder.resolve("pax.tgz"))).isEqualTo(expected);
+    assertThat(ArchiveMemberRecorder.read(folder.resolve("gnu.tgz"))).isEqualTo(expected);
+    assertThat(ArchiveMemberRecorder.read(folder.resolve("pax.tgz"))).isEqualTo(expected);
   }
 
   @Test
@@ -372,7 +372,7 @@ class SourceArchiveReaderTest {
         """;
     run("python3", "-c", script, file.toString());
 
-    assertThat(RecordingSink.read(file))
+    assertThat(ArchiveMemberRecorder.read(file))
         .containsExactly("p-1/a = content", "p-1/b = ", "p-1/c = big");
   }
 
@@ -380,18 +380,18 @@ class SourceArchiveReaderTest {
   void rejectsMissingFileOrDirectoryAsArchive() {
     AsamanException missingFileError =
         catchThrowableOfType(
-            AsamanException.class, () -> RecordingSink.read(folder.resolve("p-1.tar.gz")));
+            AsamanException.class, () -> ArchiveMemberRecorder.read(folder.resolve("p-1.tar.gz")));
     AsamanException directoryError =
-        catchThrowableOfType(AsamanException.class, () -> RecordingSink.read(folder));
+        catchThrowableOfType(AsamanException.class, () -> ArchiveMemberRecorder.read(folder));
 
     assertThat(missingFileError.problem()).isInstanceOf(Problem.BadFile.class);
     assertThat(directoryError.problem()).isInstanceOf(Problem.BadFile.class);
   }
 
   @Test
-  void preservesErrorMessageFromSink() throws IOException {
+  void reportsDiskFullErrorDuringExtraction() throws IOException {
     Path file =
-        Files.write(folder.resolve("p-1.tar.gz"), HostileArchive.gzip(tar().file("p-1/a").build()));
+        Files.write(folder.resolve("p-1.tar.gz"), HostileArchiveCase.gzip(tar().file("p-1/a").build()));
     ArchiveMemberSink diskFullSink =
         new ArchiveMemberSink() {
           @Override
@@ -416,8 +416,8 @@ class SourceArchiveReaderTest {
   }
 
   private List<String> read(TarBuilder tar) throws IOException {
-    Path file = Files.write(folder.resolve("p-1.tgz"), HostileArchive.gzip(tar.build()));
-    return RecordingSink.read(file);
+    Path file = Files.write(folder.resolve("p-1.tgz"), HostileArchiveCase.gzip(tar.build()));
+    return ArchiveMemberRecorder.read(file);
   }
 
   private static void run(String... command) throws Exception {

@@ -83,8 +83,8 @@ final class ZipBuilder {
       return patchLocal(localHeaderPatch).patchCentral(centralHeaderPatch);
     }
 
-    /// Moves the CRC and sizes from the local header to a data descriptor, which includes the
-    /// optional signature.
+    /// Stores this entry's CRC and sizes after its content, in a ZIP data descriptor, as streaming
+    /// writers do. The local header gets zeros instead.
     Entry withDataDescriptor() {
       flags |= 8;
       localPatch = header -> header.putInt(14, 0).putInt(18, 0).putInt(22, 0);

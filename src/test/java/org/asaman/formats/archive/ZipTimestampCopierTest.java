@@ -30,7 +30,7 @@ class ZipTimestampCopierTest {
   }
 
   @Test
-  void copiesTimestampsAndPreservesOtherBytes() throws IOException {
+  void changesOnlyTimestamps() throws IOException {
     Path olderZip = writeZip("early.zip", 1_600_000_000, "a", "b/ü");
     Path newerZip = writeZip("late.zip", 1_700_000_000, "a", "b/ü");
     Path target = folder.resolve("target.zip");
@@ -46,12 +46,13 @@ class ZipTimestampCopierTest {
     Path target = folder.resolve("target.zip");
     ZipTimestampCopier.copy(newerZip, olderZip, target);
     assertThat(Files.mismatch(target, olderZip)).isEqualTo(-1);
-    // Check the permissions too, because a test that runs as root can write to a read-only file.
+    // A successful copy does not prove that the target is writable, because root can write to
+    // read-only files. So check the permission bits.
     assertThat(Files.getPosixFilePermissions(target)).contains(PosixFilePermission.OWNER_WRITE);
   }
 
   @Test
-  void keepsTimestampOfMemberMissingFromReference() throws IOException {
+  void keepsTimestampIfReferenceZipLacksTheFile() throws IOException {
     Path olderZip = writeZip("early.zip", 1_600_000_000, "a");
     Path newerZip = writeZip("late.zip", 1_700_000_000, "a", "b");
     Path target = folder.resolve("target.zip");

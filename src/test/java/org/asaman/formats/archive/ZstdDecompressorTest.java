@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the decompressor on the output of the real `zstd` command.
+/// Tests the decompressor on data compressed by the `zstd` command-line tool.
 class ZstdDecompressorTest {
   private static final byte[] SKIPPABLE_FRAME = {0x50, 0x2a, 0x4d, 0x18, 2, 0, 0, 0, 7, 7};
 
@@ -40,7 +40,7 @@ class ZstdDecompressorTest {
     ByteArrayOutputStream input = new ByteArrayOutputStream();
     Arrays.stream(parts).forEach(input::writeBytes);
     ArchiveReadContext context =
-        new ArchiveReadContext("layer", ArchiveKind.ROOTFS, RootfsArchiveReader.LIMITS);
+        new ArchiveReadContext("layer", ArchiveValidationMode.ROOTFS, RootfsArchiveReader.LIMITS);
     try (var in = new ZstdDecompressor(new ByteArrayInputStream(input.toByteArray()), context)) {
       return in.readAllBytes();
     }
@@ -48,7 +48,7 @@ class ZstdDecompressorTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-3", "-1 <", "-19 <", "--no-check"})
-  void readsMultipleFramesAndIgnoresSkippableFrames(String options) throws Exception {
+  void ignoresSkippableFramesBetweenDataFrames(String options) throws Exception {
     byte[] randomBytes = new byte[300_000];
     new Random(1).nextBytes(randomBytes);
     byte[] content = Arrays.copyOf(randomBytes, 900_000);
@@ -64,7 +64,7 @@ class ZstdDecompressorTest {
   }
 
   @Test
-  void rejectsCorruptInputAndOversizedWindow() throws Exception {
+  void rejectsCorruptOrUnsupportedInput() throws Exception {
     byte[] tar = TarBuilder.tar().file("a").build();
     byte[] validFrame = compress(tar, "<");
     for (int offset = 1; offset < validFrame.length; offset++) {

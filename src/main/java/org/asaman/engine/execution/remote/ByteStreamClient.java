@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.formats.archive.BulkInputStream;
+import org.asaman.formats.archive.BulkReadInputStream;
 import org.asaman.formats.digest.Digest;
 
 /// Transfers large blobs through the gRPC ByteStream API, and resumes interrupted downloads.
@@ -169,7 +169,7 @@ record ByteStreamClient(
 
   /// Adapts one `ByteStream.Read` call to an input stream. Reading throws [StatusRuntimeException]
   /// if the call fails.
-  private static final class ReadCall extends BulkInputStream {
+  private static final class ReadCall extends BulkReadInputStream {
     private final BlockingClientCall<?, ReadResponse> call;
     private InputStream chunk = InputStream.nullInputStream();
 

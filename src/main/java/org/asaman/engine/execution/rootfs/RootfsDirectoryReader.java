@@ -13,7 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.archive.DirectoryMemberValidator;
+import org.asaman.formats.archive.RootfsEntryValidator;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -25,16 +25,16 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
       PosixFilePermissions.fromString("--x--x--x");
 
   private final Path root;
-  private final DirectoryMemberValidator memberReader;
+  private final RootfsEntryValidator memberReader;
 
-  private RootfsDirectoryReader(Path root, DirectoryMemberValidator memberReader) {
+  private RootfsDirectoryReader(Path root, RootfsEntryValidator memberReader) {
     this.root = root;
     this.memberReader = memberReader;
   }
 
   static void read(Path root, RootfsTreeBuilder tree) throws IOException {
-    DirectoryMemberValidator memberReader =
-        new DirectoryMemberValidator(root.toString(), RootfsArchiveReader.LIMITS, tree);
+    RootfsEntryValidator memberReader =
+        new RootfsEntryValidator(root.toString(), RootfsArchiveReader.LIMITS, tree);
     Files.walkFileTree(root, new RootfsDirectoryReader(root, memberReader));
   }
 

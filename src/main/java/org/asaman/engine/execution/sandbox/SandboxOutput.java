@@ -20,7 +20,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ArchiveMemberSink;
-import org.asaman.formats.archive.BulkInputStream;
+import org.asaman.formats.archive.BulkReadInputStream;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 
@@ -153,7 +153,7 @@ final class SandboxOutput {
   }
 
   /// A stream that reports end of file once its size limit is exceeded.
-  private static final class SizeLimitedStream extends BulkInputStream {
+  private static final class SizeLimitedStream extends BulkReadInputStream {
     private final InputStream in;
     private long remainingBytes;
     private volatile boolean isOverLimit;

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
-import org.asaman.formats.archive.BulkInputStream;
+import org.asaman.formats.archive.BulkReadInputStream;
 
 /// An HTTP response body that fails if the server sends it too slowly.
-public final class ResponseBodyStream extends BulkInputStream {
+public final class ResponseBodyStream extends BulkReadInputStream {
 
   /// The time allowed for a response: `gracePeriod`, plus one second for every `minBytesPerSecond`
   /// bytes received.

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Records each archive member as a line of text, such as `path = content` or `link -> target`.
-final class RecordingSink implements ArchiveMemberSink {
+final class ArchiveMemberRecorder implements ArchiveMemberSink {
   private final List<String> lines = new ArrayList<>();
 
   static List<String> read(Path archive) {
-    RecordingSink sink = new RecordingSink();
+    ArchiveMemberRecorder sink = new ArchiveMemberRecorder();
     SourceArchiveReader.read(archive, ArchiveLimits.DEFAULT, sink);
     return sink.lines;
   }

@@ -7,23 +7,23 @@ import java.util.HashMap;
 import java.util.Map;
 import org.asaman.formats.digest.Digest;
 
-/// Allows duplicate files in a source archive if all copies have the same content and mode, because
-/// every tool then extracts the same files.
+/// Handles a source archive that contains the same path twice. This is allowed if all copies have
+/// the same content and mode, because every tool then extracts the same file. Only the first copy
+/// is extracted.
 ///
-/// Only the first copy reaches the caller's sink. Duplicates are rare, so first copies are not
-/// hashed up front. They are compared in a second pass over the archive, with this filter as the
-/// sink.
-final class DuplicateMemberFilter implements ArchiveMemberSink {
+/// Duplicates are rare, so the first pass over the archive hashes only the later copies. If there
+/// are any, a second pass calls [#file] to compare the first copies with those hashes.
+final class DuplicateArchiveMemberFilter implements ArchiveMemberSink {
   private final ArchiveReadContext context;
   private final Map<String, Long> modesByPath = new HashMap<>();
   private final Map<String, Digest> duplicateDigests = new HashMap<>();
 
-  DuplicateMemberFilter(ArchiveReadContext context) {
+  DuplicateArchiveMemberFilter(ArchiveReadContext context) {
     this.context = context;
   }
 
-  /// Returns true the first time that `path` is seen. For a duplicate, consumes `content`, and
-  /// throws if the mode differs from the first copy or the content from an earlier duplicate.
+  /// Returns true the first time that `path` is seen. For a duplicate, reads `content` and records
+  /// its hash. Throws if the copies have different modes, or if two recorded hashes differ.
   boolean isFirstOccurrence(String path, long mode, InputStream content) throws IOException {
     Long firstMode = modesByPath.putIfAbsent(path, mode);
     if (firstMode == null) {

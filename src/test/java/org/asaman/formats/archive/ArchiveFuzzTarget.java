@@ -15,23 +15,23 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.fuzz.Oracle;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Fuzz targets for the archive readers. An archive must either be rejected, or yield the same
-/// members as in Python. A ZIP must also yield the same members as in a streaming reader.
-public final class ArchiveFuzz {
+/// Fuzz targets for the tar and ZIP readers. If asaman accepts an archive, Python must read the
+/// same files from it. For a ZIP archive, so must the JDK's `ZipInputStream`.
+public final class ArchiveFuzzTarget {
   private static final ArchiveLimits LIMITS = new ArchiveLimits(1 << 24, 1000, 1000);
 
-  private ArchiveFuzz() {}
+  private ArchiveFuzzTarget() {}
 
   public static void tar(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("tool-1.0.tar"), data);
-    MemberListingSink sink = new MemberListingSink();
+    ArchiveMemberHashCollector sink = new ArchiveMemberHashCollector();
     SourceArchiveReader.readTar(file, LIMITS, sink);
     assertMatchesPython(file, sink.members);
   }
 
   public static void zip(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("tool-1.0.zip"), data);
-    MemberListingSink sink = new MemberListingSink();
+    ArchiveMemberHashCollector sink = new ArchiveMemberHashCollector();
     SourceArchiveReader.read(file, LIMITS, sink);
     assertMatchesPython(file, sink.members);
     Map<String, String> streamedMembers = readWithZipInputStream(data);

@@ -1,7 +1,7 @@
 package org.asaman.formats.archive;
 
-import static org.asaman.formats.archive.HostileArchive.zip;
-import static org.asaman.formats.archive.HostileTars.limits;
+import static org.asaman.formats.archive.HostileArchiveCase.zip;
+import static org.asaman.formats.archive.HostileTarCases.limits;
 import static org.asaman.formats.archive.ZipBuilder.allocateLittleEndian;
 import static org.asaman.formats.archive.ZipBuilder.entry;
 import static org.asaman.formats.archive.ZipBuilder.extraField;
@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ZipBuilder.Entry;
 
 /// Malicious or malformed ZIP archives that the reader must reject, one for each attack.
-final class HostileZips {
+final class HostileZipCases {
   private static final String PATH_A = "p-1/a";
   private static final String PATH_B = "p-1/b";
   private static final String HEADER_MISMATCH_ERROR = "local header that differs";
 
-  private HostileZips() {}
+  private HostileZipCases() {}
 
-  static Stream<HostileArchive> all() {
+  static Stream<HostileArchiveCase> all() {
     return Stream.of(
             pathCases(),
             duplicateCases(),
@@ -43,7 +43,7 @@ final class HostileZips {
         .flatMap(List::stream);
   }
 
-  private static List<HostileArchive> pathCases() {
+  private static List<HostileArchiveCase> pathCases() {
     String traversalError = "climbs out";
     String absolutePathError = "is an absolute path";
     String badCharacterError = "has a backslash, NUL or control character";
@@ -94,7 +94,7 @@ final class HostileZips {
         zip("deep path", zip().file(deepPath), deepPath, "nested more than 100"));
   }
 
-  private static List<HostileArchive> duplicateCases() {
+  private static List<HostileArchiveCase> duplicateCases() {
     String duplicateError = "appears more than once";
     String collisionError = "only in case or Unicode form";
     return List.of(
@@ -134,7 +134,7 @@ final class HostileZips {
             collisionError));
   }
 
-  private static List<HostileArchive> symlinkCases() {
+  private static List<HostileArchiveCase> symlinkCases() {
     String escapeError = "may leave its tree";
     Entry nonUtf8Symlink = symlink(PATH_A, "b");
     nonUtf8Symlink.content[0] = (byte) 0xff;
@@ -167,7 +167,7 @@ final class HostileZips {
             "appears more than once"));
   }
 
-  private static List<HostileArchive> memberTypeCases() {
+  private static List<HostileArchiveCase> memberTypeCases() {
     String deviceError = "is a device, FIFO or socket";
     String typeMismatchError = "has a type that does not fit its name";
     return List.of(
@@ -198,7 +198,7 @@ final class HostileZips {
             "is a folder with content"));
   }
 
-  private static List<HostileArchive> headerMismatchCases() {
+  private static List<HostileArchiveCase> headerMismatchCases() {
     return List.of(
         zip(
             "other name in the local header",
@@ -310,7 +310,7 @@ final class HostileZips {
     return entry;
   }
 
-  private static List<HostileArchive> layoutCases() {
+  private static List<HostileArchiveCase> layoutCases() {
     String hiddenBytesError = "hidden bytes before it";
     String layoutError = "bytes between, before or after its parts";
     String trailingBytesError = "comment or other bytes after the end";
@@ -477,8 +477,8 @@ final class HostileZips {
             "overlaps"));
   }
 
-  /// Returns an archive in which a stored member's content contains the next member, as in an
-  /// overlapping zip bomb.
+  /// Returns a ZIP archive whose second member lies inside the content of the first. Some zip bombs
+  /// overlap their members this way.
   private static byte[] zipWithOverlappingMembers() {
     byte[] innerZip = zip().file(PATH_B).build();
     byte[] innerMember = Arrays.copyOf(innerZip, innerZip.length - 22 - 46 - PATH_B.length());
@@ -492,7 +492,7 @@ final class HostileZips {
         .build();
   }
 
-  private static List<HostileArchive> extraFieldCases() {
+  private static List<HostileArchiveCase> extraFieldCases() {
     String malformedError = "malformed extra field";
     byte[] timestampField = extraField(0x5455, new byte[] {1, 0, 0, 0, 0});
     return List.of(
@@ -556,7 +556,7 @@ final class HostileZips {
             "overlaps"));
   }
 
-  private static List<HostileArchive> zip64Cases() {
+  private static List<HostileArchiveCase> zip64Cases() {
     String fieldMismatchError = "ZIP64 field that does not fit";
     String missingFieldError = "lacks the ZIP64 field";
     String badEndRecordError = "missing or malformed ZIP64 end record";
@@ -736,8 +736,10 @@ final class HostileZips {
             badEndRecordError));
   }
 
-  /// Builds a one-member archive with a ZIP64 end record and locator, which `zip64Patch` modifies.
-  /// `endPatch` modifies the regular end record.
+  /// Builds a ZIP64 archive with one file, and lets the caller corrupt its end records.
+  ///
+  /// @param zip64Patch modifies the ZIP64 end record and its locator
+  /// @param endPatch modifies the regular end record
   private static byte[] zipWithZip64End(
       Consumer<ByteBuffer> zip64Patch, Consumer<ByteBuffer> endPatch) {
     ByteBuffer validZip =
@@ -752,7 +754,7 @@ final class HostileZips {
     return zip().file(PATH_A).beforeEnd(records.array()).patchEndRecord(endPatch).build();
   }
 
-  private static List<HostileArchive> contentCases() {
+  private static List<HostileArchiveCase> contentCases() {
     Entry trailingBytesEntry = entry(PATH_A);
     trailingBytesEntry.compressed = concat(trailingBytesEntry.compressed, new byte[] {1, 2, 3});
     Entry truncatedEntry = entry(PATH_A);
@@ -872,7 +874,7 @@ final class HostileZips {
     return zip().add(modify(entry(PATH_A), entry -> entry.method = method));
   }
 
-  private static List<HostileArchive> dataDescriptorCases() {
+  private static List<HostileArchiveCase> dataDescriptorCases() {
     String lengthError = "not followed by its data descriptor alone";
     String mismatchError = "data descriptor that differs";
     return List.of(
@@ -953,7 +955,7 @@ final class HostileZips {
                 entry(PATH_A).withDataDescriptor(), entry -> entry.trailingBytes[byteOffset] ^= 1));
   }
 
-  private static List<HostileArchive> limitCases() {
+  private static List<HostileArchiveCase> limitCases() {
     ZipBuilder manyFiles = zip();
     for (int i = 0; i < 20; i++) {
       manyFiles.file("p-1/" + i);

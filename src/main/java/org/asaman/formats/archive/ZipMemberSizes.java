@@ -11,19 +11,21 @@ import java.util.Set;
 /// for a value in the ZIP64 extra field.
 ///
 /// @param isZip64 true if any value came from a ZIP64 extra field
-record ZipSizes(long size, long compressedSize, long offset, boolean isZip64) {
+record ZipMemberSizes(long size, long compressedSize, long offset, boolean isZip64) {
 
   /// Creates an instance from the header's 32-bit values, before the extra fields are applied.
-  ZipSizes(long size, long compressedSize, long offset) {
+  ZipMemberSizes(long size, long compressedSize, long offset) {
     this(size, compressedSize, offset, /* isZip64= */ false);
   }
 
-  /// Validates a header's extra fields, and returns the sizes with any ZIP64 values applied.
-  /// Rejects truncated or duplicate fields, a Unicode path field (a second name), and ZIP64 values
-  /// that do not correspond to the header's `0xffffffff` placeholders.
-  ZipSizes applyExtraFields(ByteBuffer in, String memberName, ArchiveReadContext context) {
+  /// Parses the extra fields of a ZIP header, and replaces each `0xffffffff` placeholder with its
+  /// 64-bit value from the ZIP64 field.
+  ///
+  /// Rejects truncated or duplicate fields, and missing or surplus ZIP64 values. Also rejects a
+  /// Unicode path field, because it would give the member a second name.
+  ZipMemberSizes applyExtraFields(ByteBuffer in, String memberName, ArchiveReadContext context) {
     Set<Integer> seenIds = new HashSet<>();
-    ZipSizes result = this;
+    ZipMemberSizes result = this;
     while (in.hasRemaining()) {
       context.rejectIf(in.remaining() < 4, memberName, "has a malformed extra field");
       int fieldId = Short.toUnsignedInt(in.getShort());
@@ -50,7 +52,7 @@ record ZipSizes(long size, long compressedSize, long offset, boolean isZip64) {
     return result;
   }
 
-  private ZipSizes applyZip64Field(
+  private ZipMemberSizes applyZip64Field(
       ByteBuffer fieldData, String memberName, ArchiveReadContext context) {
     if (isRedundantZip64Field(fieldData)) {
       return this;
@@ -64,7 +66,7 @@ record ZipSizes(long size, long compressedSize, long offset, boolean isZip64) {
     if (zip64Size < 0 || zip64CompressedSize < 0 || zip64Offset < 0) {
       throw context.badArchive(memberName, "has a negative size or offset");
     }
-    return new ZipSizes(zip64Size, zip64CompressedSize, zip64Offset, /* isZip64= */ true);
+    return new ZipMemberSizes(zip64Size, zip64CompressedSize, zip64Offset, /* isZip64= */ true);
   }
 
   /// Returns true if the ZIP64 field only repeats the header's sizes. Python writes such fields

@@ -1,7 +1,7 @@
 package org.asaman.formats.archive;
 
-import static org.asaman.formats.archive.HostileArchive.file;
-import static org.asaman.formats.archive.HostileZips.concat;
+import static org.asaman.formats.archive.HostileArchiveCase.file;
+import static org.asaman.formats.archive.HostileZipCases.concat;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,23 +13,23 @@ import java.util.zip.CRC32;
 
 /// Archives that must be rejected for invalid compression, a wrong file name suffix, or being
 /// readable as both tar and ZIP.
-final class HostileCompressedFiles {
+final class HostileCompressionCases {
   private static final byte[] TAR = TarBuilder.tar().file("p-1/a").build();
   private static final byte[] ZIP = ZipBuilder.zip().file("p-1/a").build();
-  private static final byte[] GZIP = HostileArchive.gzip(TAR);
-  private static final byte[] BZIP2 = HostileArchive.bzip2(TAR);
-  private static final byte[] XZ = HostileArchive.xz(TAR);
+  private static final byte[] GZIP = HostileArchiveCase.gzip(TAR);
+  private static final byte[] BZIP2 = HostileArchiveCase.bzip2(TAR);
+  private static final byte[] XZ = HostileArchiveCase.xz(TAR);
   private static final String DAMAGED_ERROR = "is damaged or cut short";
   private static final String TRAILING_BYTES_ERROR = "there are bytes after";
 
-  private HostileCompressedFiles() {}
+  private HostileCompressionCases() {}
 
-  static Stream<HostileArchive> all() {
+  static Stream<HostileArchiveCase> all() {
     return Stream.of(gzipCases(), bzip2AndXzCases(), fileNameCases(), polyglotCases(), bombCases())
         .flatMap(List::stream);
   }
 
-  private static List<HostileArchive> gzipCases() {
+  private static List<HostileArchiveCase> gzipCases() {
     int end = GZIP.length;
     return List.of(
         gzipCase("gzip, then bytes", concat(GZIP, new byte[] {1}), TRAILING_BYTES_ERROR),
@@ -68,17 +68,17 @@ final class HostileCompressedFiles {
         gzipCase("gzip of damaged data", withByte(GZIP, 10, 0xff), DAMAGED_ERROR),
         gzipCase("gzip magic alone", Arrays.copyOf(GZIP, 2), DAMAGED_ERROR),
         gzipCase(
-            "gzip in gzip", HostileArchive.gzip(concat(GZIP, new byte[600])), "wrong checksum"));
+            "gzip in gzip", HostileArchiveCase.gzip(concat(GZIP, new byte[600])), "wrong checksum"));
   }
 
   private static byte[] tarSplitAcrossGzipMembers() {
     byte[] secondPart = TarBuilder.tar().file("p-1/b").build();
     return concat(
-        HostileArchive.gzip(TarBuilder.tar().file("p-1/a").buildUnterminated()),
-        HostileArchive.gzip(secondPart));
+        HostileArchiveCase.gzip(TarBuilder.tar().file("p-1/a").buildUnterminated()),
+        HostileArchiveCase.gzip(secondPart));
   }
 
-  private static List<HostileArchive> bzip2AndXzCases() {
+  private static List<HostileArchiveCase> bzip2AndXzCases() {
     return List.of(
         file(
             "bzip2, then bytes",
@@ -120,7 +120,7 @@ final class HostileCompressedFiles {
     return xz;
   }
 
-  private static List<HostileArchive> fileNameCases() {
+  private static List<HostileArchiveCase> fileNameCases() {
     byte[] htmlPage = "<!doctype html><title>Not found</title>".getBytes(StandardCharsets.US_ASCII);
     return List.of(
         file("nothing", "p-1.tgz", new byte[0], "", "is not a gzip file"),
@@ -139,7 +139,7 @@ final class HostileCompressedFiles {
         file("compress", "p-1.tar.Z", new byte[] {0x1f, (byte) 0x9d}, "", "by its name"));
   }
 
-  private static List<HostileArchive> polyglotCases() {
+  private static List<HostileArchiveCase> polyglotCases() {
     String polyglotError = "can be read as a tar and as a zip";
     return List.of(
         gzipCase("gzip, then zip", concat(GZIP, ZIP), polyglotError),
@@ -171,22 +171,22 @@ final class HostileCompressedFiles {
     return zip;
   }
 
-  private static List<HostileArchive> bombCases() {
+  private static List<HostileArchiveCase> bombCases() {
     String sizeLimitError = "expands past the limit";
     byte[] zeros = new byte[64 << 20];
     byte[] largeTar = TarBuilder.tar().member("p-1/a", '0', "", zeros, _ -> {}).build();
     return List.of(
-        gzipCase("gzip bomb", HostileArchive.gzip(largeTar), sizeLimitError),
-        gzipCase("gzip bomb of nothing but zeros", HostileArchive.gzip(zeros), sizeLimitError),
-        file("bzip2 bomb", "p-1.tar.bz2", HostileArchive.bzip2(largeTar), "", sizeLimitError),
-        file("xz bomb", "p-1.tar.xz", HostileArchive.xz(largeTar), "", sizeLimitError),
+        gzipCase("gzip bomb", HostileArchiveCase.gzip(largeTar), sizeLimitError),
+        gzipCase("gzip bomb of nothing but zeros", HostileArchiveCase.gzip(zeros), sizeLimitError),
+        file("bzip2 bomb", "p-1.tar.bz2", HostileArchiveCase.bzip2(largeTar), "", sizeLimitError),
+        file("xz bomb", "p-1.tar.xz", HostileArchiveCase.xz(largeTar), "", sizeLimitError),
         gzipCase(
             "bomb in a bomb",
-            HostileArchive.gzip(HostileArchive.gzip(largeTar)),
+            HostileArchiveCase.gzip(HostileArchiveCase.gzip(largeTar)),
             "wrong checksum"));
   }
 
-  private static HostileArchive gzipCase(String attack, byte[] bytes, String expectedMessage) {
+  private static HostileArchiveCase gzipCase(String attack, byte[] bytes, String expectedMessage) {
     return file(attack, "p-1.tar.gz", bytes, "", expectedMessage);
   }
 
@@ -200,8 +200,8 @@ final class HostileCompressedFiles {
     return copy;
   }
 
-  /// Returns the sample gzip file with `flag` set, and the optional header field for that flag
-  /// inserted.
+  /// Returns the sample gzip file with an optional header field inserted. `flag` is the header bit
+  /// that announces the field, such as 8 for a file name.
   private static byte[] gzipWithHeaderField(int flag, byte[] field) {
     byte[] header = withByte(Arrays.copyOf(GZIP, 10), 3, flag);
     return concat(concat(header, field), Arrays.copyOfRange(GZIP, 10, GZIP.length));

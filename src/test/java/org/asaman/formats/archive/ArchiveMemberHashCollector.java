@@ -5,9 +5,9 @@ import java.io.InputStream;
 import java.util.TreeMap;
 import org.asaman.formats.digest.Digest;
 
-/// Collects a description of each archive member by path, in the output format of
-/// `archive_oracle.py`.
-final class MemberListingSink implements ArchiveMemberSink {
+/// Maps each path in an archive to its content hash, its link target or `folder`. The script
+/// `archive_oracle.py` prints the same format, so tests can compare asaman's readers with Python's.
+final class ArchiveMemberHashCollector implements ArchiveMemberSink {
   final TreeMap<String, String> members = new TreeMap<>();
 
   @Override

@@ -5,7 +5,7 @@ import java.io.InputStream;
 
 /// An input stream whose subclasses implement only `read(byte[], int, int)`. Single-byte reads
 /// delegate to that method.
-public abstract class BulkInputStream extends InputStream {
+public abstract class BulkReadInputStream extends InputStream {
 
   @Override
   public final int read() throws IOException {

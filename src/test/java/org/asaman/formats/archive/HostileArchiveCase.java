@@ -14,7 +14,7 @@ import org.tukaani.xz.XZOutputStream;
 /// @param expectedMember the member named in the error, or empty if the error concerns the whole
 ///   archive
 /// @param expectedMessage a substring of the error message
-record HostileArchive(
+record HostileArchiveCase(
     String attack,
     String fileName,
     byte[] bytes,
@@ -22,35 +22,35 @@ record HostileArchive(
     String expectedMember,
     String expectedMessage) {
 
-  static HostileArchive zip(
+  static HostileArchiveCase zip(
       String attack, ZipBuilder zip, String expectedMember, String expectedMessage) {
     return zip(attack, zip.build(), expectedMember, expectedMessage);
   }
 
-  static HostileArchive zip(
+  static HostileArchiveCase zip(
       String attack, byte[] bytes, String expectedMember, String expectedMessage) {
-    return new HostileArchive(
+    return new HostileArchiveCase(
         attack, "p-1.zip", bytes, ArchiveLimits.DEFAULT, expectedMember, expectedMessage);
   }
 
-  static HostileArchive tar(
+  static HostileArchiveCase tar(
       String attack, TarBuilder tar, String expectedMember, String expectedMessage) {
     return tar(attack, tar.build(), expectedMember, expectedMessage);
   }
 
-  static HostileArchive tar(
+  static HostileArchiveCase tar(
       String attack, byte[] tar, String expectedMember, String expectedMessage) {
     return file(attack, "p-1.tar.gz", gzip(tar), expectedMember, expectedMessage);
   }
 
-  static HostileArchive file(
+  static HostileArchiveCase file(
       String attack, String fileName, byte[] bytes, String expectedMember, String expectedMessage) {
-    return new HostileArchive(
+    return new HostileArchiveCase(
         attack, fileName, bytes, ArchiveLimits.DEFAULT, expectedMember, expectedMessage);
   }
 
-  HostileArchive withLimits(ArchiveLimits newLimits) {
-    return new HostileArchive(attack, fileName, bytes, newLimits, expectedMember, expectedMessage);
+  HostileArchiveCase withLimits(ArchiveLimits newLimits) {
+    return new HostileArchiveCase(attack, fileName, bytes, newLimits, expectedMember, expectedMessage);
   }
 
   @Override

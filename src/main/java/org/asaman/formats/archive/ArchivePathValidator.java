@@ -9,7 +9,7 @@ import java.util.Map;
 ///
 /// The validator builds an in-memory tree of the archive's members, and never resolves a path on
 /// disk.
-final class MemberPathValidator {
+final class ArchivePathValidator {
   enum MemberType {
     FOLDER,
     FILE,
@@ -24,7 +24,8 @@ final class MemberPathValidator {
     boolean isExplicit;
     final Map<String, Node> children = new HashMap<>();
 
-    /// The children by case-folded name. Folders whose names differ only in case share this map.
+    /// This folder's children by lower-case name, for detecting case collisions. Folders `a` and
+    /// `A` share one map, so that `a/x` collides with `A/x`.
     final Map<String, Node> childrenByFoldedName;
 
     Node(String name, MemberType type, Map<String, Node> childrenByFoldedName) {
@@ -37,19 +38,20 @@ final class MemberPathValidator {
   private final ArchiveReadContext context;
   private final Node root = new Node("", MemberType.FOLDER, new HashMap<>());
 
-  /// The parent path of the previous member. Consecutive members usually share a parent, which is
-  /// then validated only once.
+  /// The folder of the previous archive member. Consecutive members are usually in the same folder,
+  /// so remembering it avoids validating it again.
   private String lastParentPath = "";
 
   private Node lastParent = root;
   private int nodeCount;
   private long totalPathBytes;
 
-  MemberPathValidator(ArchiveReadContext context) {
+  ArchivePathValidator(ArchiveReadContext context) {
     this.context = context;
   }
 
-  /// Validates and records a member and its implied parent folders.
+  /// Validates an archive member's path, and adds it to the tree of known paths. Adding `a/b.txt`
+  /// also adds the folder `a`.
   void add(String path, MemberType type) {
     checkLengths(path);
     int nameStart = path.lastIndexOf('/') + 1;
@@ -92,7 +94,7 @@ final class MemberPathValidator {
     String foldedName = fold(segment);
     Node collidingNode = parent.childrenByFoldedName.get(foldedName);
     if (collidingNode != null
-        && (context.kind() != ArchiveKind.CASE_SENSITIVE_SOURCE
+        && (context.validationMode() != ArchiveValidationMode.CASE_SENSITIVE_SOURCE
             || type == MemberType.LINK
             || collidingNode.type == MemberType.LINK)) {
       throw context.badArchive(
@@ -130,7 +132,7 @@ final class MemberPathValidator {
     }
     context.rejectIf(segment.equals(".."), path, "climbs out of its folder with '..'");
     context.rejectIf(segment.equals("."), path, "has a part '.' in its name");
-    if (context.kind() != ArchiveKind.ROOTFS
+    if (context.validationMode() != ArchiveValidationMode.ROOTFS
         && isFirstSegment
         && segment.length() > 1
         && segment.charAt(1) == ':'
@@ -148,7 +150,7 @@ final class MemberPathValidator {
 
   private boolean isForbidden(int codePoint) {
     int category = Character.getType(codePoint);
-    return (codePoint == '\\' && context.kind() != ArchiveKind.ROOTFS)
+    return (codePoint == '\\' && context.validationMode() != ArchiveValidationMode.ROOTFS)
         || category == Character.CONTROL
         || category == Character.SURROGATE
         || category == Character.LINE_SEPARATOR
@@ -160,11 +162,13 @@ final class MemberPathValidator {
   }
 
   private String fold(String name) {
-    return context.kind() == ArchiveKind.ROOTFS ? name : FileNameNormalizer.fold(name);
+    return context.validationMode() == ArchiveValidationMode.ROOTFS ? name : FileNameNormalizer.fold(name);
   }
 
-  /// Returns true if `name` is printable ASCII without a backslash or `?`, which is the fast path
-  /// for nearly all names. `?` is excluded because `getBytes` turns an unpaired surrogate into it.
+  /// Returns true if `name` is printable ASCII without a backslash. Nearly all names are, and can
+  /// skip the slower Unicode checks.
+  ///
+  /// Also returns false for `?`, because `getBytes` replaces invalid Unicode with that character.
   private static boolean isPlainAscii(String name) {
     for (byte c : name.getBytes(StandardCharsets.UTF_8)) {
       if (c < ' ' || c > '~' || c == '?' || c == '\\') {

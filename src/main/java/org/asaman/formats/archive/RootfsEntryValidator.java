@@ -3,32 +3,32 @@ package org.asaman.formats.archive;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Validates the entries of a rootfs directory and forwards them to a sink. Paths, symlinks and
-/// limits are checked as they would be in a tar archive of that directory.
-public final class DirectoryMemberValidator {
+/// Validates the entries of a root file system that is stored as a directory, and passes them to an
+/// [ArchiveMemberSink]. Applies the same path, symlink and size checks as for a tar archive.
+public final class RootfsEntryValidator {
   private final ArchiveReadContext context;
-  private final MemberPathValidator pathValidator;
+  private final ArchivePathValidator pathValidator;
   private final ArchiveMemberSink sink;
   private long remainingBytes;
 
-  public DirectoryMemberValidator(
+  public RootfsEntryValidator(
       String displayName, ArchiveLimits limits, ArchiveMemberSink sink) {
-    this.context = new ArchiveReadContext(displayName, ArchiveKind.ROOTFS, limits);
-    this.pathValidator = new MemberPathValidator(context);
+    this.context = new ArchiveReadContext(displayName, ArchiveValidationMode.ROOTFS, limits);
+    this.pathValidator = new ArchivePathValidator(context);
     this.sink = sink;
     this.remainingBytes = limits.maxUnpackedBytes();
   }
 
   public void directory(String path) {
-    pathValidator.add(path, MemberPathValidator.MemberType.FOLDER);
+    pathValidator.add(path, ArchivePathValidator.MemberType.FOLDER);
     sink.directory(path);
   }
 
-  /// Validates and forwards a regular file. A sparse file counts toward the size limit with its
-  /// full logical size.
+  /// Validates a regular file, and passes it to the sink. The holes of a sparse file count toward
+  /// the size limit.
   public void file(String path, boolean executable, long size, InputStream content)
       throws IOException {
-    pathValidator.add(path, MemberPathValidator.MemberType.FILE);
+    pathValidator.add(path, ArchivePathValidator.MemberType.FILE);
     remainingBytes -= size;
     if (remainingBytes < 0) {
       throw context.badArchive(
@@ -41,7 +41,7 @@ public final class DirectoryMemberValidator {
   }
 
   public void symlink(String path, String target) {
-    pathValidator.add(path, MemberPathValidator.MemberType.LINK);
+    pathValidator.add(path, ArchivePathValidator.MemberType.LINK);
     sink.symlink(path, context.validateLinkTarget(path, target));
   }
 }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Random;
 
 /// Corrupts byte arrays at random. The same seed produces the same mutations.
-final class ByteMutator {
-  private ByteMutator() {}
+final class RandomByteMutator {
+  private RandomByteMutator() {}
 
   /// Returns a copy of `original` with a few bytes flipped, overwritten, inserted, deleted or
   /// repeated. Occasionally the copy is also truncated.

@@ -1,6 +1,6 @@
 package org.asaman.formats.archive;
 
-import static org.asaman.formats.archive.HostileArchive.tar;
+import static org.asaman.formats.archive.HostileArchiveCase.tar;
 import static org.asaman.formats.archive.TarBuilder.patchAt;
 import static org.asaman.formats.archive.TarBuilder.paxRecords;
 import static org.asaman.formats.archive.TarBuilder.tar;
@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Malicious or malformed tar archives that the reader must reject, one for each attack.
-final class HostileTars {
+final class HostileTarCases {
   private static final String PATH = "p-1/a";
 
-  private HostileTars() {}
+  private HostileTarCases() {}
 
-  static Stream<HostileArchive> all() {
+  static Stream<HostileArchiveCase> all() {
     return Stream.of(
             pathCases(),
             duplicateCases(),
@@ -29,7 +29,7 @@ final class HostileTars {
         .flatMap(List::stream);
   }
 
-  private static List<HostileArchive> pathCases() {
+  private static List<HostileArchiveCase> pathCases() {
     String traversalError = "climbs out";
     String absolutePathError = "is an absolute path";
     String badCharacterError = "has a backslash, NUL or control character";
@@ -127,7 +127,7 @@ final class HostileTars {
             "after its NUL"));
   }
 
-  private static List<HostileArchive> duplicateCases() {
+  private static List<HostileArchiveCase> duplicateCases() {
     String duplicateError = "appears more than once";
     String collisionError = "only in case or Unicode form";
     return List.of(
@@ -195,7 +195,7 @@ final class HostileTars {
             collisionError));
   }
 
-  private static List<HostileArchive> linkCases() {
+  private static List<HostileArchiveCase> linkCases() {
     String escapeError = "may leave its tree";
     String underSymlinkError = "lies under a link";
     String badTargetError = "which is not a regular file before it";
@@ -340,7 +340,7 @@ final class HostileTars {
             hasContentError));
   }
 
-  private static List<HostileArchive> memberTypeCases() {
+  private static List<HostileArchiveCase> memberTypeCases() {
     String deviceError = "is a device or FIFO";
     String unknownTypeError = "unknown type";
     String trailingSlashError = "is a file with the name of a folder";
@@ -395,7 +395,7 @@ final class HostileTars {
             trailingSlashError));
   }
 
-  private static List<HostileArchive> numericFieldCases() {
+  private static List<HostileArchiveCase> numericFieldCases() {
     String sizeError = "malformed or negative size";
     String checksumError = "wrong checksum";
     byte[] wrongChecksum = tar().file(PATH).buildUnterminated();
@@ -499,7 +499,7 @@ final class HostileTars {
     return tar;
   }
 
-  private static List<HostileArchive> paxCases() {
+  private static List<HostileArchiveCase> paxCases() {
     String malformedError = "malformed PAX header";
     String sizeMismatchError = "PAX size that differs";
     String globalHeaderError = "global PAX header";
@@ -714,7 +714,7 @@ final class HostileTars {
             malformedError));
   }
 
-  private static List<HostileArchive> gnuLongNameCases() {
+  private static List<HostileArchiveCase> gnuLongNameCases() {
     String duplicateHeaderError = "two extended headers";
     String malformedError = "malformed long name";
     return List.of(
@@ -787,7 +787,7 @@ final class HostileTars {
             malformedError));
   }
 
-  private static List<HostileArchive> layoutAndLimitCases() {
+  private static List<HostileArchiveCase> layoutAndLimitCases() {
     String truncatedError = "is cut short";
     String trailingBytesError = "bytes after the end";
     byte[] validTar = tar().file(PATH, "x".repeat(1000)).build();
