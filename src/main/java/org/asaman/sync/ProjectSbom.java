@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -32,7 +32,7 @@ public record ProjectSbom(
     ProgressListener listener,
     PackageInstallFilter part,
     List<String> pythons,
-    List<Platform> platforms) {
+    List<LinuxTargetPlatform> platforms) {
   /// Returns the bill of materials. The request must have the mode `DESCRIBE`, and allow no build.
   public BillOfMaterials describe(SyncRequest request) throws InterruptedException {
     if (!request.layout().isSynced()) {
@@ -76,7 +76,7 @@ public record ProjectSbom(
         !kind.minorVersions().containsAll(pythons) || !kind.platforms().containsAll(platforms),
         "your wheels are only for Python "
             + String.join(", ", kind.minorVersions())
-            + Platform.messageSuffix(kind.platforms()),
+            + LinuxTargetPlatform.messageSuffix(kind.platforms()),
         "name one of these, or add the other with asaman sync");
     return plan.project().targets().stream()
         .filter(target -> pythons.isEmpty() || pythons.contains(target.key().python()))

@@ -18,7 +18,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.sync.build.FetchStep;
@@ -123,9 +123,9 @@ public record Sync(
     plan = new FetchStep(plan, engine.newPlanner(plan.project().files(), log)).run(hasher::begin);
     throwUsageIf(
         plan.request().kind().hermetic()
-            && !Platform.BUILD_HOST.isCurrent()
+            && !LinuxTargetPlatform.BUILD_HOST.isCurrent()
             && (plan.project().needsNewLock() || !plan.hasAllWheels()),
-        Platform.UNSUPPORTED_HOST_MESSAGE,
+        LinuxTargetPlatform.UNSUPPORTED_HOST_MESSAGE,
         WheelsToInstall.elsewhere(request.installer()));
     return plan;
   }
@@ -191,7 +191,7 @@ public record Sync(
     return ProblemFormatter.pluralize(wheels.size(), "wheel")
         + " for Python "
         + String.join(", ", kind.minorVersions())
-        + Platform.messageSuffix(kind.platforms())
+        + LinuxTargetPlatform.messageSuffix(kind.platforms())
         + (counts.isEmpty() ? "" : ": " + counts)
         + (published.isEmpty() ? "" : " (as published: " + published + ")");
   }

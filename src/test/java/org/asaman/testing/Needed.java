@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.DefaultIndex;
+import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
@@ -44,6 +44,6 @@ public final class Needed {
   /// The indexes that this machine is configured to use.
   public static IndexConfiguration configuredIndex() {
     return PipConfiguration.of("python3", System.getenv())
-        .resolve(IndexOptionsFixture.DEFAULT, new DefaultIndex(uv(), HostFileCache.disabled()));
+        .resolve(IndexOptionsFixture.DEFAULT, new DefaultIndexUrlSupplier(uv(), HostFileCache.disabled()));
   }
 }

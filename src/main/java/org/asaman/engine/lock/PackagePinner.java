@@ -23,7 +23,7 @@ import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
@@ -116,7 +116,7 @@ public final class PackagePinner {
     SourcePackage source =
         builder
             .system()
-            .withPins(
+            .withPinnedCondaPackages(
                 builder.sourcePreparer().fetch(plan),
                 Optional.of(entry.pins()),
                 entryFactory.sourceFetcher().index(),
@@ -250,7 +250,7 @@ public final class PackagePinner {
       listener.onEvent(
           resolution
                   .cutoff()
-                  .filter(cutoff -> cutoff.reason() == ResolutionCutoff.Reason.ASKED)
+                  .filter(cutoff -> cutoff.reason() == ExcludeNewerCutoff.Reason.ASKED)
                   .isPresent()
               ? warning
               : new ProgressEvent.VerboseMessage(warning));

@@ -13,7 +13,7 @@ import org.asaman.engine.build.wheel.LockedBuildTools;
 import org.asaman.engine.build.wheel.SourceToolBuilder;
 import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
@@ -49,8 +49,8 @@ public record ProjectLocker(
   public BuildLock lock(ProjectPlan plan) throws InterruptedException {
     Optional<BuildLock> oldLock = plan.lock();
     ProjectSdistBuilder.ProjectSnapshot folder = sdistBuilder.readProject(plan.folder());
-    ResolutionCutoff cutoff =
-        sdistBuilder.settings().asOf().orElse(ResolutionCutoff.today(Instant.now()));
+    ExcludeNewerCutoff cutoff =
+        sdistBuilder.settings().asOf().orElse(ExcludeNewerCutoff.today(Instant.now()));
     if (oldLock.isPresent() && isLockValid(plan, folder, cutoff)) {
       return oldLock.get().withToolchain(target.toolchain());
     }
@@ -103,7 +103,7 @@ public record ProjectLocker(
   }
 
   private boolean isLockValid(
-      ProjectPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ResolutionCutoff cutoff)
+      ProjectPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
     // A change of compilers alone does not invalidate the pinned build tools.

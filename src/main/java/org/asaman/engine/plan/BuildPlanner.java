@@ -28,7 +28,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
@@ -49,12 +49,12 @@ import org.asaman.formats.requirements.RequirementsFile;
 /// Turns a [BuildRequest] into build plans: chooses the target system, selects the requirements
 /// that apply to its Python, and finds the pins of each package. Planning builds nothing.
 public record BuildPlanner(
-    BuildContext context,
+    ProcessWideBuildContext context,
     InputFileCache inputFiles,
     TargetSystemFactory systemFactory,
     ProgressListener listener) {
   public BuildPlanner(
-      BuildContext context, GroupAndExtraSelection selection, ProgressListener listener) {
+      ProcessWideBuildContext context, GroupAndExtraSelection selection, ProgressListener listener) {
     this(
         context,
         new InputFileCache(context.environment(), selection),

@@ -2,7 +2,7 @@ package org.asaman.engine.plan;
 
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.buildenv.resolver.DefaultIndex;
+import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.IndexClient;
@@ -10,7 +10,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.Interpreter;
 
 /// The index clients from which a run gets sdists and build tools. They read pip's configuration on
@@ -22,7 +22,7 @@ public record IndexClients(
     IndexClient toolIndex,
     Lazy<IndexConfiguration> configuration,
     UvRunner uv) {
-  public static IndexClients of(BuildPlan plan, BuildContext context, ProgressListener listener) {
+  public static IndexClients of(BuildPlan plan, ProcessWideBuildContext context, ProgressListener listener) {
     return of(plan, hostPython(plan), context, listener);
   }
 
@@ -35,7 +35,7 @@ public record IndexClients(
   static IndexClients of(
       BuildPlan plan,
       Optional<Interpreter> python,
-      BuildContext context,
+      ProcessWideBuildContext context,
       ProgressListener listener) {
     Function<IndexOptions, IndexClients> clientFactory =
         options -> {
@@ -71,11 +71,11 @@ public record IndexClients(
   private static IndexConfiguration readConfiguration(
       Optional<Interpreter> python,
       IndexOptions options,
-      BuildContext context,
+      ProcessWideBuildContext context,
       ProgressListener listener) {
     IndexConfiguration configuration =
         PipConfiguration.of(python, context.environment(), context.hostFileCache())
-            .resolve(options, new DefaultIndex(context.uv(), context.hostFileCache()));
+            .resolve(options, new DefaultIndexUrlSupplier(context.uv(), context.hostFileCache()));
     configuration.ignoredSettingNotes().forEach(listener::note);
     return configuration;
   }

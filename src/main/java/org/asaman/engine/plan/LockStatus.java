@@ -27,7 +27,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
@@ -198,7 +198,7 @@ public record LockStatus(
   }
 
   private void compareRequirements(
-      RequirementsInput input, PackageSelection selection, PythonTarget target) {
+      RequirementsInput input, PackageSelection selection, PythonBuildTarget target) {
     List<LockedPackage> requestedEntries = lock.requestedPackages();
     Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {

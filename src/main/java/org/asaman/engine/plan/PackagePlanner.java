@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
@@ -193,7 +193,7 @@ record PackagePlanner(
 
   /// Returns true if a sync or a hermetic build created the lock with this cutoff date. Both lock
   /// and build with the same options, so their `--exclude-newer` must not be rejected.
-  private boolean wasLockedWithCutoff(BuildLock lock, ResolutionCutoff cutoff) {
+  private boolean wasLockedWithCutoff(BuildLock lock, ExcludeNewerCutoff cutoff) {
     return (lock.hermeticToolchain().isPresent() || request.packages().isSynced())
         && lock.packages().values().stream()
             .flatMap(entry -> entry.cutoff().stream())

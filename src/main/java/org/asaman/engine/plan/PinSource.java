@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -60,6 +60,6 @@ public sealed interface PinSource {
   /// resolved with the same cutoff date.
   ///
   /// @param packagePins the pins that the project's sdist was built with
-  record Project(ProjectPlan plan, ResolutionCutoff cutoff, PackagePins packagePins)
+  record Project(ProjectPlan plan, ExcludeNewerCutoff cutoff, PackagePins packagePins)
       implements PinSource {}
 }

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import org.asaman.engine.buildenv.resolver.DefaultIndex;
+import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.LockedIndexPins;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.RequirementLine;
 
@@ -26,12 +26,12 @@ final class ProjectIndexCollector {
   static List<ConfiguredIndex> collect(
       BuildRequest request,
       List<RequirementLine> lines,
-      BuildContext context,
+      ProcessWideBuildContext context,
       Map<String, String> markers) {
     if (request.index().noIndex() || request.bundle().isPresent()) {
       return List.of();
     }
-    DefaultIndex defaultIndex = new DefaultIndex(context.uv(), context.hostFileCache());
+    DefaultIndexUrlSupplier defaultIndex = new DefaultIndexUrlSupplier(context.uv(), context.hostFileCache());
     List<Path> files = new ArrayList<>();
     request.requirements().stream()
         .map(DependencyFileReader::withStandardLockName)

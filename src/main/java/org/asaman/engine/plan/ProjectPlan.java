@@ -2,7 +2,7 @@ package org.asaman.engine.plan;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
@@ -20,7 +20,7 @@ public record ProjectPlan(
     Path folder,
     InstallerConfig installer,
     Optional<BuildLock> lock,
-    Optional<ResolutionCutoff> cutoff,
+    Optional<ExcludeNewerCutoff> cutoff,
     boolean strict) {
   public static ProjectPlan unlocked(Path folder, InstallerConfig installer) {
     return forLocking(folder, installer, Optional.empty());

@@ -5,7 +5,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressListener;
@@ -43,7 +43,7 @@ record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressLi
       }
       return ProjectPlan.unlocked(folder, installer);
     }
-    Optional<ResolutionCutoff> lockedCutoff = lock.projectEntry().cutoff();
+    Optional<ExcludeNewerCutoff> lockedCutoff = lock.projectEntry().cutoff();
     throwUsageIf(
         lockedCutoff.isPresent()
             && settings
@@ -63,7 +63,7 @@ record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressLi
             folder,
             installer,
             Optional.of(lock).filter(buildLock -> buildLock.isFor(python)),
-            Optional.of(lockedCutoff.orElse(ResolutionCutoff.today(Instant.now()))),
+            Optional.of(lockedCutoff.orElse(ExcludeNewerCutoff.today(Instant.now()))),
             strict);
     if (plan.lock().isPresent()) {
       listener.note("using the build tools pinned in " + file);

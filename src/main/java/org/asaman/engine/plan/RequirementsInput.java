@@ -7,7 +7,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.UnselectedPackages;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.problem.AsamanException;
@@ -43,7 +43,7 @@ public record RequirementsInput(
   /// Returns true if the requirement's published wheel is used instead of a build. Throws if such a
   /// requirement has a patch, which could not be applied.
   public boolean usesPublishedWheel(
-      RequirementLine line, PackageSelection selection, PythonTarget target) {
+      RequirementLine line, PackageSelection selection, PythonBuildTarget target) {
     if (!selection.usesPublishedWheel(line, config, target)) {
       return false;
     }

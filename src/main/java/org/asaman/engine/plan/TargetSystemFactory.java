@@ -16,7 +16,7 @@ import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.rootfs.RootfsCache;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
@@ -28,12 +28,12 @@ import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.RattlerClient;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
@@ -45,10 +45,10 @@ public final class TargetSystemFactory {
   private final OnceMap<List<?>, CondaToolchainProvider> condaProviders = new OnceMap<>();
   private final OnceMap<PinnedToolchain, TargetSystem> hermeticSystems = new OnceMap<>();
   private final OnceMap<List<?>, IndexClients> indexClients = new OnceMap<>();
-  private final BuildContext context;
+  private final ProcessWideBuildContext context;
   private final ProgressListener listener;
 
-  public TargetSystemFactory(BuildContext context, ProgressListener listener) {
+  public TargetSystemFactory(ProcessWideBuildContext context, ProgressListener listener) {
     this.context = context;
     this.listener = listener;
   }
@@ -74,9 +74,9 @@ public final class TargetSystemFactory {
   TargetSystem openForCondaClient(BuildRequest request) {
     rejectInHermeticBuild(request.root().isPresent(), "--root");
     throwUsageIf(
-        !Platform.BUILD_HOST.isCurrent(),
-        Platform.UNSUPPORTED_HOST_MESSAGE,
-        Platform.BUILD_IN_CI_HINT);
+        !LinuxTargetPlatform.BUILD_HOST.isCurrent(),
+        LinuxTargetPlatform.UNSUPPORTED_HOST_MESSAGE,
+        LinuxTargetPlatform.BUILD_IN_CI_HINT);
     try {
       requireSandbox(request);
     } catch (AsamanException e) {
@@ -86,7 +86,7 @@ public final class TargetSystemFactory {
                   message,
                   (hint.isEmpty() ? "" : hint + "; ")
                       + "an emulated processor, as in Docker on an Arm Mac, may have none: then "
-                      + Platform.BUILD_IN_CI_HINT),
+                      + LinuxTargetPlatform.BUILD_IN_CI_HINT),
               e)
           : e;
     }
@@ -207,8 +207,8 @@ public final class TargetSystemFactory {
     return request
         .settings()
         .asOf()
-        .filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED)
-        .map(ResolutionCutoff::instant)
+        .filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED)
+        .map(ExcludeNewerCutoff::instant)
         .or(() ->
             Stream.concat(
                     request.requirements().stream()
@@ -224,7 +224,7 @@ public final class TargetSystemFactory {
                 .map(installer ->
                     new InstallerSettings(installer.globalSettings())
                         .cooldown()
-                        .cutoff(ResolutionCutoff.today(Instant.now()).instant()))
+                        .cutoff(ExcludeNewerCutoff.today(Instant.now()).instant()))
                 .filter(Instant.MAX::isAfter)
                 .min(Comparator.naturalOrder()));
   }

@@ -22,8 +22,8 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
@@ -115,11 +115,11 @@ record ToolchainPlanner(
               + relockHint
               + formatRepeatedOption("--python", lockedPythons, requestedPythons));
     }
-    List<Platform> lockedPlatforms =
+    List<LinuxTargetPlatform> lockedPlatforms =
         lockedToolchains.stream().map(toolchain -> toolchain.spec().platform()).distinct().toList();
-    List<Platform> platforms =
+    List<LinuxTargetPlatform> platforms =
         options.platforms().isEmpty() ? lockedPlatforms : options.platforms();
-    for (Platform platform : platforms) {
+    for (LinuxTargetPlatform platform : platforms) {
       throwUsageIf(
           !lockedPlatforms.contains(platform),
           "the hermetic lock has no pins for " + platform,
@@ -200,9 +200,9 @@ record ToolchainPlanner(
     HermeticBuildRules rules = lockOptions.rules();
     List<String> pythons = lockOptions.minorVersions();
     throwUsageIf(
-        (pythons.size() > 1 || !lockOptions.platforms().equals(List.of(Platform.BUILD_HOST)))
+        (pythons.size() > 1 || !lockOptions.platforms().equals(List.of(LinuxTargetPlatform.BUILD_HOST)))
             && !rules.hasLockTargets(),
-        "a lock with the first build rules holds one Python, on " + Platform.BUILD_HOST,
+        "a lock with the first build rules holds one Python, on " + LinuxTargetPlatform.BUILD_HOST,
         "run asaman lock "
             + lockFile.file().inputPath()
             + " --upgrade first, which changes your wheels");
@@ -243,7 +243,7 @@ record ToolchainPlanner(
         !hermetic && Math.max(request.pythons().size(), baseOptions.pythons().size()) > 1,
         "only a hermetic lock holds several Pythons",
         "add --hermetic, or name one");
-    List<Platform> requestedPlatforms = request.settings().toolchain().platforms();
+    List<LinuxTargetPlatform> requestedPlatforms = request.settings().toolchain().platforms();
     LockOptions lockOptions =
         new LockOptions(
             baseOptions.pythons().stream().filter(PythonName::isValid).toList(),
@@ -280,7 +280,7 @@ record ToolchainPlanner(
   }
 
   private static ToolchainSpec hermeticSpec(
-      Optional<ToolchainSpec> requestedSpec, PythonTarget target) {
+      Optional<ToolchainSpec> requestedSpec, PythonBuildTarget target) {
     String python = target.python();
     ToolchainSpec compilers = requestedSpec.orElse(ToolchainSpec.DEFAULT);
     String minVersion =

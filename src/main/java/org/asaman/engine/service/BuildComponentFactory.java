@@ -72,7 +72,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.CrateVendorer;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.project.RealPath;
@@ -82,7 +82,7 @@ import org.asaman.formats.requirements.Version;
 /// Creates and wires the components that execute one [BuildPlan]. Each component receives only its
 /// own dependencies, never this factory.
 final class BuildComponentFactory {
-  private final BuildContext context;
+  private final ProcessWideBuildContext context;
   private final BuildPlan plan;
   private final Optional<RemoteCluster> cluster;
   private final ProgressListener listener;
@@ -105,7 +105,7 @@ final class BuildComponentFactory {
   private final BackendSdistBuilder sdistBuilder;
 
   BuildComponentFactory(
-      BuildContext context,
+      ProcessWideBuildContext context,
       BuildPlan plan,
       Optional<RemoteCluster> cluster,
       ProgressListener listener) {
@@ -122,7 +122,7 @@ final class BuildComponentFactory {
   ///
   /// @param cachePolicy whether to reuse cached resolutions or to query the indexes again
   BuildComponentFactory(
-      BuildContext context,
+      ProcessWideBuildContext context,
       BuildPlan plan,
       IndexClients indexes,
       Optional<RemoteCluster> cluster,

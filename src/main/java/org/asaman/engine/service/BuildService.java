@@ -55,8 +55,8 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.toolchain.BuildContext;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
@@ -70,12 +70,12 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// Several threads may run builds on one service concurrently. Interrupting a thread stops the
 /// builds of its run.
 public final class BuildService implements AutoCloseable {
-  private final BuildContext context;
+  private final ProcessWideBuildContext context;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
 
   /// Opens the service, and creates the cache folder if it does not exist.
   public BuildService(Path cacheFolder, String program, Path uv, Map<String, String> environment) {
-    this.context = new BuildContext(program, uv, CacheStore.open(cacheFolder), environment);
+    this.context = new ProcessWideBuildContext(program, uv, CacheStore.open(cacheFolder), environment);
   }
 
   public CacheStore store() {
@@ -527,7 +527,7 @@ public final class BuildService implements AutoCloseable {
 
   private static BuildPlan requireSinglePlan(BuildPlanner planner, BuildRequest request) {
     List<BuildPlan> plans = planner.planBuild(requireSinglePython(request));
-    PythonTarget firstTarget = plans.getFirst().python().target();
+    PythonBuildTarget firstTarget = plans.getFirst().python().target();
     throwUsageIf(
         plans.size() > 1,
         "the lock has several Pythons or platforms, and this takes one",

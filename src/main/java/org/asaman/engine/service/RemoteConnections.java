@@ -12,7 +12,7 @@ import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -33,7 +33,7 @@ final class RemoteConnections implements AutoCloseable {
   static RemoteConnections open(
       List<RemoteServerOptions.Server> servers,
       CachePolicy cachePolicy,
-      BuildContext context,
+      ProcessWideBuildContext context,
       ProgressListener listener)
       throws InterruptedException {
     RemoteConnections connections = new RemoteConnections(listener);
@@ -51,7 +51,7 @@ final class RemoteConnections implements AutoCloseable {
   /// Connects to one server. If a cache-only server fails, the run continues without it after a
   /// warning.
   private void connect(
-      RemoteServerOptions.Server server, CachePolicy cachePolicy, BuildContext context)
+      RemoteServerOptions.Server server, CachePolicy cachePolicy, ProcessWideBuildContext context)
       throws InterruptedException {
     try {
       clusters.add(

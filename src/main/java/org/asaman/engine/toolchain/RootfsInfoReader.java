@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// Reads the OS name and toolchain packages of a rootfs for the build record. The result contains
-/// no host paths.
+/// Reads the OS name and the installed compiler packages from a container's root file system, to
+/// document where a wheel was built. The result contains no paths of this machine.
 record RootfsInfoReader(RootfsDirectory rootfs) {
   private static final Pattern PRETTY_NAME_PATTERN = Pattern.compile("PRETTY_NAME=\"?([^\"]*)\"?");
   private static final long MAX_FILE_BYTES = 64L << 20;
@@ -26,8 +26,8 @@ record RootfsInfoReader(RootfsDirectory rootfs) {
   private static final Pattern DPKG_FIELD_PATTERN =
       Pattern.compile("(Package|Version|Architecture): (.*)");
 
-  /// Matches the Debian packages that affect native code, like those recorded for builds on the
-  /// host.
+  /// Matches the names of Debian packages that can affect compiled code: compilers, build tools and
+  /// `-dev` packages.
   private static final Pattern TOOLCHAIN_PACKAGE_PATTERN =
       Pattern.compile(
           ".*-dev|(gcc|g\\+\\+|binutils|libgcc|libstdc\\+\\+|pkgconf).*|cmake|ninja-build|pkg-config|(rustc|cargo).*");

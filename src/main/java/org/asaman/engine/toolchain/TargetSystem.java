@@ -40,19 +40,21 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
-/// The system that builds run in: its Python, compilers, libraries and root file system. The
-/// planner selects an implementation once, and no other code checks which one it is.
+/// Provides the Python, compilers, libraries and root file system that builds use. They come from
+/// the host, a container image or conda-forge. Callers must not depend on which implementation they
+/// have.
 ///
-/// The default methods describe a system that pins nothing and uses the same rootfs for every
-/// package.
+/// The default methods suit a container image: there are no conda packages, and all builds share
+/// one root file system.
 public sealed interface TargetSystem
-    permits HostSystem, ContainerImageSystem, PinnedToolchainSystem, HermeticSystem {
-  /// Returns the system that the interpreter belongs to: the host or a container image.
-  static TargetSystem of(Interpreter python, BuildContext context, SandboxKind sandbox) {
+    permits HostTargetSystem, ContainerImageTargetSystem, PinnedCompilerTargetSystem, HermeticTargetSystem {
+  /// Returns the implementation for the place where `python` is installed: the host or a container
+  /// image.
+  static TargetSystem of(Interpreter python, ProcessWideBuildContext context, SandboxKind sandbox) {
     return python.context() instanceof RootfsExecutionContext image
-        ? new ContainerImageSystem(
+        ? new ContainerImageTargetSystem(
             python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
-        : new HostSystem(
+        : new HostTargetSystem(
             python,
             sandbox,
             context.environment(),
@@ -60,16 +62,17 @@ public sealed interface TargetSystem
                 () -> SystemToolchain.detect(context.environment(), context.hostFileCache())));
   }
 
-  /// Returns this system extended with conda-forge packages. If the packages include Python, they
-  /// replace this system entirely with a hermetic one.
+  /// Returns a copy that takes its compilers from these conda-forge packages. If the packages
+  /// include Python, builds use only conda-forge packages, and nothing from the host or container
+  /// image.
   default TargetSystem withToolchain(
       PinnedToolchain packages,
       CondaToolchainProvider conda,
-      BuildContext context,
+      ProcessWideBuildContext context,
       SandboxKind sandbox) {
     return packages.spec().isHermetic()
-        ? new HermeticSystem(packages, conda, context, sandbox)
-        : new PinnedToolchainSystem(
+        ? new HermeticTargetSystem(packages, conda, context, sandbox)
+        : new PinnedCompilerTargetSystem(
             this, packages, conda, new CondaPinCheck(context.store(), conda, python().markers()));
   }
 
@@ -88,7 +91,8 @@ public sealed interface TargetSystem
         .orElse(PlatformBuildStrategy.NATIVE);
   }
 
-  /// Returns the pinned conda-forge packages shared by all builds, if any.
+  /// Returns the conda-forge packages that every build gets, or empty if builds do not use
+  /// conda-forge.
   default Optional<PinnedToolchain> toolchain() {
     return Optional.empty();
   }
@@ -97,9 +101,10 @@ public sealed interface TargetSystem
     return toolchain().map(toolchain -> toolchain.spec().rules()).orElse(HermeticBuildRules.FIRST);
   }
 
-  /// Returns the source with its package-specific compilers and libraries pinned. Uses `lockedPins`
-  /// if present, and resolves new pins otherwise.
-  default SourcePackage withPins(
+  /// Returns a copy of `source` with the exact conda packages (compilers and libraries) for its
+  /// build. Takes them from `lockedPins` if present, and resolves them otherwise. By default there
+  /// are no conda packages, so `source` is returned unchanged.
+  default SourcePackage withPinnedCondaPackages(
       SourcePackage source,
       Optional<PackagePins> lockedPins,
       IndexClient index,
@@ -108,8 +113,8 @@ public sealed interface TargetSystem
     return source;
   }
 
-  /// Returns an upgrader for one package's pinned compilers and libraries, or empty if this system
-  /// has no per-package pins.
+  /// Returns an upgrader for the conda packages (compilers and libraries) that the lock file lists
+  /// for building `source`. Returns empty unless builds use `--hermetic`.
   default Optional<CondaPinUpgrader> pinUpgrader(
       CondaUpgradeScope scope,
       LockedPackage entry,
@@ -118,63 +123,72 @@ public sealed interface TargetSystem
     return Optional.empty();
   }
 
-  /// Throws if `file` has toolchain pins that neither the source nor the settings require.
+  /// Throws if `file`, such as a lock file, lists conda packages that neither `source` nor the
+  /// user's settings ask for.
   default void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {}
 
-  /// Returns the packages of a hermetic build that conda-forge published after `cutoff`.
+  /// Returns those of a build's conda packages that were published after `cutoff`. The list is
+  /// empty unless builds use `--hermetic`.
   default List<CondaPackage> packagesPublishedAfter(Instant cutoff, PackagePins pins) {
     return List.of();
   }
 
-  /// Returns true if every hermetic build includes this package, because Python or the shell
+  /// Returns true if this conda package is installed for every build, because Python or the shell
   /// depends on it.
   default boolean isBasePackage(CondaPackage pin) {
     return false;
   }
 
-  /// Returns true if a project's build lock pins its native libraries. The lock must then match the
-  /// project's library settings, and is included in the sdist for verifiers.
+  /// Returns true if asaman's lock file pins the native libraries that a project links against. If
+  /// so, changing the `libraries` setting makes the lock file stale. The lock file is also added to
+  /// the sdist, so that others can reproduce the build.
   default boolean locksLibraries() {
     return false;
   }
 
-  /// Returns the conda package files that an offline bundle needs for a build with these pins, as a
-  /// map from digest to name.
+  /// Downloads the conda files that are needed to run a build offline. Returns a map from each
+  /// file's digest to its name.
   default Map<Digest, String> condaFiles(PackagePins pins) {
     return Map.of();
   }
 
-  /// Returns the root file system for a build with these pins, or empty if builds use the host's.
+  /// Returns the root file system for a build, or empty if builds use the host's file system.
+  ///
+  /// @param pins the additional conda packages that this build needs
   Optional<RootfsExecutionContext> rootfs(PackagePins pins);
 
-  /// Returns the base rootfs, without any package-specific pins.
+  /// Returns the root file system that all builds start from, before a build's own compilers and
+  /// libraries are added.
   default Optional<RootfsExecutionContext> rootfs() {
     return rootfs(PackagePins.NONE);
   }
 
-  /// Returns the digest of a build's rootfs, if possible without materializing its files.
+  /// Returns the digest of a build's root file system. Implementations avoid writing that file
+  /// system to disk if they can.
   default Optional<Digest> rootfsDigest(PackagePins pins) {
     return rootfs(pins).map(rootfs -> rootfs.rootfs().digest());
   }
 
-  /// Returns the environment variables that this system's programs need.
+  /// Returns the environment variables that programs in the build's file system need, such as
+  /// `PATH`.
   default SortedMap<String, String> variables() {
     return rootfs().orElseThrow().rootfs().readEnvironment();
   }
 
-  /// Returns the pinned compilers that are added to each action as an input folder, if any. They
-  /// are downloaded on first use.
+  /// Returns the compilers selected by `--toolchain`, if any. They are downloaded on first use, and
+  /// given to each build as an input folder.
   default Optional<Supplier<InstalledToolchain>> compilers() {
     return Optional.empty();
   }
 
-  /// Returns the compilers and libraries that builds take from the host or the remote workers, and
-  /// not from the action's inputs.
+  /// Returns the preinstalled compilers and libraries that builds use, on this machine or on the
+  /// workers of `cluster`. By default there are none, because builds bring their own root file
+  /// system.
   default SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
     return SystemToolchain.NONE;
   }
 
-  /// Returns the cache key component that identifies the Cargo installation used by a build.
+  /// Returns a string for cache keys that identifies which installation of Cargo a build uses.
   default String cargoCacheKey(PackagePins pins) {
     return python().fingerprint();
   }
@@ -183,8 +197,8 @@ public sealed interface TargetSystem
     return LocalExecutor.create(store, rootfs(pins).orElseThrow());
   }
 
-  /// Returns the interpreter files or the rootfs that remote workers must have in common with this
-  /// machine.
+  /// Returns what a remote build worker must have in common with this machine. That is the root
+  /// file system if builds use one, and otherwise the Python binary and its libraries.
   default RemoteCluster.WorkerRequirements workerRequirements(PackagePins pins) {
     Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsExecutionContext::rootfs);
     List<Path> files =
@@ -195,15 +209,14 @@ public sealed interface TargetSystem
         python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 
-  /// Returns true if wheels must bundle their shared libraries, because users' systems lack them.
-  /// Every platform wheel is then repaired, as by auditwheel.
+  /// Returns true if builds link against shared libraries that users will not have. These libraries
+  /// must then be copied into each wheel, as `auditwheel repair` does.
   default boolean bundlesLibraries() {
     return false;
   }
 
-  /// Returns glob patterns for the shared libraries that a wheel loads from the user's system
-  /// instead of bundling them: the NVIDIA driver and the system libraries in the package's
-  /// settings.
+  /// Returns glob patterns, such as `libcuda.so*`, for shared libraries that must not be copied
+  /// into the wheel. They cover the NVIDIA driver and the package's `system-libraries` setting.
   default List<String> unbundledLibraryPatterns(SourcePackage source) {
     return Stream.concat(
             Stream.of("libcuda", "libnvidia-*"),
@@ -218,23 +231,28 @@ public sealed interface TargetSystem
         .toList();
   }
 
-  /// Returns the native libraries available to a build with these pins.
+  /// Returns the native libraries that a build can link against.
+  ///
+  /// @param pins the additional conda packages that this build needs
   default SystemLibraries libraries(PackagePins pins) {
     return new SystemLibraries(
         rootfs(pins).<ExecutionContext>map(rootfs -> rootfs).orElse(ExecutionContext.HOST));
   }
 
-  /// Returns the description of the rootfs for the build record, if any.
-  default Optional<BuildRecord.Root> rootfsForRecord() {
+  /// Returns the digest, OS name and compiler packages of the container image, to document where a
+  /// wheel was built. Returns empty if builds use no image.
+  default Optional<BuildRecord.Root> describeRootfs() {
     return Optional.empty();
   }
 
-  /// Returns the lines that describe the unpinned system tools in the build record.
-  default List<String> toolsForRecord(Supplier<SystemToolchain> usedToolchain) {
+  /// Returns one line for each preinstalled tool, such as `cc` or `ld`, to document how a wheel was
+  /// built.
+  default List<String> describeSystemTools(Supplier<SystemToolchain> usedToolchain) {
     return List.of();
   }
 
-  /// Returns the package names of this system's distribution, for hints about missing dependencies.
+  /// Returns the package names of the Linux distribution that builds run on, for hints such as `apt
+  /// install zlib1g-dev`.
   default DistroPackageNames packageNames() {
     return DistroPackageNames.detect(
         path -> rootfs().map(rootfs -> rootfs.rootfs().resolve(path)).orElse(Path.of(path)));

@@ -2,10 +2,10 @@ package org.asaman.engine.toolchain;
 
 import java.util.Optional;
 
-/// The settings for post-processing a platform wheel, as `auditwheel repair` does.
+/// The settings for post-processing a wheel with native code, as `auditwheel repair` does.
 ///
-/// @param platform the platform tag to apply after bundling the wheel's shared libraries, such as
-///   `manylinux_2_28` or [#AUTO]; empty to neither bundle nor retag
+/// @param platform the platform tag to give the wheel, such as `manylinux_2_28` or [#AUTO]. If
+///   empty, the tag stays and no shared libraries are copied into the wheel.
 public record WheelRepairSettings(Optional<String> platform, boolean strip) {
   /// Selects the most widely compatible platform tag.
   public static final String AUTO = "auto";
@@ -14,8 +14,8 @@ public record WheelRepairSettings(Optional<String> platform, boolean strip) {
   public static final WheelRepairSettings NONE =
       new WheelRepairSettings(Optional.empty(), /* strip= */ false);
 
-  /// Returns these settings with library bundling enabled, using [#AUTO] if no platform tag was
-  /// requested.
+  /// Returns settings that also copy shared libraries into the wheel. That step runs only if a
+  /// platform tag is set, so a missing tag becomes [#AUTO].
   public WheelRepairSettings withLibraryBundling() {
     return new WheelRepairSettings(platform.or(() -> Optional.of(AUTO)), strip);
   }

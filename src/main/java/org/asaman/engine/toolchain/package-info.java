@@ -1,6 +1,5 @@
-/// Models the system that builds run in: the host, a container image, either of these with pinned
-/// compilers, or a hermetic rootfs of conda-forge packages. Other code gets its interpreter, rootfs
-/// and executor from here.
+/// Provides the Python, compilers and root file system that builds use. They come from the host,
+/// from a container image (`--root`), or from conda-forge (`--toolchain`, `--hermetic`).
 ///
 /// Start at [TargetSystem].
 package org.asaman.engine.toolchain;

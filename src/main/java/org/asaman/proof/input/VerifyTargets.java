@@ -364,7 +364,7 @@ public final class VerifyTargets {
       boolean sure =
           !built.isEmpty()
               && (DependencyFileReader.isLock(input.path())
-                  ? builds.uv().canParseSettingsBeside(input.path())
+                  ? builds.uv().canParseProjectSettings(input.path())
                   : inputs.stream()
                       .filter(other -> !other.path().equals(input.path()))
                       .noneMatch(VerifyTargets::allowsWheels));

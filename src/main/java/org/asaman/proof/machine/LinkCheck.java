@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.proof.machine.Structure.Block;
 import org.asaman.proof.machine.Symbols.Symbol;
 import org.asaman.proof.machine.Unwind.Frame;
@@ -31,7 +31,7 @@ final class LinkCheck {
           "libdl.so.2",
           "librt.so.1",
           "libutil.so.1",
-          Platform.LINUX_X86_64.loader().replaceFirst(".*/", ""));
+          LinuxTargetPlatform.LINUX_X86_64.loader().replaceFirst(".*/", ""));
 
   private static final long DF_BIND_NOW = 8;
   private static final int MOST_OLD_TEXT = 4096;

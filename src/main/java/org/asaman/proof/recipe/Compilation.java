@@ -17,7 +17,7 @@ import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
 /// How a rebuild imitates the publisher's compiler. The values come from a published file or a
 /// recipe, so each is checked.
@@ -169,7 +169,7 @@ public record Compilation(
           linked.stream().map(files -> String.join(" ", files)).collect(Collectors.joining("\n")));
     }
     return (adjustments.contains(Adjustment.CARGO_TARGET)
-            ? variant.withVariable("CARGO_BUILD_TARGET", Platform.BUILD_HOST.triple("unknown"))
+            ? variant.withVariable("CARGO_BUILD_TARGET", LinuxTargetPlatform.BUILD_HOST.triple("unknown"))
             : variant)
         .withoutVariable("CARGO_PROFILE_RELEASE_CODEGEN_UNITS")
         .withRunnerOption(

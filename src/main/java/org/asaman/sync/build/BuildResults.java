@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -20,7 +20,7 @@ import org.asaman.sync.read.WheelFile;
 /// @param failedOn each failed package, with the target for which it first failed. It is not built
 ///   again for other Pythons or platforms
 public record BuildResults(
-    SyncPlan plan, List<PackageOutcome> outcomes, Map<ProjectName, PythonTarget> failedOn) {
+    SyncPlan plan, List<PackageOutcome> outcomes, Map<ProjectName, PythonBuildTarget> failedOn) {
   public static BuildResults start(SyncPlan plan) {
     return new BuildResults(plan, List.of(), Map.of());
   }
@@ -34,8 +34,8 @@ public record BuildResults(
   }
 
   /// Returns a copy that includes the finished and failed builds of one Python and platform.
-  BuildResults with(PythonTarget target, List<PackageOutcome> added, CacheStore store) {
-    Map<ProjectName, PythonTarget> failed = new HashMap<>(failedOn);
+  BuildResults with(PythonBuildTarget target, List<PackageOutcome> added, CacheStore store) {
+    Map<ProjectName, PythonBuildTarget> failed = new HashMap<>(failedOn);
     List<WheelFile> wheels = new ArrayList<>();
     for (PackageOutcome outcome : added) {
       switch (outcome) {

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.loadtest.LoadTestResult;
 import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -37,11 +37,11 @@ final class FailedBuildFixer {
   private final SyncLog log;
   private final Map<ProjectName, List<SuggestedBuildSettings>> tried = new TreeMap<>();
   private final Map<ProjectName, PackageOutcome.Failed> givenUp = new TreeMap<>();
-  private final Map<ProjectName, PythonTarget> failedOn = new TreeMap<>();
+  private final Map<ProjectName, PythonBuildTarget> failedOn = new TreeMap<>();
 
   /// Builds the project again with changed settings, and skips the packages that failed for good.
   interface Attempts {
-    BuildResults run(Config settings, Map<ProjectName, PythonTarget> failedOn)
+    BuildResults run(Config settings, Map<ProjectName, PythonBuildTarget> failedOn)
         throws InterruptedException;
   }
 
@@ -65,7 +65,7 @@ final class FailedBuildFixer {
     // Repeat until the last build has used exactly the settings that will be saved.
     for (follow(failures(last)); !used.equals(advice()); follow(failures(last))) {
       used = advice();
-      Map<ProjectName, PythonTarget> skipped = new HashMap<>(failedOn);
+      Map<ProjectName, PythonBuildTarget> skipped = new HashMap<>(failedOn);
       skipped.keySet().retainAll(givenUp.keySet());
       last = attempts.run(ConfigReader.parse(file, SettingsUpdate.edited(file, edits())), skipped);
     }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
@@ -25,7 +25,7 @@ record FailureSummary(
     SyncRequest request,
     List<String> commandLine,
     PublishedWheelFinder publishedWheels,
-    Map<ProjectName, PythonTarget> failedOn) {
+    Map<ProjectName, PythonBuildTarget> failedOn) {
   private static final int LONGEST_CAUSE = 100;
   private static final String FIX = "--fix";
 

@@ -26,7 +26,7 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -121,7 +121,7 @@ final class Prefetch implements AutoCloseable {
           plan.project().needsNewLock()
               ? planner.toolchainResolver(request, channel)
               : target.lock().hermeticToolchain()::orElseThrow;
-      OnceMap<PythonTarget, PinnedToolchain> solutions = new OnceMap<>();
+      OnceMap<PythonBuildTarget, PinnedToolchain> solutions = new OnceMap<>();
       shared = () -> solutions.get(target.key(), solver::get);
     }
 

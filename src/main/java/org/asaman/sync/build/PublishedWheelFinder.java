@@ -12,8 +12,8 @@ import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
@@ -84,14 +84,14 @@ final class PublishedWheelFinder {
   }
 
   /// Returns the narrowest entry of `only-binary` that avoids a build that failed for this target.
-  OnlyBinary toAvoid(ProjectName name, PythonTarget failed) {
+  OnlyBinary toAvoid(ProjectName name, PythonBuildTarget failed) {
     boolean builtElsewhere =
         wheelsOf(OnlyBinary.of(name)).stream()
             .findFirst()
             .filter(first -> !first.target().key().equals(failed))
             .isPresent();
     return widened(
-        builtElsewhere && failed.platform() == Platform.BUILD_HOST
+        builtElsewhere && failed.platform() == LinuxTargetPlatform.BUILD_HOST
             ? new OnlyBinary(name, Optional.of(failed.python()))
             : PlatformBuildStrategy.of(failed.platform()).onlyBinary(name));
   }

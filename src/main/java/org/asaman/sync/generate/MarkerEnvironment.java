@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.sync.verified.VerifiedFileCheck;
 
@@ -12,7 +12,7 @@ import org.asaman.sync.verified.VerifiedFileCheck;
 ///
 /// @param markers evaluated lazily, as that may start this machine's Python
 /// @param target its version and platform; empty to list the wheels of all targets
-record MarkerEnvironment(Supplier<Map<String, String>> markers, Optional<PythonTarget> target) {
+record MarkerEnvironment(Supplier<Map<String, String>> markers, Optional<PythonBuildTarget> target) {
   static MarkerEnvironment of(Supplier<Interpreter> python) {
     return new MarkerEnvironment(() -> python.get().markers(), Optional.empty());
   }

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -40,7 +40,7 @@ interface EnvironmentAdapter {
   /// Returns the executable to ask for the environment, or empty to use [#guessLocation].
   ///
   /// @param onPath the manager's executable, if it is on `PATH`
-  default Optional<Path> executable(Optional<Path> onPath, SyncRequest request, BuildContext host) {
+  default Optional<Path> executable(Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
     return onPath;
   }
 

@@ -12,8 +12,8 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.BuildContext;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
@@ -75,12 +75,12 @@ public record InstallTarget(
                   ? "delete " + environment.folder() + " and run this again, or unset UV_PYTHON"
                   : "unset UV_PYTHON, or add that Python with asaman sync --python");
         });
-    List<Platform> platforms = request.kind().platforms();
+    List<LinuxTargetPlatform> platforms = request.kind().platforms();
     throwUsageIf(
-        Platform.BUILD_HOST.isCurrent() && !platforms.contains(Platform.BUILD_HOST),
+        LinuxTargetPlatform.BUILD_HOST.isCurrent() && !platforms.contains(LinuxTargetPlatform.BUILD_HOST),
         "this machine cannot install wheels for " + platforms.getFirst(),
         "add --no-install, or name both with --platform "
-            + Platform.BUILD_HOST
+            + LinuxTargetPlatform.BUILD_HOST
             + " --platform "
             + platforms.getFirst());
     List<RequirementLine> lines =
@@ -107,7 +107,7 @@ public record InstallTarget(
   private static Interpreter python(
       PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
     SyncRequest request = finder.request();
-    BuildContext host = finder.planner().context();
+    ProcessWideBuildContext host = finder.planner().context();
     Function<Path, Interpreter> probe =
         program ->
             Interpreter.probe(

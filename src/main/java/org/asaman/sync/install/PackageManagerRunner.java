@@ -12,7 +12,7 @@ import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -24,7 +24,7 @@ import org.asaman.sync.read.SyncRequest;
 
 /// Runs the project's package manager, such as Poetry, to find or create its environment.
 public record PackageManagerRunner(
-    PackageManager kind, Path program, Path project, BuildContext host) {
+    PackageManager kind, Path program, Path project, ProcessWideBuildContext host) {
   /// Matches the variables that affect the environment's location. pip's variables never do.
   private static final String VARIABLES =
       "PATH|HOME|VIRTUAL_ENV|WORKON_HOME|CONDA_(PREFIX|DEFAULT_ENV)|XDG_\\w+_HOME|("
@@ -36,7 +36,7 @@ public record PackageManagerRunner(
 
   /// Returns empty if the package manager is not installed, or if asaman can find the environment
   /// without running it.
-  static Optional<PackageManagerRunner> of(SyncRequest request, BuildContext host) {
+  static Optional<PackageManagerRunner> of(SyncRequest request, ProcessWideBuildContext host) {
     PackageManager kind = request.installer();
     Optional<Path> executable =
         ExecutableSearchPath.of(host.environment()).find(kind.executableName());

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
@@ -22,7 +22,7 @@ import org.asaman.sync.read.SyncRequest;
 /// @param tool the package manager, if asaman ran it to find the environment
 public record ProjectEnvironment(
     SyncRequest request, Optional<Path> place, Optional<PackageManagerRunner> tool) {
-  public static ProjectEnvironment find(SyncRequest request, BuildContext host) {
+  public static ProjectEnvironment find(SyncRequest request, ProcessWideBuildContext host) {
     Optional<PackageManagerRunner> tool =
         request.install().flatMap(_ -> PackageManagerRunner.of(request, host));
     Path project = request.root();

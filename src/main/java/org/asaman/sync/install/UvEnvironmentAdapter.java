@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.snapshot.FileAccessTracker;
@@ -42,7 +42,7 @@ final class UvEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public Optional<Path> executable(Optional<Path> onPath, SyncRequest request, BuildContext host) {
+  public Optional<Path> executable(Optional<Path> onPath, SyncRequest request, ProcessWideBuildContext host) {
     // Only preview features, or a file named `.venv`, move the environment from its usual location.
     return UvSettings.of(request.input(), host.environment()).hasPreview()
             || FileAccessTracker.isRegularFile(request.root().resolve(".venv"))

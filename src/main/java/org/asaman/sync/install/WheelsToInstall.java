@@ -17,7 +17,7 @@ import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinary;
@@ -119,7 +119,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   }
 
   private static String otherPlatformHint(BuildLock lock, Interpreter python, PackageManager tool) {
-    return Platform.find(python.platform())
+    return LinuxTargetPlatform.find(python.platform())
         .filter(_ -> lock.hermeticToolchain().isPresent())
         .map(platform ->
             "use %s here, or run asaman sync --platform %s --platform %s on x86-64 Linux"
@@ -129,7 +129,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
 
   /// Returns the hint for a platform that the project has no wheels for.
   public static String elsewhere(PackageManager tool) {
-    return "use " + tool.lockAdapter().installCommand() + " here, and " + Platform.BUILD_IN_CI_HINT;
+    return "use " + tool.lockAdapter().installCommand() + " here, and " + LinuxTargetPlatform.BUILD_IN_CI_HINT;
   }
 
   boolean has(ProjectName name) {

@@ -17,7 +17,7 @@ import org.asaman.engine.index.Wheelhouse;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
@@ -37,7 +37,7 @@ import org.asaman.sync.read.WheelFile;
 public final class SyncPlan {
   private final SyncProject project;
   private final List<WheelFile> fetched;
-  private final Map<PythonTarget, List<WheelFile>> built;
+  private final Map<PythonBuildTarget, List<WheelFile>> built;
   private final Predicate<PlannedWheel> mayKeep;
   private final List<PlannedWheel> wheels = new ArrayList<>();
   private final Supplier<Map<Release, List<PlannedWheel>>> byRelease =
@@ -49,7 +49,7 @@ public final class SyncPlan {
   private SyncPlan(
       SyncProject project,
       List<WheelFile> fetched,
-      Map<PythonTarget, List<WheelFile>> built,
+      Map<PythonBuildTarget, List<WheelFile>> built,
       Predicate<PlannedWheel> mayKeep) {
     this.project = project;
     this.fetched = fetched;
@@ -94,8 +94,8 @@ public final class SyncPlan {
   }
 
   /// Returns a new plan that uses these newly built wheels, also for other Pythons that they fit.
-  public SyncPlan withBuilt(PythonTarget target, List<WheelFile> files) {
-    Map<PythonTarget, List<WheelFile>> all = new HashMap<>(built);
+  public SyncPlan withBuilt(PythonBuildTarget target, List<WheelFile> files) {
+    Map<PythonBuildTarget, List<WheelFile>> all = new HashMap<>(built);
     all.merge(
         target, files, (before, added) -> Stream.concat(before.stream(), added.stream()).toList());
     return files.isEmpty() ? this : new SyncPlan(project, fetched, all, mayKeep);
@@ -215,7 +215,7 @@ public final class SyncPlan {
   }
 
   /// Maps each Python and platform to the hash of its wheel for this release.
-  public Map<PythonTarget, Hash> hashesOf(Release release) {
+  public Map<PythonBuildTarget, Hash> hashesOf(Release release) {
     return byRelease.get().getOrDefault(release, List.of()).stream()
         .collect(
             Collectors.toMap(

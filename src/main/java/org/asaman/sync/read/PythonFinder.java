@@ -14,7 +14,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.VerificationInterpreters;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.formats.config.PythonName;
@@ -77,7 +77,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
 
   /// The program that `UV_PYTHON` names, if it is no version. A folder stands for its `bin/python`.
   public Optional<Interpreter> uvProgram() {
-    BuildContext host = planner.context();
+    ProcessWideBuildContext host = planner.context();
     return uvPython()
         .filter(name -> PythonRequest.parse(Path.of(""), name).isEmpty())
         .flatMap(name ->

@@ -12,8 +12,8 @@ import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonName;
@@ -32,7 +32,7 @@ record RequirementSelector(
 
   List<SyncTarget> select(SyncRequest request, Optional<MultiTargetLock> lock) {
     List<SyncTarget> targets = new ArrayList<>();
-    for (Platform platform : request.kind().platforms()) {
+    for (LinuxTargetPlatform platform : request.kind().platforms()) {
       for (String version : request.kind().pythons()) {
         LockedInterpreter python = interpreter(request, version, platform);
         RequirementsInput input = requirements(request, python);
@@ -80,10 +80,10 @@ record RequirementSelector(
   }
 
   /// A version such as 3.12 stands for its newest patch release that the project allows.
-  private LockedInterpreter interpreter(SyncRequest request, String version, Platform platform) {
+  private LockedInterpreter interpreter(SyncRequest request, String version, LinuxTargetPlatform platform) {
     LockedInterpreter system =
         request.kind().hermetic()
-            ? LockedInterpreter.hermetic(new PythonTarget(version, platform))
+            ? LockedInterpreter.hermetic(new PythonBuildTarget(version, platform))
             : machine.get();
     SpecifierSet required = files.parse(request.input()).requiresPython().orElse(SpecifierSet.ANY);
     PythonName name = PythonName.of(version);

@@ -16,7 +16,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.PackageSettingsFile;
@@ -153,8 +153,8 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     }
   }
 
-  private static List<String> names(List<Platform> platforms) {
-    return platforms.stream().map(Platform::toString).toList();
+  private static List<String> names(List<LinuxTargetPlatform> platforms) {
+    return platforms.stream().map(LinuxTargetPlatform::toString).toList();
   }
 
   private static List<String> sorted(Set<?> names) {

@@ -8,7 +8,7 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -22,7 +22,7 @@ public record SyncTarget(
     RequirementsInput input,
     Map<String, String> markers,
     Optional<LockStatus> status) {
-  public PythonTarget key() {
+  public PythonBuildTarget key() {
     return python.target();
   }
 

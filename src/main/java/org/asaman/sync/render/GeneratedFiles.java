@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
@@ -89,8 +89,8 @@ public record GeneratedFiles(GeneratedFile verified, Supplier<GeneratedFile> pyl
   /// own wheel's hash, so that pip cannot be given a wheel that was built for another. No marker
   /// tells 3.14 from 3.14t, so those two list the hashes of both.
   public static boolean isForTarget(
-      SyncPlan plan, PythonTarget target, Release release, Hash hash) {
-    Map<PythonTarget, Hash> planned = plan.hashesOf(release);
+      SyncPlan plan, PythonBuildTarget target, Release release, Hash hash) {
+    Map<PythonBuildTarget, Hash> planned = plan.hashesOf(release);
     return Set.copyOf(planned.values()).size() < 2
         || planned.entrySet().stream()
             .anyMatch(

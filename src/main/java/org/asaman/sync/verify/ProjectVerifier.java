@@ -12,7 +12,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.proof.input.Baseline;
@@ -142,10 +142,10 @@ public final class ProjectVerifier {
     }
     List<String> pythons =
         kinds.stream().flatMap(kind -> kind.minorVersions().stream()).distinct().toList();
-    List<Platform> platforms =
+    List<LinuxTargetPlatform> platforms =
         kinds.stream().flatMap(kind -> kind.platforms().stream()).distinct().sorted().toList();
     Optional<String> targets =
-        Optional.of(String.join(", ", pythons) + Platform.messageSuffix(platforms));
+        Optional.of(String.join(", ", pythons) + LinuxTargetPlatform.messageSuffix(platforms));
     boolean empty = plans.stream().allMatch(plan -> plan.wheels().isEmpty());
     return new Coverage(targets, List.copyOf(unchanged), List.of(), empty)
         .with(since.map(baseline -> new Since(baseline.reference(), List.of())), false);

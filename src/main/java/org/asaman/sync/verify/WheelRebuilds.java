@@ -17,7 +17,7 @@ import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.TargetPlan;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -45,7 +45,7 @@ final class WheelRebuilds implements BuildPurpose {
   private final Map<ProjectName, Problem> problems = new ConcurrentHashMap<>();
 
   /// Identifies a wheel across the plans of one run.
-  record Key(PythonTarget target, Release release) {
+  record Key(PythonBuildTarget target, Release release) {
     static Key of(PlannedWheel planned) {
       return new Key(planned.target().key(), planned.lockedRelease());
     }

@@ -18,7 +18,7 @@ import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -229,7 +229,7 @@ final class WheelVerifier {
 
     boolean canRebuild =
         planned.target().lock().hermeticToolchain().isEmpty()
-            || planned.target().key().platform() == Platform.BUILD_HOST
+            || planned.target().key().platform() == LinuxTargetPlatform.BUILD_HOST
             || wheel.name().tags().stream().anyMatch(WheelTag::isAnyPlatform);
     boolean stated = project.request().layout().choosesPublished(release.name());
     return Optional.of(planned.toVerify(stated, canRebuild));

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.DefaultIndex;
+import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
@@ -46,7 +46,7 @@ class PipConfigurationTest {
   private static IndexConfiguration load(
       Path python, Map<String, String> environment, IndexOptions options) {
     return PipConfiguration.of(python.toString(), environment)
-        .resolve(options, new DefaultIndex(Needed.uv(), HostFileCache.disabled()));
+        .resolve(options, new DefaultIndexUrlSupplier(Needed.uv(), HostFileCache.disabled()));
   }
 
   private IndexConfiguration loadWithPipConf(String content) throws IOException {

@@ -23,7 +23,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.ToolchainOptions;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
@@ -51,7 +51,7 @@ final class BuildPlannerTest {
   void createPlanner() {
     planner =
         new BuildPlanner(
-            new BuildContext(
+            new ProcessWideBuildContext(
                 "asaman", Needed.uv(), CacheStore.open(folder.resolve("store")), System.getenv()),
             GroupAndExtraSelection.BUILD_DEFAULTS,
             _ -> {});

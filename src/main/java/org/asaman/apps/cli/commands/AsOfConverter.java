@@ -1,16 +1,16 @@
 package org.asaman.apps.cli.commands;
 
 import java.time.Instant;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /// Reads `--as-of`.
-final class AsOfConverter implements ITypeConverter<ResolutionCutoff> {
+final class AsOfConverter implements ITypeConverter<ExcludeNewerCutoff> {
   @Override
-  public ResolutionCutoff convert(String text) {
-    ResolutionCutoff asOf =
-        CommonOptions.convert(() -> ResolutionCutoff.parse(text, Instant.now()));
+  public ExcludeNewerCutoff convert(String text) {
+    ExcludeNewerCutoff asOf =
+        CommonOptions.convert(() -> ExcludeNewerCutoff.parse(text, Instant.now()));
     if (asOf.instant().isAfter(Instant.now())) {
       throw new TypeConversionException("'" + text + "' lies in the future");
     }

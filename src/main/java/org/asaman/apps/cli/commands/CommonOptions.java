@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -103,7 +103,7 @@ public final class CommonOptions {
       order = Help.BUILD,
       description =
           "Use build tools released before this date (default: the day each package was uploaded).")
-  Optional<ResolutionCutoff> asOf = Optional.empty();
+  Optional<ExcludeNewerCutoff> asOf = Optional.empty();
 
   @Option(
       names = "--sandbox",

@@ -1,6 +1,6 @@
 package org.asaman.apps.cli.commands;
 
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.service.request.BuildSettings;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -9,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 /// with its offset.
 public final class EpochConverter implements ITypeConverter<Long> {
   private static final long LATEST =
-      ResolutionCutoff.parse("2107-12-31").instant().getEpochSecond();
+      ExcludeNewerCutoff.parse("2107-12-31").instant().getEpochSecond();
 
   @Override
   public Long convert(String text) {

@@ -17,8 +17,8 @@ import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -201,9 +201,9 @@ public final class LockCommand extends ProgramCommand {
                 : BuildLockFile.read(requirement))
             .map(all ->
                 all.bestMatch(
-                    new PythonTarget(
+                    new PythonBuildTarget(
                         common.pythons.stream().findFirst().orElse(""),
-                        toolchain.platforms.stream().findFirst().orElse(Platform.BUILD_HOST))))
+                        toolchain.platforms.stream().findFirst().orElse(LinuxTargetPlatform.BUILD_HOST))))
             .orElseThrow(() ->
                 AsamanException.badFile(
                     file, "not found", "make it with asaman lock " + requirement));

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.problem.ExceptionTranslator;
 import picocli.CommandLine.Mixin;
@@ -47,7 +47,7 @@ final class PackageOptions {
 
   private static OnlyBinary parse(String text) {
     OnlyBinary taken = OnlyBinary.parse(text);
-    Optional<Platform> _ = taken.platform().map(Platform::parse);
+    Optional<LinuxTargetPlatform> _ = taken.platform().map(LinuxTargetPlatform::parse);
     return taken;
   }
 }

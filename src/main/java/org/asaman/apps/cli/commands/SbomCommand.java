@@ -15,7 +15,7 @@ import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.service.request.OutputLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.config.PythonName;
 import org.asaman.proof.evidence.BillOfMaterials;
@@ -56,7 +56,7 @@ public final class SbomCommand extends ProgramCommand {
       paramLabel = "NAME",
       converter = ToolchainOption.PlatformConverter.class,
       description = "List only the wheels for this platform. May be repeated.")
-  List<Platform> platforms = List.of();
+  List<LinuxTargetPlatform> platforms = List.of();
 
   @Option(
       names = "--wheels-from",

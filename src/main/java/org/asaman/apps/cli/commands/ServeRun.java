@@ -20,7 +20,7 @@ import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
 import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FileOwnership;
@@ -372,7 +372,7 @@ final class ServeRun implements Jobs {
                   servers)
               .withPython(listed.python().executable())
               .withDefaultCutoff(
-                  ResolutionCutoff.candidates(
+                  ExcludeNewerCutoff.candidates(
                           file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
                       .getFirst());
       return switch (service.run(request, _ -> {}).outcomes().getFirst()) {

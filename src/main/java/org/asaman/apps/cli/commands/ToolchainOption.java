@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -32,12 +32,12 @@ final class ToolchainOption {
       converter = PlatformConverter.class,
       order = Help.BUILD,
       description = "Build hermetic wheels for linux-x86_64 or linux-aarch64. May be repeated.")
-  List<Platform> platforms = List.of();
+  List<LinuxTargetPlatform> platforms = List.of();
 
-  static final class PlatformConverter implements ITypeConverter<Platform> {
+  static final class PlatformConverter implements ITypeConverter<LinuxTargetPlatform> {
     @Override
-    public Platform convert(String text) {
-      return CommonOptions.convert(() -> Platform.parse(text));
+    public LinuxTargetPlatform convert(String text) {
+      return CommonOptions.convert(() -> LinuxTargetPlatform.parse(text));
     }
   }
 

@@ -22,7 +22,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
@@ -55,7 +55,7 @@ public final class BuildActionFactory {
   private final TargetSystem system;
 
   public BuildActionFactory(
-      BuildContext context, TargetSystem system, BuildSettings settings, SandboxKind sandbox) {
+      ProcessWideBuildContext context, TargetSystem system, BuildSettings settings, SandboxKind sandbox) {
     this.system = system;
     this.store = context.store();
     this.interpreter = system.python();

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.buildenv.resolver.BuildToolGraph;
+import org.asaman.engine.buildenv.resolver.BuildToolDependencyGraph;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.OnceMap;
@@ -53,7 +53,7 @@ public final class BuildToolPinCheck {
       BuildVariant variant,
       RequirementQuery backend)
       throws InterruptedException {
-    BuildToolGraph graph = new BuildToolGraph(pinnedTools, this::readDependencies, markers);
+    BuildToolDependencyGraph graph = new BuildToolDependencyGraph(pinnedTools, this::readDependencies, markers);
     graph.addRequired(BuildFrontend.parseRequirements(source, source.buildRequirements()));
     boolean _ = graph.addOptional(allowedRequirements);
     if ((source.usesBackendRequirements() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
@@ -109,7 +109,7 @@ public final class BuildToolPinCheck {
   /// requirement or constraint through an environment marker, compared with the Python version in
   /// the settings.
   private void requireSameMarkerResults(
-      SourcePackage source, PinFile pinFile, BuildToolGraph graph) {
+      SourcePackage source, PinFile pinFile, BuildToolDependencyGraph graph) {
     List<List<String>> differences =
         configuredPythonVersions.stream()
             .map(version -> findMarkerDifferences(version, source, graph))
@@ -127,7 +127,7 @@ public final class BuildToolPinCheck {
   }
 
   private List<String> findMarkerDifferences(
-      String pythonVersion, SourcePackage source, BuildToolGraph graph) {
+      String pythonVersion, SourcePackage source, BuildToolDependencyGraph graph) {
     Map<String, String> otherMarkers =
         PackageConfig.mergeMaps(
             markers,
@@ -155,6 +155,6 @@ public final class BuildToolPinCheck {
 
   private List<Requirement> readDependencies(BuildToolWheel tool) {
     return dependencyCache.get(
-        tool.digest(), () -> BuildToolGraph.readDependencies(store.verifiedPath(tool.digest())));
+        tool.digest(), () -> BuildToolDependencyGraph.readDependencies(store.verifiedPath(tool.digest())));
   }
 }

@@ -19,7 +19,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.InstallerSettings;
@@ -72,7 +72,7 @@ public record WheelLoadTester(
     SourcePackage source = wheel.source();
     Optional<List<String>> imports =
         HermeticBuildRules.NEWEST
-            .defaults(Platform.BUILD_HOST)
+            .defaults(LinuxTargetPlatform.BUILD_HOST)
             .mergeWithUserConfig(source.config(), source.installer(), source.release())
             .get(PackageSettings.IMPORTS);
     LoadTestActionFactory.WheelUnderTest wheelUnderTest =
@@ -256,7 +256,7 @@ public record WheelLoadTester(
     return configs.stream()
         .map(config ->
             HermeticBuildRules.NEWEST
-                .defaults(Platform.BUILD_HOST)
+                .defaults(LinuxTargetPlatform.BUILD_HOST)
                 .mergeWithUserConfig(
                     config.forPackage(release.name(), release.version()),
                     InstallerSettings.NONE,

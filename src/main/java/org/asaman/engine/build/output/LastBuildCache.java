@@ -23,7 +23,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.OutputLayout;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.RequirementLine;
 import tools.jackson.core.JacksonException;
@@ -39,7 +39,7 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
   public static Optional<LastBuildCache> of(
       BuildPlan plan,
       Supplier<String> machineState,
-      BuildContext context,
+      ProcessWideBuildContext context,
       ProgressListener listener) {
     BuildRequest request = plan.request();
     BuildSettings settings = request.settings();

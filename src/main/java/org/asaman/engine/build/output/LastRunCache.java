@@ -21,7 +21,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.FileSystemQuery;
@@ -95,7 +95,7 @@ public final class LastRunCache implements ProgressListener {
 
   /// @param request the values that determine the result, apart from the watched files and
   ///   environment variables
-  public LastRunCache(BuildContext context, List<?> request, ProgressListener listener) {
+  public LastRunCache(ProcessWideBuildContext context, List<?> request, ProgressListener listener) {
     this.store = context.store();
     this.environment = TrackedEnvironmentVariables.of(context.environment());
     this.key = Digest.ofUtf8("run 9\n" + Path.of("").toAbsolutePath() + "\n" + request);

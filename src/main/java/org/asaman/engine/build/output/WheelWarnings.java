@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -32,7 +32,7 @@ public record WheelWarnings(
         .attempt()
         .requirements()
         .cutoff()
-        .filter(cutoff -> !locked && cutoff.reason() == ResolutionCutoff.Reason.TODAY)
+        .filter(cutoff -> !locked && cutoff.reason() == ExcludeNewerCutoff.Reason.TODAY)
         .filter(_ -> wheel.source().kind() == SourcePackage.Kind.ARCHIVE)
         .ifPresent(cutoff ->
             warnings.add(

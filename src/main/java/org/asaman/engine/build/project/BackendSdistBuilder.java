@@ -14,7 +14,7 @@ import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.wheel.BuiltDistribution;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.MerkleTreeStore;
@@ -136,9 +136,9 @@ public record BackendSdistBuilder(
     return requirements
         .cutoff()
         .filter(cutoff ->
-            cutoff.reason() == ResolutionCutoff.Reason.COMMIT
-                || cutoff.reason() == ResolutionCutoff.Reason.INSTALLER
-                || cutoff.reason() == ResolutionCutoff.Reason.INTERPRETER_RELEASE)
+            cutoff.reason() == ExcludeNewerCutoff.Reason.COMMIT
+                || cutoff.reason() == ExcludeNewerCutoff.Reason.INSTALLER
+                || cutoff.reason() == ExcludeNewerCutoff.Reason.INTERPRETER_RELEASE)
         .map(cutoff -> cutoff.instant().getEpochSecond())
         .orElse(settings.epoch());
   }

@@ -10,7 +10,7 @@ import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.SourcePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
@@ -26,7 +26,7 @@ import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.Config;
@@ -35,7 +35,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// Builds an sdist from a project folder. For a release, warns about local changes and settings
 /// that would keep another clone from reproducing it.
 public record ProjectSdistBuilder(
-    BuildContext context,
+    ProcessWideBuildContext context,
     BuildSettings settings,
     Interpreter python,
     SourceFetcher sourceFetcher,
@@ -73,7 +73,7 @@ public record ProjectSdistBuilder(
   public ProjectSdist buildOrReuse(ProjectPlan plan, Optional<ProjectSdist> existingSdist)
       throws InterruptedException {
     ProjectSnapshot snapshot = readProject(plan.folder());
-    ResolutionCutoff cutoff =
+    ExcludeNewerCutoff cutoff =
         plan.cutoff().orElseGet(() -> chooseCutoff(plan, snapshot, existingSdist));
     if (existingSdist.isPresent()) {
       return new ProjectSdist(
@@ -92,7 +92,7 @@ public record ProjectSdistBuilder(
 
   /// Builds the project's sdist. The build tools come from the plan's lock, or are resolved as of
   /// `cutoff` if there is none.
-  public ProjectSdist build(ProjectPlan plan, ProjectSnapshot snapshot, ResolutionCutoff cutoff)
+  public ProjectSdist build(ProjectPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
     PinSource.Project pins = new PinSource.Project(plan, cutoff, source.pins());
@@ -144,9 +144,9 @@ public record ProjectSdistBuilder(
   }
 
   /// Returns the cutoff date for resolving the build tools of a project that has no build lock.
-  private ResolutionCutoff chooseCutoff(
+  private ExcludeNewerCutoff chooseCutoff(
       ProjectPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
-    ResolutionCutoff cutoff =
+    ExcludeNewerCutoff cutoff =
         settings
             .asOf()
             .or(() ->
@@ -154,15 +154,15 @@ public record ProjectSdistBuilder(
                     ? snapshot
                         .checkout()
                         .readCommitTime()
-                        .map(commitTime -> ResolutionCutoff.ofCommit(commitTime, python))
+                        .map(commitTime -> ExcludeNewerCutoff.ofCommit(commitTime, python))
                     : Optional.empty())
-            .orElse(ResolutionCutoff.today(Instant.now()));
+            .orElse(ExcludeNewerCutoff.today(Instant.now()));
     // A verifier reads the cutoff date from the sdist, so no wheel may use an earlier one.
     if (existingSdist.isPresent()
         && !existingSdist.get().pins().cutoff().instant().isBefore(cutoff.instant())) {
       return existingSdist.get().pins().cutoff();
     }
-    if (cutoff.reason() == ResolutionCutoff.Reason.TODAY
+    if (cutoff.reason() == ExcludeNewerCutoff.Reason.TODAY
         && settings.isolation()
         && !snapshot.source().buildRequirements().isEmpty()) {
       listener.warn(

@@ -23,7 +23,7 @@ import org.asaman.engine.build.wheel.CanonicalWheelCache;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
@@ -40,7 +40,7 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.engine.source.sdist.CommitArchive;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -61,7 +61,7 @@ import org.asaman.formats.requirements.Release;
 /// @param rebuilderFactory creates a rebuilder for a plan with a different target system
 public record RecipeRebuilder(
     BuildPlan plan,
-    BuildContext context,
+    ProcessWideBuildContext context,
     UvRunner uv,
     SourceFetcher sourceFetcher,
     BuildToolSelector toolSelector,
@@ -328,7 +328,7 @@ public record RecipeRebuilder(
 
   /// Returns the cutoff date for build tools, if the user specified one.
   public Optional<Instant> requestedCutoff() {
-    return plan.request().settings().asOf().map(ResolutionCutoff::instant);
+    return plan.request().settings().asOf().map(ExcludeNewerCutoff::instant);
   }
 
   /// Rewrites a rebuilt wheel in canonical form, with `epoch` as the timestamp of its files.

@@ -12,12 +12,12 @@ import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.frontend.CrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -26,7 +26,7 @@ import org.asaman.formats.requirements.Requirement;
 
 /// Creates a wheel's build record, which lists every input of its build.
 public record BuildRecordFactory(
-    BuildContext context,
+    ProcessWideBuildContext context,
     TargetSystem system,
     BuildSettings settings,
     BuildEnvironmentVariables variables,
@@ -70,8 +70,8 @@ public record BuildRecordFactory(
             crates.crates().stream().map(Object::toString).toList(),
             crates.generatedLocks(),
             new BuildRecord.Python(system.python().implementation(), system.python().version()),
-            system.rootfsForRecord(),
-            wheel.pure() ? List.of() : system.toolsForRecord(systemToolchain),
+            system.describeRootfs(),
+            wheel.pure() ? List.of() : system.describeSystemTools(systemToolchain),
             system
                 .toolchain()
                 .map(baseToolchain -> baseToolchain.with(source.pins()))
@@ -116,7 +116,7 @@ public record BuildRecordFactory(
   }
 
   private BuildRecord.Run describeRun(BuiltWheel wheel, String path) {
-    Optional<ResolutionCutoff> cutoff = wheel.attempt().requirements().cutoff();
+    Optional<ExcludeNewerCutoff> cutoff = wheel.attempt().requirements().cutoff();
     SourcePackage.SdistFile sdist = wheel.source().sdist();
     return new BuildRecord.Run(
         context.program(),

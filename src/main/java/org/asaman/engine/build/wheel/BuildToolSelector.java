@@ -11,9 +11,9 @@ import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.buildenv.resolver.CutoffCandidates;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerDateCandidates;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.OnceMap;
@@ -150,10 +150,10 @@ public final class BuildToolSelector {
   /// Returns a provider that resolves a package's build tools afresh, ignoring its pins but keeping
   /// the `--exclude-newer` date that it was locked with.
   BuildRequirementProvider selectIgnoringPins(PackagePlan plan, SourcePackage source) {
-    CutoffCandidates cutoffs =
+    ExcludeNewerDateCandidates cutoffs =
         plan.lockedPins()
             .flatMap(pins -> pins.entry().explicitCutoff())
-            .<CutoffCandidates>map(date -> () -> List.of(date))
+            .<ExcludeNewerDateCandidates>map(date -> () -> List.of(date))
             .orElseGet(() -> cutoffCandidates(source, Optional::empty));
     return resolvingProvider(
         source,
@@ -164,9 +164,9 @@ public final class BuildToolSelector {
   /// Returns a provider that uses only published wheels, as of the first cutoff in `dates` for
   /// which resolution succeeds.
   public BuildRequirementProvider selectAsOf(SourcePackage source, Instant... dates) {
-    List<ResolutionCutoff> cutoffs =
+    List<ExcludeNewerCutoff> cutoffs =
         Stream.of(dates)
-            .map(date -> new ResolutionCutoff(date, ResolutionCutoff.Reason.ASKED))
+            .map(date -> new ExcludeNewerCutoff(date, ExcludeNewerCutoff.Reason.ASKED))
             .toList();
     return resolvingProvider(
         source,
@@ -235,16 +235,16 @@ public final class BuildToolSelector {
         .withIndexCheck(pinnedFileCheck, pinFile);
   }
 
-  private CutoffCandidates cutoffCandidates(
+  private ExcludeNewerDateCandidates cutoffCandidates(
       SourcePackage source, Supplier<Optional<Instant>> newestUploadTime) {
-    return new CutoffCandidates() {
+    return new ExcludeNewerDateCandidates() {
       @Override
-      public ResolutionCutoff first() {
+      public ExcludeNewerCutoff first() {
         return settings.asOf().orElseGet(() -> defaultCutoffs(source, Optional.empty()).getFirst());
       }
 
       @Override
-      public List<ResolutionCutoff> all() {
+      public List<ExcludeNewerCutoff> all() {
         return settings
             .asOf()
             .map(List::of)
@@ -256,7 +256,7 @@ public final class BuildToolSelector {
   /// Returns the cutoff dates to try, in order, based on the sdist's upload time. If the index
   /// reports no upload time, the lock's is used. Today then remains the last fallback, because a
   /// mirror may lack the tools from that date.
-  private List<ResolutionCutoff> defaultCutoffs(
+  private List<ExcludeNewerCutoff> defaultCutoffs(
       SourcePackage source, Optional<Instant> newestUploadTime) {
     Optional<Instant> uploadTime =
         uploadTimes
@@ -265,7 +265,7 @@ public final class BuildToolSelector {
     return Stream.of(uploadTime.or(source::lockedUploadTime), uploadTime)
         .distinct()
         .flatMap(time ->
-            ResolutionCutoff.candidates(time, newestUploadTime, system.python(), Instant.now())
+            ExcludeNewerCutoff.candidates(time, newestUploadTime, system.python(), Instant.now())
                 .stream())
         .toList();
   }

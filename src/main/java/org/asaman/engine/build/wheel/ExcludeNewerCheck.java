@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PinnedFileCheck;
 import org.asaman.engine.lock.file.BuildLock;
@@ -162,7 +162,7 @@ public record ExcludeNewerCheck(
             .settings()
             .asOf()
             .filter(entry.cutoff().orElseThrow()::equals)
-            .map(ResolutionCutoff::instant)
+            .map(ExcludeNewerCutoff::instant)
             .orElse(Instant.MAX)
         : entry.installer().cooldown(tool).cutoff(now);
   }
@@ -191,6 +191,6 @@ public record ExcludeNewerCheck(
   private static Cooldown parseExcludeNewer(String text) {
     Optional<Duration> minAge = Cooldown.parseDuration(text);
     return new Cooldown(
-        minAge.isPresent() ? Instant.MAX : ResolutionCutoff.parse(text).instant(), minAge);
+        minAge.isPresent() ? Instant.MAX : ExcludeNewerCutoff.parse(text).instant(), minAge);
   }
 }

@@ -205,7 +205,7 @@ public record GitDependencyArchiver(
       return staticVersion.get();
     }
     SourcePackage source =
-        system.withPins(
+        system.withPinnedCondaPackages(
             unversionedSource.with(plan.installer().forPackage(target.project())),
             Optional.empty(),
             sourceFetcher.index(),

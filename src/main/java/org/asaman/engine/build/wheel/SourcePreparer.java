@@ -145,14 +145,14 @@ public record SourcePreparer(
 
   private SourcePackage applyPins(PinFile pinFile, SourcePackage source, PackagePins pins) {
     SourcePackage pinnedSource =
-        system.withPins(source, Optional.of(pins), sourceFetcher.index(), cachePolicy, listener);
+        system.withPinnedCondaPackages(source, Optional.of(pins), sourceFetcher.index(), cachePolicy, listener);
     return new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
         .fetchPinned(pinFile, pins.wraps());
   }
 
   private SourcePackage withNewPins(SourcePackage source) {
     SourcePackage pinnedSource =
-        system.withPins(source, Optional.empty(), sourceFetcher.index(), cachePolicy, listener);
+        system.withPinnedCondaPackages(source, Optional.empty(), sourceFetcher.index(), cachePolicy, listener);
     return system.rules().pinsMesonWraps()
         ? new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
             .fetchAndPin(listener)

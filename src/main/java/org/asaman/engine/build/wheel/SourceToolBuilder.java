@@ -17,7 +17,7 @@ import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolConstraints;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.buildenv.resolver.CutoffCandidates;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerDateCandidates;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.resolver.UvError;
@@ -123,7 +123,7 @@ public final class SourceToolBuilder {
   ///
   /// @param cutoffs the cutoff dates to try, in order, until resolution succeeds
   public record ResolveOptions(
-      CutoffCandidates cutoffs, InstallerConfig installer, OnMissingWheel onMissingWheel) {
+      ExcludeNewerDateCandidates cutoffs, InstallerConfig installer, OnMissingWheel onMissingWheel) {
     boolean buildsTools() {
       return onMissingWheel == OnMissingWheel.BUILD;
     }

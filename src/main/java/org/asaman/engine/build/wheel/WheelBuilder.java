@@ -20,7 +20,7 @@ import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -29,7 +29,7 @@ import org.asaman.formats.wheel.WheelName;
 /// Builds one wheel: fetches the source, selects the build tools, calls the backend, and then
 /// validates, canonicalizes and repairs the result. The numbered comments follow these steps.
 public record WheelBuilder(
-    BuildContext context,
+    ProcessWideBuildContext context,
     SourcePreparer sourcePreparer,
     BuildToolSelector toolSelector,
     BuildFrontend frontend,

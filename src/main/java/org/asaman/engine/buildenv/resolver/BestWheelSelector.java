@@ -16,10 +16,10 @@ import org.asaman.formats.wheel.BuildTag;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
-/// Selects among the wheels of one release as pip does: first by the interpreter's tag preference,
-/// then by the highest build tag.
+/// Selects one of a release's wheels, as pip does. The wheel whose compatibility tag the
+/// interpreter prefers wins. In a tie, the highest build number wins.
 public final class BestWheelSelector {
-  /// Stands in for a missing build tag, and sorts below every real one.
+  /// The sort key for a wheel without a build number. It is lower than any valid build number.
   private static final BuildTag NO_BUILD_TAG = new BuildTag(BigInteger.ONE.negate(), "");
 
   private static final Comparator<Candidate> BEST_FIRST =
@@ -51,7 +51,8 @@ public final class BestWheelSelector {
         .map(Candidate::file);
   }
 
-  /// Returns the compatible wheel with the most preferred tag. Build tags are ignored.
+  /// Returns the wheel whose compatibility tag, such as `py3-none-any`, the interpreter prefers.
+  /// Build numbers are ignored.
   public <T> Optional<T> select(List<T> wheels, Function<T, WheelName> nameOf) {
     return wheels.stream()
         .filter(wheel -> bestTagRank(nameOf.apply(wheel)).isPresent())

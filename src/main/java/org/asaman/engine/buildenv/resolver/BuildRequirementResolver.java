@@ -36,12 +36,11 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 
-/// Resolves build requirements to pinned versions with hashes, as of a cutoff date. Simple cases go
-/// to [FastPathResolver], and the rest to `uv pip compile`.
+/// Resolves build requirements to exact versions with hashes, ignoring files uploaded after a
+/// cutoff date. [GreedyRequirementResolver] handles simple cases, and `uv pip compile` the rest.
 ///
-/// Successful resolutions are cached on disk, keyed by all their inputs, so repeating one needs
-/// neither uv nor the network. Use one instance per run: it also caches failures in memory and does
-/// not retry them.
+/// Results are cached on disk, so repeating a resolution needs neither uv nor the network. Failures
+/// are cached in memory and never retried, so create a new instance for each run.
 public final class BuildRequirementResolver {
 
   /// The outcome of one resolution attempt.
@@ -49,7 +48,8 @@ public final class BuildRequirementResolver {
 
     /// A failed resolution attempt.
     ///
-    /// @param fatal true if another cutoff date cannot help, as when the index is unreachable
+    /// @param fatal true if retrying with a later `--exclude-newer` date is pointless, for example
+    ///   because the index is unreachable
     record Failed(UvError error, boolean fatal) implements Resolution {}
 
     record Resolved(List<PinnedBuildRequirement> pins, SortedSet<ProjectName> undatedProjects)
@@ -61,8 +61,8 @@ public final class BuildRequirementResolver {
             .collect(Collectors.joining("\n"));
       }
 
-      /// Parses a cache entry: one line with the projects that lack upload times, then one line per
-      /// pin. Returns empty for a malformed entry, so that the caller resolves again.
+      /// Parses a cached resolution, or returns empty if it is malformed. The first line names the
+      /// projects that have no upload times. Each further line is one pinned requirement.
       static Optional<Resolution> parse(String text) {
         String[] lines = text.split("\n", -1);
         try {
@@ -93,7 +93,7 @@ public final class BuildRequirementResolver {
   private final UvRunner uv;
   private final CacheStore store;
   private final IndexClient index;
-  private final FastPathResolver fastPath;
+  private final GreedyRequirementResolver greedyResolver;
   private final Interpreter interpreter;
   private final InstantSource clock;
   private final CachePolicy cachePolicy;
@@ -110,34 +110,34 @@ public final class BuildRequirementResolver {
     this.cachePolicy = cachePolicy;
     this.uv = uv;
     this.index = index.withoutFindLinks();
-    this.fastPath = new FastPathResolver(index, uv.store(), interpreter);
+    this.greedyResolver = new GreedyRequirementResolver(index, uv.store(), interpreter);
     this.store = uv.store();
     this.interpreter = interpreter;
     this.clock = clock;
   }
 
-  /// Resolves the requirements whose markers match the interpreter, trying each cutoff date in turn
-  /// until one has a solution.
+  /// Resolves build requirements to exact versions, skipping those whose markers do not match the
+  /// interpreter. If there is no solution at one `--exclude-newer` date, tries the next date.
   ///
-  /// @param subject the package being built, for error messages
-  /// @param candidates the cutoff dates to try; evaluated only if there is something to resolve
+  /// @param packageLabel the package being built, such as `foo 1.0`, for error messages
+  /// @param candidates the dates to try; evaluated only if there is something to resolve
   public ResolvedBuildRequirements resolve(
-      String subject,
+      String packageLabel,
       List<Requirement> requirements,
-      CutoffCandidates candidates,
+      ExcludeNewerDateCandidates candidates,
       BuildToolConstraints constraints) {
     List<Requirement> applicable =
         requirements.stream()
-            .filter(requirement -> appliesToInterpreter(subject, requirement))
+            .filter(requirement -> appliesToInterpreter(packageLabel, requirement))
             .distinct()
             .toList();
     if (applicable.isEmpty()) {
       return ResolvedBuildRequirements.NONE;
     }
-    rejectUrlRequirements(subject, applicable);
-    List<ResolutionCutoff> cutoffs = new ArrayList<>(List.of(candidates.first()));
+    rejectUrlRequirements(packageLabel, applicable);
+    List<ExcludeNewerCutoff> cutoffs = new ArrayList<>(List.of(candidates.first()));
     for (int i = 0; i < cutoffs.size(); i++) {
-      ResolutionCutoff cutoff =
+      ExcludeNewerCutoff cutoff =
           cutoffs.get(i).applyCooldown(constraints.settings().cooldown(), clock.instant());
       switch (resolveCached(
           applicable,
@@ -151,22 +151,22 @@ public final class BuildRequirementResolver {
                 SortedSet<ProjectName> undatedProjects) -> {
           return new ResolvedBuildRequirements(
               applicable,
-              pins.stream().map(pin -> constraints.restrictHashes(subject, pin)).toList(),
+              pins.stream().map(pin -> constraints.restrictHashes(packageLabel, pin)).toList(),
               Optional.of(cutoff),
               undatedProjects);
         }
         case Resolution.Failed(UvError error, boolean fatal) -> {
           if (i == 0 && !fatal) {
             candidates.all().stream().skip(1).forEach(cutoffs::add);
-            cutoffs.addAll(constraints.fallbackCutoffs(cutoffs.getFirst(), index, clock.instant()));
+            cutoffs.addAll(constraints.retryCutoffsForInstallerConfig(cutoffs.getFirst(), index, clock.instant()));
             cutoffs
                 .subList(1, cutoffs.size())
-                .sort(Comparator.comparing(ResolutionCutoff::instant));
+                .sort(Comparator.comparing(ExcludeNewerCutoff::instant));
             cutoffs.addAll(
-                constraints.lastResortCutoffs(cutoffs.getFirst(), index, clock.instant()));
+                constraints.retryCutoffsForAsamanConfig(cutoffs.getFirst(), index, clock.instant()));
           }
           if (fatal || i == cutoffs.size() - 1) {
-            throw error.toException(subject);
+            throw error.toException(packageLabel);
           }
         }
       }
@@ -174,20 +174,20 @@ public final class BuildRequirementResolver {
     throw new IllegalArgumentException("no moment as of which to resolve");
   }
 
-  private boolean appliesToInterpreter(String subject, Requirement requirement) {
+  private boolean appliesToInterpreter(String packageLabel, Requirement requirement) {
     try {
       return requirement.appliesTo(interpreter.markers(), Set.of());
     } catch (IllegalArgumentException e) {
       throw new AsamanException(
           new Problem.UnresolvedBuildRequirements(
-              subject,
+              packageLabel,
               List.of(requirement + ": " + e.getMessage()),
               "its marker is invalid; tell the maintainers"),
           e);
     }
   }
 
-  private static void rejectUrlRequirements(String subject, List<Requirement> requirements) {
+  private static void rejectUrlRequirements(String packageLabel, List<Requirement> requirements) {
     List<String> urlRequirements =
         requirements.stream()
             .filter(requirement -> requirement.url().isPresent())
@@ -195,7 +195,7 @@ public final class BuildRequirementResolver {
             .toList();
     if (!urlRequirements.isEmpty()) {
       throw resolutionError(
-          subject,
+          packageLabel,
           "required from an address instead of an index: " + String.join(", ", urlRequirements),
           "such build tools have no hash and can change at any time");
     }
@@ -268,8 +268,10 @@ public final class BuildRequirementResolver {
     return lines;
   }
 
-  /// Returns the cache key of a resolution. If some projects lack upload times, the key expires at
-  /// midnight UTC, because a project that cannot be dated resolves to today's newest version.
+  /// Returns the cache key of a resolution.
+  ///
+  /// Without upload times, `--exclude-newer` cannot hide new releases, so the result may change
+  /// over time. The key then includes today's date, which makes the entry expire at midnight UTC.
   private Digest cacheKey(String fingerprint, boolean hasUploadTimes) {
     return Digest.ofUtf8(
         hasUploadTimes
@@ -288,7 +290,7 @@ public final class BuildRequirementResolver {
       List<Requirement> requirements, Query query, String fingerprint) {
     Instant cutoff = query.cutoff();
     Resolution resolution =
-        Optional.of(fastPath)
+        Optional.of(greedyResolver)
             .filter(_ -> query.constraints().builtWheels().isEmpty())
             .flatMap(resolver -> resolver.resolve(requirements, cutoff))
             .filter(pins ->
@@ -310,9 +312,11 @@ public final class BuildRequirementResolver {
     return resolved;
   }
 
-  /// Emulates `--exclude-newer` for projects without upload times, by capping each at the newest
-  /// version whose archive timestamps precede the cutoff. Those dates are only estimates, so a cap
-  /// that conflicts with the requirements is dropped.
+  /// Emulates `--exclude-newer` for projects whose index has no upload times.
+  ///
+  /// Release dates are estimated from the timestamps inside the archives. If a selected version is
+  /// too new, resolves again with a constraint such as `setuptools<=69.0`. The dates are only
+  /// estimates, so a constraint that causes a conflict is dropped.
   private Resolution.Resolved applyEstimatedDates(Resolution.Resolved newest, Query query) {
     ReleaseDateFinder dateFinder = new ReleaseDateFinder(store, index);
     Resolution.Resolved best = newest;
@@ -364,7 +368,8 @@ public final class BuildRequirementResolver {
       List<String> options = uvOptions(query, undatedProjects);
       if (!constraintLines.isEmpty()) {
         Digest constraintsFile = store.putText(String.join("\n", constraintLines));
-        // Pass a URI instead of a path, because uv splits this argument at spaces.
+        // uv splits the value of `--constraints` at spaces. Pass a file URI, which never contains
+        // any.
         options.addAll(
             List.of("--constraints", store.verifiedPath(constraintsFile).toUri().toString()));
       }
@@ -394,7 +399,7 @@ public final class BuildRequirementResolver {
   private List<String> uvOptions(Query query, SortedSet<ProjectName> undatedProjects) {
     List<String> options =
         new ArrayList<>(List.of("-", "--generate-hashes", "--no-header", "--no-annotate"));
-    options.addAll(UvTargetOptions.forInterpreter(interpreter));
+    options.addAll(UvInterpreterOptions.forInterpreter(interpreter));
     options.addAll(
         List.of("--format", "requirements.txt", "--exclude-newer", query.cutoff().toString()));
     SortedMap<ProjectName, Object> packageCutoffs = new TreeMap<>(query.packageCutoffs());
@@ -404,9 +409,9 @@ public final class BuildRequirementResolver {
     return options;
   }
 
-  /// Returns the error for unsatisfiable build requirements of the package named by `subject`.
-  public static AsamanException resolutionError(String subject, String message, String hint) {
+  /// Returns the exception to throw when a package's build requirements cannot be satisfied.
+  public static AsamanException resolutionError(String packageLabel, String message, String hint) {
     return new AsamanException(
-        new Problem.UnresolvedBuildRequirements(subject, List.of(message), hint));
+        new Problem.UnresolvedBuildRequirements(packageLabel, List.of(message), hint));
   }
 }

@@ -16,16 +16,17 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
-/// The constraints on resolving a package's build tools, apart from its build requirements and the
-/// cutoff date.
+/// The user's restrictions on which versions of build tools may be selected, such as build
+/// constraints.
 ///
-/// @param builtWheels wheels built from source, which replace the index's wheels of those projects
-/// @param configuredTools requirements for the build tools listed in the package's asaman settings
+/// @param builtWheels build tools that were built from source; they are used instead of the index's
+///   wheels
+/// @param asamanConfigRequirements build requirements that the user added in asaman's configuration
 public record BuildToolConstraints(
     InstallerSettings settings,
     List<Constraint> constraints,
     List<BuildToolWheel> builtWheels,
-    List<String> configuredTools) {
+    List<String> asamanConfigRequirements) {
   /// Returns the constraints as lines of a uv constraints file.
   List<String> constraintLines() {
     return constraints.stream()
@@ -43,9 +44,9 @@ public record BuildToolConstraints(
     return constraints.stream().filter(constraint -> constraint.requirement().name().equals(name));
   }
 
-  /// Returns the pin with only the hashes that the constraints allow, and throws if none is left.
-  /// Pins of wheels built from source are returned unchanged.
-  PinnedBuildRequirement restrictHashes(String subject, PinnedBuildRequirement pin) {
+  /// Applies the `--hash` options of the build constraints: returns `pin` with only the allowed
+  /// hashes, and throws if none is left. Tools that were built from source are exempt.
+  PinnedBuildRequirement restrictHashes(String packageLabel, PinnedBuildRequirement pin) {
     if (builtWheels.stream().anyMatch(wheel -> wheel.name().equals(pin.name()))) {
       return pin;
     }
@@ -58,16 +59,16 @@ public record BuildToolConstraints(
             .toList();
     if (allowedHashes.isEmpty()) {
       throw BuildRequirementResolver.resolutionError(
-          subject,
+          packageLabel,
           pin.release().displayName() + ": no file has a hash of its build constraint",
           "check the constraint and the index");
     }
     return new PinnedBuildRequirement(pin.name(), pin.version(), allowedHashes);
   }
 
-  /// Returns the cutoff date of each tool whose per-package `exclude-newer` setting makes it differ
-  /// from the global cutoff.
-  SortedMap<ProjectName, Instant> packageCutoffs(ResolutionCutoff cutoff, Instant now) {
+  /// Returns the tools that have their own cutoff date (uv's `exclude-newer-package`), with that
+  /// date. Omits dates that equal the global cutoff.
+  SortedMap<ProjectName, Instant> packageCutoffs(ExcludeNewerCutoff cutoff, Instant now) {
     SortedMap<ProjectName, Instant> cutoffs = new TreeMap<>();
     settings
         .cooldownsByTool()
@@ -77,11 +78,13 @@ public record BuildToolConstraints(
     return cutoffs;
   }
 
-  /// Returns later cutoff dates to try if resolution fails, since uv or pip settings may require a
-  /// tool that is newer than the sdist. Each date is one to two days after such a tool's first
-  /// upload, so that all its files are available. The last date is today.
-  List<ResolutionCutoff> fallbackCutoffs(
-      ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
+  /// Returns later `--exclude-newer` dates to try when resolution fails at `firstCutoff`.
+  ///
+  /// The user's uv or pip settings may require a tool that did not exist yet, such as
+  /// `setuptools>=70` for an sdist from 2020. Each such tool adds a date shortly after its release,
+  /// when all its files have been uploaded. The last date is today.
+  List<ExcludeNewerCutoff> retryCutoffsForInstallerConfig(
+      ExcludeNewerCutoff firstCutoff, IndexClient index, Instant now) {
     List<Requirement> requirements =
         Stream.concat(
                 constraints.stream().map(Constraint::requirement),
@@ -92,33 +95,34 @@ public record BuildToolConstraints(
         : laterCutoffsFor(requirements, firstCutoff, index, now);
   }
 
-  /// Like [#fallbackCutoffs], but for the tools listed in asaman's own settings. These dates are
-  /// tried last, so they cannot change a build that resolves without them.
-  List<ResolutionCutoff> lastResortCutoffs(
-      ResolutionCutoff firstCutoff, IndexClient index, Instant now) {
-    return configuredTools.isEmpty()
+  /// Returns later `--exclude-newer` dates to try, in case asaman's configuration requires a tool
+  /// released after `firstCutoff`. Callers try these dates last, so that builds which already
+  /// resolve are not affected.
+  List<ExcludeNewerCutoff> retryCutoffsForAsamanConfig(
+      ExcludeNewerCutoff firstCutoff, IndexClient index, Instant now) {
+    return asamanConfigRequirements.isEmpty()
         ? List.of()
         : laterCutoffsFor(
-            configuredTools.stream().map(Requirement::parse).toList(), firstCutoff, index, now);
+            asamanConfigRequirements.stream().map(Requirement::parse).toList(), firstCutoff, index, now);
   }
 
-  private static List<ResolutionCutoff> laterCutoffsFor(
+  private static List<ExcludeNewerCutoff> laterCutoffsFor(
       List<Requirement> requirements,
-      ResolutionCutoff firstCutoff,
+      ExcludeNewerCutoff firstCutoff,
       IndexClient index,
       Instant now) {
-    if (firstCutoff.reason() == ResolutionCutoff.Reason.ASKED) {
+    if (firstCutoff.reason() == ExcludeNewerCutoff.Reason.ASKED) {
       return List.of();
     }
-    Stream<ResolutionCutoff> cutoffs =
+    Stream<ExcludeNewerCutoff> cutoffs =
         requirements.stream()
             .flatMap(requirement -> findFirstUploadTime(requirement, index).stream())
             .map(time -> time.plus(Duration.ofDays(2)).truncatedTo(ChronoUnit.DAYS))
             .filter(now::isAfter)
             .distinct()
             .sorted()
-            .map(time -> new ResolutionCutoff(time, ResolutionCutoff.Reason.INSTALLER));
-    return Stream.concat(cutoffs, Stream.of(ResolutionCutoff.today(now)))
+            .map(time -> new ExcludeNewerCutoff(time, ExcludeNewerCutoff.Reason.INSTALLER));
+    return Stream.concat(cutoffs, Stream.of(ExcludeNewerCutoff.today(now)))
         .filter(cutoff -> cutoff.instant().isAfter(firstCutoff.instant()))
         .toList();
   }

@@ -16,9 +16,10 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 
-/// Downloads the wheel of each pinned build requirement once, and verifies its hash.
+/// Downloads the wheel of each pinned build requirement, and verifies its hash.
 ///
-/// The choice of file is cached too, so later runs need no network.
+/// The cache records which wheel was selected for a requirement, so later runs need not query the
+/// index.
 public final class BuildToolDownloader implements BuildToolWheelProvider {
   private final CacheStore store;
   private final IndexClient index;
@@ -45,18 +46,18 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     this.lockedFileLookup = lockedFileLookup;
   }
 
-  /// Returns a downloader that first looks up a pin's files in `lookup`, such as a build lock, and
-  /// queries the index only if that returns empty.
+  /// Returns a downloader that takes download URLs and hashes from a lock file, through `lookup`.
+  /// It queries the index only for requirements that `lookup` does not know.
   public BuildToolDownloader withLockedFiles(
       Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lookup) {
     return new BuildToolDownloader(store, index, interpreter, wheelSelector, lookup);
   }
 
-  /// Returns a provider that also checks that the index lists each wheel under its file name. A URL
-  /// and hash from `pinFile` alone could point to any file.
+  /// Returns a provider that also verifies that the package index really publishes each wheel.
+  /// Without this check, a tampered lock file could supply the URL and hash of any file.
   public BuildToolWheelProvider withIndexCheck(PinnedFileCheck fileCheck, PinFile pinFile) {
-    return (subject, pin) -> {
-      BuildToolWheel wheel = fetch(subject, pin);
+    return (packageLabel, pin) -> {
+      BuildToolWheel wheel = fetch(packageLabel, pin);
       Optional<URI> url =
           lockedFileLookup
               .apply(pin)
@@ -72,52 +73,52 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   }
 
   @Override
-  public BuildToolWheel fetch(String subject, PinnedBuildRequirement pin) {
+  public BuildToolWheel fetch(String packageLabel, PinnedBuildRequirement pin) {
     try {
-      return wheels.get(pin, () -> findOrDownload(subject, pin));
+      return wheels.get(pin, () -> findOrDownload(packageLabel, pin));
     } catch (AsamanException e) {
-      throw e.forPackage(subject);
+      throw e.forPackage(packageLabel);
     }
   }
 
-  private BuildToolWheel findOrDownload(String subject, PinnedBuildRequirement pin) {
+  private BuildToolWheel findOrDownload(String packageLabel, PinnedBuildRequirement pin) {
     Optional<List<DistributionFile>> lockedFiles = lockedFileLookup.apply(pin);
     Digest key = cacheKey(pin, lockedFiles.orElse(List.of()));
     return readCache(pin, key)
         .orElseGet(() -> {
           DistributionFile file =
               selectWheel(
-                  subject, pin, lockedFiles.orElseGet(() -> listMatchingFiles(subject, pin)));
+                  packageLabel, pin, lockedFiles.orElseGet(() -> listMatchingFiles(packageLabel, pin)));
           Digest digest =
               file.digest()
                   .filter(_ -> file.hashes().stream().anyMatch(pin.hashes()::contains))
                   .filter(store::has)
                   .orElseGet(() -> download(pin, file, lockedFiles.isPresent()));
           store.putValue(key, file.filename() + "\n" + digest);
-          return indexWheel(pin, file.filename(), digest);
+          return downloadedWheel(pin, file.filename(), digest);
         });
   }
 
-  private static BuildToolWheel indexWheel(
+  private static BuildToolWheel downloadedWheel(
       PinnedBuildRequirement pin, String fileName, Digest digest) {
     return new BuildToolWheel(
         pin.name(), pin.version(), fileName, digest, BuildToolWheel.Origin.INDEX);
   }
 
   private DistributionFile selectWheel(
-      String subject, PinnedBuildRequirement pin, List<DistributionFile> files) {
+      String packageLabel, PinnedBuildRequirement pin, List<DistributionFile> files) {
     return wheelSelector
         .select(pin.release(), files)
         .orElseThrow(() ->
             BuildRequirementResolver.resolutionError(
-                subject,
+                packageLabel,
                 pin.name() + " " + pin.version() + " has no wheel for this interpreter",
                 "use a Python that it has a wheel for (--python), or a later --exclude-newer DATE"));
   }
 
-  /// Returns the files currently on the index that may match one of the pin's hashes, and throws if
-  /// there are none.
-  private List<DistributionFile> listMatchingFiles(String subject, PinnedBuildRequirement pin) {
+  /// Lists the project's files on the index, leaving out those whose hash contradicts `pin`. Throws
+  /// if no file is left.
+  private List<DistributionFile> listMatchingFiles(String packageLabel, PinnedBuildRequirement pin) {
     Optional<IndexProjectListing> project = index.findProject(pin.name());
     List<DistributionFile> files =
         project.stream()
@@ -126,7 +127,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
             .toList();
     if (files.isEmpty()) {
       throw BuildRequirementResolver.resolutionError(
-          subject,
+          packageLabel,
           pin.name() + " " + pin.version() + ": no file has a hash that was resolved",
           project.isEmpty()
               ? "name the index that has it with --with-index URL"
@@ -136,9 +137,10 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
     return files;
   }
 
-  /// Downloads and verifies a file. A file from a lock must match all its locked hashes, wherever
-  /// it is downloaded from. Any other file must match one of the pin's hashes and every hash that
-  /// the index lists for it.
+  /// Downloads a file and verifies its hashes.
+  ///
+  /// If `fromLock` is true, the content must match every hash in the lock file, whichever server
+  /// supplies it. Otherwise it must match every hash that the index lists, and one hash of `pin`.
   private Digest download(PinnedBuildRequirement pin, DistributionFile file, boolean fromLock) {
     return fromLock
         ? index.withFetchLock(pin.name(), () -> index.downloadPinned(pin.name(), file, store))
@@ -153,11 +155,12 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
         .flatMap(fields ->
             Digest.tryParse(fields[1])
                 .filter(store::has)
-                .map(digest -> indexWheel(pin, fields[0], digest)));
+                .map(digest -> downloadedWheel(pin, fields[0], digest)));
   }
 
-  /// Returns the cache key for the wheel selected for a pin. The selection depends on the
-  /// interpreter, the libc, and the lock's mapping of file names to hashes.
+  /// Returns the key under which the cache records the wheel selected for `pin`. The key covers
+  /// everything that affects the choice: the interpreter, the libc, and the file names and hashes
+  /// in the lock file.
   private Digest cacheKey(PinnedBuildRequirement pin, List<DistributionFile> lockedFiles) {
     List<String> keyParts =
         new ArrayList<>(

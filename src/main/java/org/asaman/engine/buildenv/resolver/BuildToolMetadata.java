@@ -19,8 +19,8 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.formats.wheel.WheelName;
 
-/// The dependency metadata of a build tool's wheel, for [FastPathResolver]. Methods throw
-/// [UvFallbackException] for anything that uv might interpret differently.
+/// The dependency metadata of a build tool's wheel, for [GreedyRequirementResolver]. Methods throw
+/// [FallBackToUvException] for anything that uv might interpret differently.
 record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<String> extras) {
   private static final int MAX_METADATA_BYTES = 1 << 20;
   private static final Pattern REQUIRES_DIST_PATTERN =
@@ -40,7 +40,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
   static BuildToolMetadata read(Path wheel, DistributionFile indexEntry, Version pythonVersion) {
     byte[] content =
         WheelMetadataReader.readMetadata(wheel, MAX_METADATA_BYTES)
-            .orElseThrow(UvFallbackException::new);
+            .orElseThrow(FallBackToUvException::new);
     MetadataHeaders headers = MetadataHeaders.parse(content);
     WheelName name = WheelName.parse(indexEntry.filename());
     List<String> requirements = headers.values("Requires-Dist");
@@ -51,7 +51,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
             .matcher(new String(content, StandardCharsets.ISO_8859_1))
             .results()
             .count();
-    UvFallbackException.throwUnless(
+    FallBackToUvException.throwUnless(
         content.length < MAX_METADATA_BYTES
             && requiresDistCount == requirements.size()
             && indexEntry.metadataHash().stream()
@@ -70,14 +70,14 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
 
   /// Returns the requirements that apply under the given marker values and extras.
   List<Requirement> dependencies(Map<String, String> markers, Set<String> requestedExtras) {
-    UvFallbackException.throwUnless(
+    FallBackToUvException.throwUnless(
         requestedExtras.stream().map(ProjectName::normalize).allMatch(extras::contains));
     List<Requirement> dependencies = new ArrayList<>();
     for (Requirement requirement : requirements) {
-      UvFallbackException.throwUnless(
+      FallBackToUvException.throwUnless(
           requirement.marker().map(BuildToolMetadata::isSupportedMarker).orElse(true));
       if (requirement.appliesTo(markers, requestedExtras)) {
-        UvFallbackException.throwUnless(!requirement.name().equals(name));
+        FallBackToUvException.throwUnless(!requirement.name().equals(name));
         dependencies.add(requirement);
       }
     }

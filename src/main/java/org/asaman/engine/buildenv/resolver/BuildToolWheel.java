@@ -14,19 +14,21 @@ public record BuildToolWheel(
   public static final Comparator<BuildToolWheel> BY_NAME =
       Comparator.comparing(BuildToolWheel::name).thenComparing(BuildToolWheel::fileName);
 
-  /// The provenance of a build tool's wheel. The constant names are stored in build records.
+  /// Where a build tool's wheel came from. Do not rename the constants: their names are written to
+  /// the build record, the JSON report of each build.
   public enum Origin {
     /// The wheel was downloaded from a package index.
     INDEX,
-    /// asaman built the wheel from its locked sdist.
+    /// asaman built the wheel from the tool's sdist.
     SOURCE,
-    /// The wheel was downloaded from an index, only to bootstrap a cycle of build dependencies.
+    /// The wheel was downloaded to break a dependency cycle. When tools need each other to be built
+    /// from source, one of them must start from a published wheel.
     SEED,
-    /// The wheel was downloaded from an index, because the user exempted it from building all build
-    /// tools from source.
+    /// The wheel was downloaded because `--allow-binary` names this tool. The other build tools are
+    /// built from source.
     ALLOWED;
 
-    /// Returns the lowercase name used in build records.
+    /// Returns the name in lowercase, such as `index`.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -37,7 +39,7 @@ public record BuildToolWheel(
     return new BuildToolWheel(name, version, fileName, digest, newOrigin);
   }
 
-  /// Returns a pin whose hash matches only this wheel.
+  /// Returns a requirement that only this wheel satisfies: `name==version --hash=sha256:…`.
   public PinnedBuildRequirement toPin() {
     return new PinnedBuildRequirement(name, version, List.of(Hash.sha256(digest.hash())));
   }

@@ -7,12 +7,13 @@ import java.util.List;
 @FunctionalInterface
 public interface BuildToolWheelProvider {
 
-  /// Returns the wheel for a pin, after making sure that it is in the cache.
+  /// Returns the wheel for a pinned requirement. Downloads or builds the wheel if it is not cached
+  /// yet.
   ///
-  /// @param subject the package being built, for error messages
-  BuildToolWheel fetch(String subject, PinnedBuildRequirement pin);
+  /// @param packageLabel the package being built, such as `foo 1.0`, for error messages
+  BuildToolWheel fetch(String packageLabel, PinnedBuildRequirement pin);
 
-  default List<BuildToolWheel> fetchAll(String subject, List<PinnedBuildRequirement> pins) {
-    return pins.stream().map(pin -> fetch(subject, pin)).toList();
+  default List<BuildToolWheel> fetchAll(String packageLabel, List<PinnedBuildRequirement> pins) {
+    return pins.stream().map(pin -> fetch(packageLabel, pin)).toList();
   }
 }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import org.asaman.formats.resource.Resource;
 
-/// The first release date of each minor Python version. Build tools older than that date were not
-/// written for that version.
+/// The date on which each minor Python version, such as 3.12, was first released. It is used to
+/// avoid build tools that predate the interpreter and may not support it.
 public final class PythonReleaseDates {
   /// Maps each minor version to the end of its release day in UTC, oldest first.
   private static final SequencedMap<String, Instant> RELEASE_DATES = readTable();

@@ -33,16 +33,17 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
   /// placeholder dates in 1970, 1980 and 2006.
   private static final long MIN_PLAUSIBLE_TIMESTAMP = 1167609600L;
 
-  /// The constant archive timestamps written by asaman (2011), Flit and Poetry (2016), and
-  /// Hatchling (2020-02-02).
+  /// The fixed timestamps that tools write into archives for reproducibility, in epoch seconds.
+  /// They come from asaman (2011), Flit and Poetry (2016), and Hatchling (2020).
   private static final Set<Long> PLACEHOLDER_TIMESTAMPS =
       Set.of(1309379016L, 1309379017L, 1451606400L, 1580601600L);
 
-  /// The maximum number of releases that one binary search downloads.
+  /// The maximum number of steps in the binary search over a project's releases. Each step may
+  /// download a release to estimate its date.
   private static final int MAX_PROBES = 16;
 
-  /// Returns the newest timestamp, ignoring known placeholders and times more than a day in the
-  /// future.
+  /// Returns the newest of an archive's timestamps. Ignores the fixed dates that build tools write,
+  /// such as 1980-01-01, and times more than a day in the future.
   public static Optional<Instant> newestPlausibleTime(Stream<Long> epochSeconds) {
     long tomorrow = Instant.now().plus(Duration.ofDays(1)).getEpochSecond();
     return epochSeconds
@@ -54,13 +55,14 @@ public record ReleaseDateFinder(CacheStore store, IndexClient index) {
         .map(Instant::ofEpochSecond);
   }
 
-  /// Returns the release's date, or empty if neither the index nor its archives provide one.
+  /// Returns the release's upload time, or else an estimate from the timestamps in its wheel or
+  /// sdist. Returns empty if neither is available.
   Optional<Instant> findDate(Release release) {
     return releaseDate(listReleases(release.name()).getOrDefault(release.version(), List.of()));
   }
 
-  /// Returns the newest final version that had a wheel before `cutoff`. Uses a binary search, which
-  /// assumes that higher versions were released later.
+  /// Returns the newest version that had a wheel before `cutoff`, ignoring pre-releases. Uses a
+  /// binary search, which assumes that higher versions were released later.
   public Optional<Version> findNewestVersionAt(ProjectName name, Instant cutoff) {
     List<Map.Entry<Version, List<DistributionFile>>> candidates =
         listReleases(name).entrySet().stream()

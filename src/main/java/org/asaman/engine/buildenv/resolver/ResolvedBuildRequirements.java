@@ -24,7 +24,7 @@ import org.asaman.formats.requirements.Requirement;
 public record ResolvedBuildRequirements(
     List<Requirement> requirements,
     List<PinnedBuildRequirement> pins,
-    Optional<ResolutionCutoff> cutoff,
+    Optional<ExcludeNewerCutoff> cutoff,
     SortedSet<ProjectName> undatedProjects) {
   public static final ResolvedBuildRequirements NONE =
       new ResolvedBuildRequirements(List.of(), List.of(), Optional.empty(), new TreeSet<>());
@@ -33,15 +33,16 @@ public record ResolvedBuildRequirements(
     pins = pins.stream().sorted(Comparator.comparing(PinnedBuildRequirement::name)).toList();
   }
 
-  /// Wraps existing pins, without requirements or a cutoff date.
+  /// Creates a result from versions that are already pinned, so that no resolution is needed.
   public static ResolvedBuildRequirements of(List<PinnedBuildRequirement> pins) {
     return new ResolvedBuildRequirements(List.of(), pins, Optional.empty(), new TreeSet<>());
   }
 
-  /// Returns true if the pins satisfy every additional requirement whose marker matches.
+  /// Returns true if the resolved versions also satisfy `additionalRequirements`. Requirements
+  /// whose marker is false are ignored.
   ///
-  /// An extra counts as satisfied only if the original requirements requested it too, because its
-  /// dependencies are not known here.
+  /// A requirement with an extra, such as `foo[bar]`, is satisfied only if that extra was part of
+  /// the original resolution. Otherwise the extra's dependencies might be missing.
   public boolean satisfiesAll(
       List<Requirement> additionalRequirements, Map<String, String> markers) {
     return additionalRequirements.stream()
@@ -78,20 +79,20 @@ public record ResolvedBuildRequirements(
             .toList();
     return cutoff
         .filter(
-            date -> date.reason() != ResolutionCutoff.Reason.TODAY && !undatedReleases.isEmpty())
+            date -> date.reason() != ExcludeNewerCutoff.Reason.TODAY && !undatedReleases.isEmpty())
         .map(date ->
             "the index has no upload time for "
                 + String.join(", ", undatedReleases)
                 + "; asaman guessed from the archives, so its build tools may be newer than "
-                + (date.reason() == ResolutionCutoff.Reason.ASKED ? "--exclude-newer " : "")
+                + (date.reason() == ExcludeNewerCutoff.Reason.ASKED ? "--exclude-newer " : "")
                 + date.instant().toString().substring(0, 10));
   }
 
-  /// Returns a warning if the user set a cutoff date and some tools come from `--find-links`, where
-  /// uv does not apply it.
+  /// Returns a warning if the user passed `--exclude-newer` and some tools come from
+  /// `--find-links`. uv does not filter such files by date.
   public Optional<String> findLinksWarning(IndexClient index) {
     return cutoff
-        .filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED)
+        .filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED)
         .map(_ ->
             pins.stream()
                 .map(PinnedBuildRequirement::release)

@@ -12,13 +12,16 @@ import java.util.stream.Collectors;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.settings.IndexUrl;
 
-/// Builds the complete environment of a uv process, including indexes, proxies and certificates.
-/// The netrc file is withheld, because uv would send its credentials to any host that an index page
-/// links to.
+/// Builds all environment variables of a uv process, including those for indexes, proxies and
+/// certificates.
+///
+/// `NETRC` and the user's `HOME` are deliberately not passed on. uv would send the netrc
+/// credentials to any host that an index page links to.
 record UvEnvironmentVariables(
     IndexConfiguration configuration, Map<String, String> userEnvironment) {
 
-  /// uv backs off for longer than pip, so three retries take as long as pip's default of five.
+  /// The cap on uv's HTTP retries. It is below pip's default of five, because uv waits longer
+  /// between attempts.
   private static final int MAX_RETRIES = 3;
 
   /// Returns the minimal environment for installing local wheels, with uv's configuration files
@@ -52,9 +55,10 @@ record UvEnvironmentVariables(
     return variables;
   }
 
-  /// Returns the environment for resolving with asaman's local proxy as the only index. uv gets a
-  /// temporary cache, since the proxy's URL changes, and a long timeout, since the proxy handles
-  /// timeouts and retries.
+  /// Returns variables that make uv use asaman's local proxy server as its only index.
+  ///
+  /// uv's cache is temporary, because the proxy has a new URL each time. uv's timeout is long,
+  /// because the proxy does its own timeouts and retries.
   SortedMap<String, String> forIndexProxy(IndexUrl proxyUrl, Path home) {
     SortedMap<String, String> variables = forResolve(home, home.resolve("cache"));
     variables.remove("UV_INDEX");

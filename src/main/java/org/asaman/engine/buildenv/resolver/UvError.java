@@ -13,11 +13,11 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 
-/// The error output of a failed uv command. [#toException] strips color codes, credentials, and
-/// advice that applies only to running uv directly.
+/// The stderr and exit code of a failed uv command. [#toException] turns them into a message
+/// without color codes, credentials or advice about uv's own options.
 ///
-/// If uv rewords its messages, the exit code and the wheel names in the output still determine how
-/// the error is handled.
+/// uv may reword its messages. The decision to resolve again therefore relies only on the exit code
+/// and the wheel names in stderr.
 public record UvError(String stderr, int exitCode) {
   /// uv's exit code for unsatisfiable requirements. Other nonzero codes mean that uv could not
   /// finish.
@@ -103,8 +103,8 @@ public record UvError(String stderr, int exitCode) {
     return exitCode != NO_SOLUTION_EXIT_CODE;
   }
 
-  /// Returns the projects whose wheels appear in uv's error output and have no upload time on the
-  /// index.
+  /// Finds the projects that `--exclude-newer` rejected for lack of an upload time. Takes the wheel
+  /// names from uv's error output, and looks each one up on the index.
   Set<ProjectName> findUndatedProjects(IndexClient index) {
     Set<String> wheelNames =
         WHEEL_NAME_PATTERN

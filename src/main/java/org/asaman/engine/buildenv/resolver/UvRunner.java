@@ -28,14 +28,13 @@ import org.asaman.engine.toolchain.python.PythonLibraryPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Runs uv as a subprocess to resolve and install build requirements, using only the configuration
-/// that asaman passes.
+/// Runs uv as a subprocess to resolve and install build requirements. uv's own configuration files
+/// are disabled for these commands.
 ///
-/// @param binary the uv executable provided by asaman's launcher
 /// @param version the output of `uv --version`
-/// @param indexes the index configuration; evaluated only to run uv or to look up a cached
-///   resolution
-/// @param environment the user's environment variables, of which very few are passed to uv
+/// @param indexes the package index configuration; evaluated lazily
+/// @param environment the user's environment variables; only a few, such as proxies, are passed to
+///   uv
 public record UvRunner(
     Path binary,
     String version,
@@ -76,11 +75,12 @@ public record UvRunner(
 
   /// Runs `uv pip compile` on `requirements`, the lines of a requirements file.
   ///
-  /// Index and find-links URLs may contain credentials, so they are passed through the environment
-  /// and stdin. Command-line arguments would be visible to every user of the machine.
+  /// URLs may contain credentials, and other users can see command lines. URLs are therefore passed
+  /// through environment variables and stdin.
   ///
-  /// uv cannot pin a transitive dependency to an index, and has its own handling of HTTP 401 and
-  /// 403. In those cases, uv fetches packages through a local proxy backed by `index`.
+  /// uv cannot tie a transitive dependency to a specific index, and handles HTTP 401 and 403
+  /// differently from asaman. When that matters, uv is pointed at a local proxy server that
+  /// downloads through `index`.
   ChildProcess.ProcessResult compile(
       IndexClient index,
       PythonLibraryPath libraryPath,
@@ -141,9 +141,9 @@ public record UvRunner(
     }
   }
 
-  /// Returns true if uv can parse the settings of the project that contains `file`. A single
-  /// invalid value makes uv ignore all of them.
-  public boolean canParseSettingsBeside(Path file) {
+  /// Returns true if uv can parse its configuration for the project that contains `file`. One
+  /// invalid value makes uv ignore the whole configuration.
+  public boolean canParseProjectSettings(Path file) {
     ChildProcess process =
         new ChildProcess(
             List.of(
@@ -160,10 +160,11 @@ public record UvRunner(
     return !run(process, ExecutionContext.HOST, List.of()).stderr().contains("Failed to parse");
   }
 
-  /// Installs local wheels into a virtual environment, offline and without uv's installer metadata.
+  /// Installs local wheels into a virtual environment, offline. uv writes no metadata of its own,
+  /// such as `INSTALLER`.
   ///
-  /// @param context the host or rootfs of the interpreter; uv must run there too, because it starts
-  ///   the interpreter
+  /// @param context where the interpreter runs: on the host or in a container's root file system.
+  ///   uv runs there too, because it starts the interpreter.
   public ChildProcess.ProcessResult install(
       ExecutionContext context,
       PythonLibraryPath libraryPath,
@@ -242,14 +243,14 @@ public record UvRunner(
             .collect(Collectors.joining());
   }
 
-  /// Returns the environment variables for the user's proxies and certificates. Other HTTP clients
-  /// understand them too.
+  /// Returns the user's proxy and certificate settings as standard environment variables, such as
+  /// `https_proxy` and `SSL_CERT_FILE`.
   public SortedMap<String, String> networkVariables() {
     return new UvEnvironmentVariables(indexes.get(), environment).networkVariables();
   }
 
-  /// Returns [#networkVariables] plus the user's indexes and find-links, for running uv in a
-  /// project that is configured for another installer.
+  /// Returns the user's index, find-links, proxy and certificate settings as environment variables
+  /// for uv. uv needs these when the settings come from another tool, such as pip.
   public SortedMap<String, String> indexVariables() {
     UvEnvironmentVariables uvVariables =
         new UvEnvironmentVariables(indexes.get().withCredentialsInUrls(environment), environment);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import org.asaman.engine.host.files.ConfinedDirectory;
 
-/// Wraps a [ConfinedDirectory] from which nothing is deleted, so that each subfolder is created and
-/// checked only once.
+/// A directory that is being filled with files. Nothing may be deleted from it, so this class can
+/// track which subfolders exist and skip repeated file system calls.
 final class AppendOnlyDirectory {
   private final ConfinedDirectory root;
   private final Set<String> createdFolders = new HashSet<>(Set.of(""));

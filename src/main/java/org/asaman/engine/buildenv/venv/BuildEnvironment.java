@@ -18,12 +18,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.PortablePath;
 
-/// An immutable listing of the files in a virtual environment with build tools.
+/// An immutable list of the files in a build's virtual environment. It holds paths and hashes; the
+/// contents stay in the wheels or in the cache.
 ///
-/// @param digest the digest of the listing, which does not depend on where or when the environment
-///   was created
-/// @param entries the files and symlinks, sorted by path; file contents are in the installed wheels
-///   or in the cache
+/// @param digest the hash of the list, which does not depend on where or when the environment was
+///   created
+/// @param entries the files and symlinks, sorted by path
 public record BuildEnvironment(Digest digest, List<Entry> entries) {
   /// Bookkeeping files that uv creates in a virtual environment.
   private static final Set<String> IGNORED_FILES = Set.of(".lock", ".gitignore", "CACHEDIR.TAG");
@@ -37,9 +37,10 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
     record Symlink(String path, String target) implements Entry {}
   }
 
-  /// Copies a virtual environment into the cache and returns its listing. Skips uv's bookkeeping
-  /// files, which depend on where or when uv ran, and bytecode, which is compiled when the
-  /// environment is materialized.
+  /// Copies the files of a virtual environment into the cache, and returns a list of them.
+  ///
+  /// Skips uv's bookkeeping files, which are not reproducible. Also skips `__pycache__`, because
+  /// bytecode is compiled in a later step.
   static BuildEnvironment snapshot(Path folder, CacheStore store) throws IOException {
     List<Entry> entries = new ArrayList<>();
     for (Path file : FolderListing.walk(folder)) {
@@ -56,8 +57,8 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
     return of(entries, store);
   }
 
-  /// Creates an environment and caches its listing. If several entries have the same path, the last
-  /// one wins.
+  /// Sorts the entries by path, and stores the resulting file list in the cache. If several entries
+  /// have the same path, the last one wins.
   static BuildEnvironment of(List<Entry> entries, CacheStore store) {
     SortedMap<String, Entry> byPath = new TreeMap<>();
     entries.forEach(entry -> byPath.put(entry.path(), entry));
@@ -65,12 +66,14 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
     return new BuildEnvironment(store.put(serialize(sorted)), sorted);
   }
 
-  /// Wraps a subset of an environment's entries, without writing to the cache.
+  /// Creates a file list for part of a virtual environment, such as one package. Writes nothing to
+  /// the cache.
   static BuildEnvironment ofSubset(List<Entry> entries) {
     return new BuildEnvironment(Digest.of(serialize(entries)), entries);
   }
 
-  /// Reads an environment from its cached listing. The file contents need not be cached.
+  /// Reads the file list of a virtual environment from the cache. Does not check that the listed
+  /// files are cached.
   static BuildEnvironment read(Digest digest, CacheStore store) {
     String listing = store.readText(digest);
     List<String> fields = List.of(listing.split("\0", -1));
@@ -100,7 +103,8 @@ public record BuildEnvironment(Digest digest, List<Entry> entries) {
     return digests;
   }
 
-  /// Returns the environment as an input directory of a REAPI action.
+  /// Converts the file list to a Merkle tree, the format for input directories in Bazel's Remote
+  /// Execution API.
   MerkleTreeBuilder toMerkleTree() {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
     for (Entry entry : entries) {

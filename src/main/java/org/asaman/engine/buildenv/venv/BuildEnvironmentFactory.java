@@ -13,10 +13,11 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Creates build environments, once per combination of wheels and interpreter, without using the
-/// network.
+/// Creates the virtual environments that build backends run in, from wheels that are already
+/// downloaded.
 ///
-/// Environments are cached across runs. uv is not started for a cached or an empty environment.
+/// Each combination of wheels and interpreter is created once, and cached across runs. uv is not
+/// started for a cached or an empty environment.
 public final class BuildEnvironmentFactory {
 
   private final UvRunner uv;
@@ -24,26 +25,29 @@ public final class BuildEnvironmentFactory {
   private final Interpreter interpreter;
   private final OnceMap<Digest, BuildEnvironment> environments = new OnceMap<>();
   private final BuildToolInstaller installer;
-  private final EnvironmentMaterializer materializer;
+  private final VenvWriter venvWriter;
 
   public BuildEnvironmentFactory(UvRunner uv, Interpreter interpreter) {
     this.uv = uv;
     this.store = uv.store();
     this.interpreter = interpreter;
     this.installer = new BuildToolInstaller(uv, interpreter);
-    this.materializer = new EnvironmentMaterializer(store, interpreter);
+    this.venvWriter = new VenvWriter(store, interpreter);
   }
 
-  /// A build environment that a REAPI action can refer to. Its files may not be on disk yet.
+  /// A virtual environment whose contents and digest are known, but whose files may not be on disk
+  /// yet.
   ///
-  /// @param directoryDigest the digest of the environment's Merkle tree
+  /// @param directoryDigest the root hash of the environment's file tree, which identifies it as a
+  ///   build input
   public record PreparedEnvironment(
       Digest directoryDigest, BuildEnvironment environment, List<BuildToolWheel> wheels) {}
 
-  /// Prepares the environment that contains exactly these cached wheels. The result is enough to
-  /// compute an action's cache key; call [#asActionInput] before executing the action.
-  public PreparedEnvironment prepare(String subject, List<BuildToolWheel> wheels) {
-    BuildEnvironment environment = create(subject, wheels);
+  /// Computes the file list and digest of a virtual environment with these wheels installed. That
+  /// is enough to look up a build in the cache. To run the build, pass the result to
+  /// [#asActionInput].
+  public PreparedEnvironment prepare(String packageLabel, List<BuildToolWheel> wheels) {
+    BuildEnvironment environment = create(packageLabel, wheels);
     Digest key = Digest.ofUtf8("directory of environment 1\n" + environment.digest());
     Digest directoryDigest =
         store
@@ -56,16 +60,17 @@ public final class BuildEnvironmentFactory {
     return new PreparedEnvironment(directoryDigest, environment, wheels);
   }
 
-  /// Writes the environment to disk ahead of the build, unless its listing is already cached.
-  public void materializeIfNew(String subject, List<BuildToolWheel> wheels) {
+  /// Writes the virtual environment to disk early, so that it is ready when the build starts. Does
+  /// nothing if an environment with these wheels was created before.
+  public void materializeIfNew(String packageLabel, List<BuildToolWheel> wheels) {
     if (store.findDigest(cacheKey(wheels)).isEmpty()) {
-      var _ = materialize(subject, prepare(subject, wheels).environment(), wheels);
+      var _ = materialize(packageLabel, prepare(packageLabel, wheels).environment(), wheels);
     }
   }
 
-  /// Returns the environment as an action's input directory, whose files are written only on
-  /// demand.
-  public LazyInputDirectory asActionInput(String subject, PreparedEnvironment prepared) {
+  /// Returns the virtual environment as an input directory for a build. Its files are written to
+  /// disk only when needed.
+  public LazyInputDirectory asActionInput(String packageLabel, PreparedEnvironment prepared) {
     return new LazyInputDirectory() {
       @Override
       public Digest directory() {
@@ -75,7 +80,7 @@ public final class BuildEnvironmentFactory {
       @Override
       public void storeFiles() {
         if (!MerkleTreeBuilder.isFullyCached(prepared.directoryDigest(), store)) {
-          try (EnvironmentFileReader reader = openReader(subject, prepared.wheels())) {
+          try (VenvFileReader reader = openReader(packageLabel, prepared.wheels())) {
             reader.cacheAllFiles(prepared.environment());
           }
           Digest _ = prepared.environment().toMerkleTree().store(store);
@@ -84,36 +89,37 @@ public final class BuildEnvironmentFactory {
 
       @Override
       public Optional<LocalForm> localForm() {
-        return Optional.of(materialize(subject, prepared.environment(), prepared.wheels()));
+        return Optional.of(materialize(packageLabel, prepared.environment(), prepared.wheels()));
       }
     };
   }
 
   LazyInputDirectory.OnDisk materialize(
-      String subject, BuildEnvironment environment, List<BuildToolWheel> wheels) {
-    try (EnvironmentFileReader reader = openReader(subject, wheels)) {
-      return materializer.materialize(environment, reader);
+      String packageLabel, BuildEnvironment environment, List<BuildToolWheel> wheels) {
+    try (VenvFileReader reader = openReader(packageLabel, wheels)) {
+      return venvWriter.materialize(environment, reader);
     }
   }
 
-  private EnvironmentFileReader openReader(String subject, List<BuildToolWheel> wheels) {
-    return new EnvironmentFileReader(
+  private VenvFileReader openReader(String packageLabel, List<BuildToolWheel> wheels) {
+    return new VenvFileReader(
         store,
         interpreter.sitePackages(),
         wheels,
-        () -> installer.restoreGeneratedFiles(subject, wheels));
+        () -> installer.restoreGeneratedFiles(packageLabel, wheels));
   }
 
-  BuildEnvironment create(String subject, List<BuildToolWheel> wheels) {
+  BuildEnvironment create(String packageLabel, List<BuildToolWheel> wheels) {
     Digest key = cacheKey(wheels);
     try {
-      return environments.get(key, () -> readOrInstall(subject, wheels, key));
+      return environments.get(key, () -> readOrInstall(packageLabel, wheels, key));
     } catch (AsamanException e) {
-      throw e.forPackage(subject);
+      throw e.forPackage(packageLabel);
     }
   }
 
-  /// Returns the environment's cache key, which ignores the order and origin of the wheels.
+  /// Returns the environment's cache key. The order of the wheels does not affect it, nor does
+  /// whether they were downloaded or built.
   private Digest cacheKey(List<BuildToolWheel> wheels) {
     List<String> keyParts =
         new ArrayList<>(
@@ -128,13 +134,13 @@ public final class BuildEnvironmentFactory {
     return Digest.ofUtf8(String.join("\n", keyParts));
   }
 
-  private BuildEnvironment readOrInstall(String subject, List<BuildToolWheel> wheels, Digest key) {
+  private BuildEnvironment readOrInstall(String packageLabel, List<BuildToolWheel> wheels, Digest key) {
     return store
         .findDigest(key)
         .filter(store::has)
         .map(listing -> BuildEnvironment.read(listing, store))
         .orElseGet(() -> {
-          BuildEnvironment environment = installer.computeEnvironment(subject, wheels);
+          BuildEnvironment environment = installer.computeEnvironment(packageLabel, wheels);
           store.putValue(key, environment.digest());
           return environment;
         });

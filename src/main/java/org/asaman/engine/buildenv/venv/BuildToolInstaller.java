@@ -27,8 +27,9 @@ import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 
-/// Determines which files a set of wheels installs into a build environment. Each wheel is read
-/// once, and uv runs only for cases that [WheelInstallListing] cannot predict.
+/// Determines which files a set of wheels installs into a virtual environment. For most wheels,
+/// [WheelInstallSimulator] predicts the files from the archive. Unusual wheels are installed with
+/// uv.
 final class BuildToolInstaller {
   /// Limits for a build tool's wheel: large enough for torch, which some builds need, while still
   /// rejecting zip bombs.
@@ -46,27 +47,29 @@ final class BuildToolInstaller {
     this.interpreter = interpreter;
   }
 
-  BuildEnvironment computeEnvironment(String subject, List<BuildToolWheel> wheels) {
+  BuildEnvironment computeEnvironment(String packageLabel, List<BuildToolWheel> wheels) {
     List<BuildEnvironment.Entry> entries =
         new ArrayList<>(
-            entriesCache.get(List.of(), () -> installWithUv(subject, List.of()).entries()));
+            entriesCache.get(List.of(), () -> installWithUv(packageLabel, List.of()).entries()));
     for (BuildToolWheel wheel : wheels.stream().sorted(BuildToolWheel.BY_NAME).toList()) {
       entries.addAll(
           entriesCache.get(
               List.of(wheel),
               () ->
-                  new WheelInstallListing(store, interpreter)
+                  new WheelInstallSimulator(store, interpreter)
                       .listEntries(wheel)
-                      .orElseGet(() -> installWithUv(subject, List.of(wheel)).entries())));
+                      .orElseGet(() -> installWithUv(packageLabel, List.of(wheel)).entries())));
     }
     return hasPathConflict(entries)
-        ? installWithUv(subject, wheels)
+        ? installWithUv(packageLabel, wheels)
         : BuildEnvironment.of(entries, store);
   }
 
-  /// Returns true if a file or symlink has the same path as a folder, or if two paths differ only
-  /// in case. Such conflicts need a real installation, whose listing can never contain a file below
-  /// a symlink.
+  /// Returns true if a path is both a folder and a file or symlink, or if two paths differ only in
+  /// case.
+  ///
+  /// The caller must then let uv install the wheels. Simply merging their file lists could cause a
+  /// file to be written through a symlink.
   private static boolean hasPathConflict(List<BuildEnvironment.Entry> entries) {
     Map<String, String> pathsByLowerCase = new HashMap<>();
     Set<String> folders = new HashSet<>();
@@ -83,22 +86,23 @@ final class BuildToolInstaller {
     return folders.stream().anyMatch(pathsByLowerCase::containsKey);
   }
 
-  /// Regenerates files such as scripts and `RECORD` in the cache. Runs both [WheelInstallListing]
-  /// and uv, since either may have produced the missing file.
-  void restoreGeneratedFiles(String subject, List<BuildToolWheel> wheels) {
+  /// Recreates installer-generated files, such as console scripts and `RECORD`, after they were
+  /// evicted from the cache. Either asaman or uv may have generated them, so both installers run
+  /// again.
+  void restoreGeneratedFiles(String packageLabel, List<BuildToolWheel> wheels) {
     BuildEnvironment _ =
-        new BuildToolInstaller(uv, interpreter).computeEnvironment(subject, wheels);
-    BuildEnvironment _ = installWithUv(subject, wheels);
+        new BuildToolInstaller(uv, interpreter).computeEnvironment(packageLabel, wheels);
+    BuildEnvironment _ = installWithUv(packageLabel, wheels);
   }
 
   /// Installs the wheels into a temporary virtual environment, and copies every file into the
   /// cache.
-  BuildEnvironment installWithUv(String subject, List<BuildToolWheel> wheels) {
+  BuildEnvironment installWithUv(String packageLabel, List<BuildToolWheel> wheels) {
     try (ScratchFolder scratch = store.createScratchFolder("environment")) {
       Path folder = scratch.path();
       createEmptyVenv(new ConfinedDirectory(folder));
       if (!wheels.isEmpty()) {
-        installWheels(subject, wheels, folder);
+        installWheels(packageLabel, wheels, folder);
       }
       return BuildEnvironment.snapshot(folder, store);
     } catch (IOException e) {
@@ -114,8 +118,8 @@ final class BuildToolInstaller {
         "choose another folder with --cache-dir, or correct its permissions");
   }
 
-  /// Creates an empty virtual environment like `python -m venv --without-pip`, but without
-  /// recording its own path or the time.
+  /// Creates an empty virtual environment, like `python -m venv --without-pip`. For
+  /// reproducibility, no file contains the environment's location or creation time.
   private void createEmptyVenv(ConfinedDirectory venv) throws IOException {
     venv.createFolders(interpreter.sitePackages());
     if (OperatingSystem.isWindows()) {
@@ -162,7 +166,7 @@ final class BuildToolInstaller {
                 "cannot make a virtual environment", "pass a complete CPython with --python"));
   }
 
-  private void installWheels(String subject, List<BuildToolWheel> wheels, Path folder)
+  private void installWheels(String packageLabel, List<BuildToolWheel> wheels, Path folder)
       throws IOException {
     try (ScratchFolder wheelFolder = store.createScratchFolder("wheels")) {
       List<String> wheelNames = new ArrayList<>();
@@ -179,7 +183,7 @@ final class BuildToolInstaller {
       if (result.exitCode() != 0) {
         throw UvError.of(result)
             .withoutText(context.toGuestPath(wheelFolder.path()) + "/")
-            .toException(subject);
+            .toException(packageLabel);
       }
     }
   }

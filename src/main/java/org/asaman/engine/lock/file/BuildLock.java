@@ -16,13 +16,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.requirements.ProjectName;
@@ -132,7 +132,7 @@ public record BuildLock(
               !entry.undatedTools().contains(release.name())
                   && !entry.installer().cooldownsByTool().containsKey(release.name());
           return requirement(release)
-              .toPin(entry.cutoff().filter(_ -> cutoffApplies).map(ResolutionCutoff::instant));
+              .toPin(entry.cutoff().filter(_ -> cutoffApplies).map(ExcludeNewerCutoff::instant));
         })
         .toList();
   }
@@ -189,7 +189,7 @@ public record BuildLock(
     return interpreter.minor();
   }
 
-  public PythonTarget target() {
+  public PythonBuildTarget target() {
     return interpreter.target();
   }
 
@@ -198,7 +198,7 @@ public record BuildLock(
   LockedInterpreter toolPython() {
     return hermeticToolchain().isEmpty()
         ? interpreter
-        : LockedInterpreter.hermetic(new PythonTarget(python(), Platform.BUILD_HOST));
+        : LockedInterpreter.hermetic(new PythonBuildTarget(python(), LinuxTargetPlatform.BUILD_HOST));
   }
 
   /// Returns the requested releases, both built and downloaded, without the build tools.

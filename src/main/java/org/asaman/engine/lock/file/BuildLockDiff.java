@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.sbom.UpstreamProject;
@@ -135,8 +135,8 @@ public record BuildLockDiff(
 
   /// Strips the platform from a conda package name in a cross-build: `openssl:linux-aarch64`
   /// becomes `openssl`. Returns an empty string for a package that runs only on the build machine.
-  private static String nameOnWheelPlatform(String fullName, Platform platform) {
-    return platform == Platform.BUILD_HOST
+  private static String nameOnWheelPlatform(String fullName, LinuxTargetPlatform platform) {
+    return platform == LinuxTargetPlatform.BUILD_HOST
         ? fullName
         : fullName.substring(0, Math.max(0, fullName.indexOf(':')));
   }

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -26,8 +26,8 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.WrapFile;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.GitMergeConflictParser;
@@ -117,13 +117,13 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     }
     List<TomlTableReader> tables = root.tables("targets");
     if (tables.isEmpty()
-        || tables.size() > MultiTargetLock.MAX_PYTHONS * Platform.values().length) {
+        || tables.size() > MultiTargetLock.MAX_PYTHONS * LinuxTargetPlatform.values().length) {
       throw root.error(
           "targets",
           "a lock is for 1 to " + MultiTargetLock.MAX_PYTHONS + " Pythons on each platform",
           RECREATE_HINT);
     }
-    Map<PythonTarget, BuildLock> targets = new LinkedHashMap<>();
+    Map<PythonBuildTarget, BuildLock> targets = new LinkedHashMap<>();
     for (TomlTableReader table : tables) {
       LockTableSchema.rejectUnknownKeys(table, targetSchema);
       BuildLock target = readTarget(table, fromSource, rules);
@@ -232,7 +232,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.TOOLCHAIN);
     List<CondaPackage> packages = table.parseEach("packages", CondaPackage::parse);
     if (!rules.hasLockTargets()
-        && table.parseRequired("spec", ToolchainSpec::parse).platform() != Platform.BUILD_HOST) {
+        && table.parseRequired("spec", ToolchainSpec::parse).platform() != LinuxTargetPlatform.BUILD_HOST) {
       throw table.error("spec", "this format has no platforms", RECREATE_HINT);
     }
     return table.parseRequired(
@@ -335,12 +335,12 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return new LockedCrates(table.parseEach("crates", Crate::parse), cargoLocks);
   }
 
-  private static Optional<ResolutionCutoff> readCutoff(TomlTableReader table) {
+  private static Optional<ExcludeNewerCutoff> readCutoff(TomlTableReader table) {
     return table
         .optionalInstant("as-of")
         .map(instant ->
-            new ResolutionCutoff(
-                instant, table.parseRequired("as-of-reason", ResolutionCutoff.Reason::parse)));
+            new ExcludeNewerCutoff(
+                instant, table.parseRequired("as-of-reason", ExcludeNewerCutoff.Reason::parse)));
   }
 
   private LockedRequirement readRequirement(TomlTableReader table) {

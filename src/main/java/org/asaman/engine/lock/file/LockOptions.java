@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.PythonName;
@@ -26,7 +26,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 /// @param fromSource true if build tools are built from source
 public record LockOptions(
     List<String> pythons,
-    List<Platform> platforms,
+    List<LinuxTargetPlatform> platforms,
     boolean hermetic,
     HermeticBuildRules rules,
     boolean fromSource) {
@@ -46,12 +46,12 @@ public record LockOptions(
     platforms =
         hermetic && !platforms.isEmpty()
             ? platforms.stream().distinct().sorted().toList()
-            : List.of(Platform.BUILD_HOST);
+            : List.of(LinuxTargetPlatform.BUILD_HOST);
   }
 
   /// Returns the defaults for a new hermetic lock: the newest build rules, and published wheels for
   /// build tools.
-  public static LockOptions newHermetic(List<String> pythons, List<Platform> platforms) {
+  public static LockOptions newHermetic(List<String> pythons, List<LinuxTargetPlatform> platforms) {
     return new LockOptions(
         pythons,
         platforms,
@@ -70,7 +70,7 @@ public record LockOptions(
                     .orElse(target.python()))
             .distinct()
             .toList(),
-        lock.targets().stream().map(PythonTarget::platform).toList(),
+        lock.targets().stream().map(PythonBuildTarget::platform).toList(),
         lock.first().hermeticToolchain().isPresent(),
         lock.first().rules(),
         lock.first().fromSource());
@@ -83,7 +83,7 @@ public record LockOptions(
       LockOptions options =
           new LockOptions(
               table.pythons().isEmpty() ? configuredPython(config) : table.pythons(),
-              table.platforms().stream().map(Platform::parse).toList(),
+              table.platforms().stream().map(LinuxTargetPlatform::parse).toList(),
               table.hermetic(),
               table.hermetic()
                   ? HermeticBuildRules.parse(Long.toString(table.buildRules()))
@@ -93,7 +93,7 @@ public record LockOptions(
         throw new IllegalArgumentException("it names two releases of one Python");
       }
       for (OnlyBinary onlyBinary : table.onlyBinary()) {
-        Optional<Platform> _ = onlyBinary.platform().map(Platform::parse);
+        Optional<LinuxTargetPlatform> _ = onlyBinary.platform().map(LinuxTargetPlatform::parse);
       }
       if (!table.hermetic() && !table.platforms().isEmpty()) {
         throw new IllegalArgumentException("only hermetic builds have a choice of 'platform'");
@@ -145,15 +145,15 @@ public record LockOptions(
     return new LockOptions(versions, platforms, hermetic, rules, fromSource);
   }
 
-  public LockOptions withPlatforms(List<Platform> newPlatforms) {
+  public LockOptions withPlatforms(List<LinuxTargetPlatform> newPlatforms) {
     return new LockOptions(pythons, newPlatforms, hermetic, rules, fromSource);
   }
 
   /// Returns every combination of Python and platform, in build order.
-  public List<PythonTarget> targets() {
+  public List<PythonBuildTarget> targets() {
     return platforms.stream()
         .flatMap(
-            platform -> minorVersions().stream().map(python -> new PythonTarget(python, platform)))
+            platform -> minorVersions().stream().map(python -> new PythonBuildTarget(python, platform)))
         .toList();
   }
 
@@ -181,7 +181,7 @@ public record LockOptions(
   public String toString() {
     return "Python "
         + String.join(" and ", minorVersions())
-        + Platform.messageSuffix(platforms)
+        + LinuxTargetPlatform.messageSuffix(platforms)
         + (hermetic ? ", hermetic with build rules " + rules : ", not hermetic")
         + (fromSource ? ", with build tools from source" : "");
   }

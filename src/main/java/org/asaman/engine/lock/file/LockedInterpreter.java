@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PythonName;
@@ -37,14 +37,14 @@ public record LockedInterpreter(
 
   /// Returns a placeholder for a hermetic Python that is not locked yet. Patch version 99 stands
   /// for the newest release.
-  public static LockedInterpreter hermetic(PythonTarget target) {
+  public static LockedInterpreter hermetic(PythonBuildTarget target) {
     PythonName python = PythonName.of(target.python());
     return new LockedInterpreter(
         "cpython", python.version() + ".99", target.platform().toString(), python.freeThreaded());
   }
 
-  public PythonTarget target() {
-    return PythonTarget.of(minor(), platform);
+  public PythonBuildTarget target() {
+    return PythonBuildTarget.of(minor(), platform);
   }
 
   /// Returns this interpreter's environment markers. Unless it is CPython on Linux, all markers

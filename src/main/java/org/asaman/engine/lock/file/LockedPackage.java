@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -40,7 +40,7 @@ public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,
     boolean requested,
-    Optional<ResolutionCutoff> cutoff,
+    Optional<ExcludeNewerCutoff> cutoff,
     SortedSet<ProjectName> undatedTools,
     String backend,
     List<String> backendPath,
@@ -90,8 +90,8 @@ public record LockedPackage(
 
   /// Returns the cutoff date for the build tools, if the user set it with asaman's
   /// `--exclude-newer`.
-  public Optional<ResolutionCutoff> explicitCutoff() {
-    return cutoff.filter(date -> date.reason() == ResolutionCutoff.Reason.ASKED);
+  public Optional<ExcludeNewerCutoff> explicitCutoff() {
+    return cutoff.filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED);
   }
 
   public DistributionFile sdist() {

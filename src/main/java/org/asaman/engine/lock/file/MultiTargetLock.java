@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -27,17 +27,17 @@ public record MultiTargetLock(List<BuildLock> locks) {
     return locks.getFirst();
   }
 
-  public List<PythonTarget> targets() {
+  public List<PythonBuildTarget> targets() {
     return locks.stream().map(BuildLock::target).toList();
   }
 
-  public Optional<BuildLock> find(PythonTarget target) {
+  public Optional<BuildLock> find(PythonBuildTarget target) {
     return locks.stream().filter(lock -> lock.target().equals(target)).findFirst();
   }
 
   /// Returns the lock for a target. Falls back to a lock with the same Python, then the same
   /// platform, then the first lock, so the caller must check for a mismatch.
-  public BuildLock bestMatch(PythonTarget target) {
+  public BuildLock bestMatch(PythonBuildTarget target) {
     return Collections.min(
         locks,
         Comparator.comparing((BuildLock lock) -> !lock.python().equals(target.python()))
@@ -59,7 +59,7 @@ public record MultiTargetLock(List<BuildLock> locks) {
     return record
         .flatMap(buildRecord ->
             find(
-                new PythonTarget(
+                new PythonBuildTarget(
                     recordedPython(buildRecord.inputs()), matchByTags.target().platform())))
         .filter(lock -> lock.interpreter().matchesAbiAndPlatform(wheel))
         .orElse(matchByTags);

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.config.OnlyBinary;
@@ -93,7 +93,7 @@ public record PackageSelection(
 
   /// Returns true if `only-binary` applies to the requirement on this target.
   public boolean usesPublishedWheel(
-      RequirementLine requirement, Config config, PythonTarget target) {
+      RequirementLine requirement, Config config, PythonBuildTarget target) {
     return requirement
         .project()
         .filter(name ->

@@ -3,11 +3,11 @@ package org.asaman.engine.service.request;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.lock.file.PackageSelection;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 
 /// The inputs and options of one run of the build engine. The component names of this record and
 /// its nested option records are part of the last-run cache key.
@@ -46,7 +46,7 @@ public record BuildRequest(
 
   /// Returns a copy that resolves build requirements as of `cutoff`, unless this request already
   /// has a cutoff date.
-  public BuildRequest withDefaultCutoff(ResolutionCutoff cutoff) {
+  public BuildRequest withDefaultCutoff(ExcludeNewerCutoff cutoff) {
     return settings.asOf().isPresent()
         ? this
         : withRequirementsAndSettings(requirements, settings.withCutoff(cutoff));
@@ -93,13 +93,13 @@ public record BuildRequest(
 
   /// Returns a copy that builds for the Python versions and platforms of these targets from a
   /// hermetic lock.
-  public BuildRequest withTargets(List<PythonTarget> targets) {
-    List<Platform> platforms = targets.stream().map(PythonTarget::platform).distinct().toList();
+  public BuildRequest withTargets(List<PythonBuildTarget> targets) {
+    List<LinuxTargetPlatform> platforms = targets.stream().map(PythonBuildTarget::platform).distinct().toList();
     return withRequirementsAndSettings(
             requirements,
             settings.withCutoffAndToolchain(
                 settings.asOf(), settings.toolchain().withPlatforms(platforms)))
-        .withPythons(targets.stream().map(PythonTarget::python).distinct().toList());
+        .withPythons(targets.stream().map(PythonBuildTarget::python).distinct().toList());
   }
 
   public BuildRequest withPackages(PackageSelection selection) {

@@ -2,7 +2,7 @@ package org.asaman.engine.service.request;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.Config;
@@ -23,7 +23,7 @@ public record BuildSettings(
     long epoch,
     Path output,
     int jobs,
-    Optional<ResolutionCutoff> asOf,
+    Optional<ExcludeNewerCutoff> asOf,
     ActionTimeout timeout,
     boolean raw,
     boolean isolation,
@@ -57,7 +57,7 @@ public record BuildSettings(
   public static long parseEpoch(String text) {
     return text.matches("-?[0-9]{1,15}")
         ? Long.parseLong(text)
-        : ResolutionCutoff.parse(text).instant().getEpochSecond();
+        : ExcludeNewerCutoff.parse(text).instant().getEpochSecond();
   }
 
   /// Returns a copy for rebuilding a wheel in `folder` with the epoch, `--build-deps` mode and
@@ -111,12 +111,12 @@ public record BuildSettings(
   }
 
   /// Returns a copy that resolves build requirements as of `cutoff`.
-  public BuildSettings withCutoff(ResolutionCutoff cutoff) {
+  public BuildSettings withCutoff(ExcludeNewerCutoff cutoff) {
     return withCutoffAndToolchain(Optional.of(cutoff), toolchain);
   }
 
   BuildSettings withCutoffAndToolchain(
-      Optional<ResolutionCutoff> cutoff, ToolchainOptions newToolchain) {
+      Optional<ExcludeNewerCutoff> cutoff, ToolchainOptions newToolchain) {
     return new BuildSettings(
         epoch,
         output,

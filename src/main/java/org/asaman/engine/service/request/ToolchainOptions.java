@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
 /// The values of `--toolchain`, `--toolchain-mirror`, `--hermetic` and `--platform`.
 ///
@@ -18,7 +18,7 @@ public record ToolchainOptions(
     Optional<ToolchainSpec> spec,
     Optional<String> mirror,
     boolean hermetic,
-    List<Platform> platforms) {
+    List<LinuxTargetPlatform> platforms) {
 
   public static final ToolchainOptions SYSTEM = ofCompilers(Optional.empty());
 
@@ -28,7 +28,7 @@ public record ToolchainOptions(
         spec, /* mirror= */ Optional.empty(), /* hermetic= */ false, /* platforms= */ List.of());
   }
 
-  public ToolchainOptions withPlatforms(List<Platform> newPlatforms) {
+  public ToolchainOptions withPlatforms(List<LinuxTargetPlatform> newPlatforms) {
     return new ToolchainOptions(spec, mirror, hermetic, newPlatforms);
   }
 

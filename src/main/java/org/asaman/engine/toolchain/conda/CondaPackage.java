@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 
@@ -20,8 +20,8 @@ public record CondaPackage(String path, Digest content) {
   private static final Pattern LINE_PATTERN =
       Pattern.compile(
           "((?:"
-              + Stream.of(Platform.values())
-                  .map(Platform::condaSubdir)
+              + Stream.of(LinuxTargetPlatform.values())
+                  .map(LinuxTargetPlatform::condaSubdir)
                   .collect(Collectors.joining("|"))
               + "|noarch)/\\w[\\w.+!-]{0,200}\\.(?:conda|tar\\.bz2)) ([0-9]{1,9}) sha256:([0-9a-f]{64})");
 
@@ -52,14 +52,14 @@ public record CondaPackage(String path, Digest content) {
     return path.substring(0, path.indexOf('/'));
   }
 
-  boolean runsOn(Platform platform) {
+  boolean runsOn(LinuxTargetPlatform platform) {
     return subdir().equals("noarch") || subdir().equals(platform.condaSubdir());
   }
 
   /// Returns a name that is unique within a toolchain: `zlib` if the package runs on the build
   /// machine, and otherwise the name with its platform, as in `zlib:linux-aarch64`.
   public String qualifiedName() {
-    return name() + (runsOn(Platform.BUILD_HOST) ? "" : ":" + subdir());
+    return name() + (runsOn(LinuxTargetPlatform.BUILD_HOST) ? "" : ":" + subdir());
   }
 
   public String fileName() {

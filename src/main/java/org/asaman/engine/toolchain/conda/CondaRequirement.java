@@ -3,7 +3,7 @@ package org.asaman.engine.toolchain.conda;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageConfig;
 
 /// A requirement for the conda solver. The names of the components and of the kinds are stored in
@@ -43,7 +43,7 @@ public record CondaRequirement(Kind kind, String requirement) {
 
   /// Translates this requirement into those to solve on `platform`. A cross-build solves the build
   /// platform and the target platform separately.
-  Stream<CondaRequirement> forPlatform(Platform platform, PlatformBuildStrategy strategy) {
+  Stream<CondaRequirement> forPlatform(LinuxTargetPlatform platform, PlatformBuildStrategy strategy) {
     return strategy.translateRequirement(platform, requirement, isTool()).map(kind::of);
   }
 

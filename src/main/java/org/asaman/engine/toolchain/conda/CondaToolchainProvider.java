@@ -33,7 +33,7 @@ import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -68,7 +68,7 @@ public final class CondaToolchainProvider {
       Supplier<Optional<Instant>> cutoff,
       ProgressListener listener) {
     AsamanException.throwUsageIf(
-        !Platform.BUILD_HOST.isCurrent(),
+        !LinuxTargetPlatform.BUILD_HOST.isCurrent(),
         "pinned toolchains and hermetic builds work on x86-64 Linux only",
         "use the compilers of this machine, or --root");
     this.store = store;
@@ -104,7 +104,7 @@ public final class CondaToolchainProvider {
   }
 
   /// Returns the versions of a package published up to the user's cutoff date, oldest first.
-  public List<Version> listVersions(String name, Platform platform) {
+  public List<Version> listVersions(String name, LinuxTargetPlatform platform) {
     return query(
         RattlerClient.Task.VERSIONS,
         withPlatform(platform, withCutoff(List.of(name), List.of())),
@@ -161,7 +161,7 @@ public final class CondaToolchainProvider {
   private PinnedToolchain solve(
       ToolchainSpec spec, UnaryOperator<List<String>> applyCutoff, CachePolicy cachePolicy) {
     List<String> outputLines = new ArrayList<>();
-    for (Platform platform : spec.buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
       Stream<String> pythonRequirement =
           CondaPackage.parseAll(outputLines).stream()
               .filter(pkg -> pkg.name().equals("python"))
@@ -188,7 +188,7 @@ public final class CondaToolchainProvider {
       CachePolicy cachePolicy) {
     PlatformBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
     List<String> outputLines = new ArrayList<>();
-    for (Platform platform : strategy.platforms()) {
+    for (LinuxTargetPlatform platform : strategy.platforms()) {
       Stream<String> exactRequirements =
           sharedToolchain.packagesFor(platform).stream()
               .filter(pkg -> pkg.name().matches("python|sysroot_.*"))
@@ -244,7 +244,7 @@ public final class CondaToolchainProvider {
       List<CondaPackage> packages,
       String commandPrefix) {
     List<String> outputLines = new ArrayList<>();
-    for (Platform platform : toolchain.spec().buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
       List<String> commands =
           toolchain.packagesFor(platform).stream()
               .filter(packages::contains)
@@ -277,7 +277,7 @@ public final class CondaToolchainProvider {
     return solution;
   }
 
-  private static Stream<String> compilerRequirements(ToolchainSpec spec, Platform platform) {
+  private static Stream<String> compilerRequirements(ToolchainSpec spec, LinuxTargetPlatform platform) {
     return Stream.of(
             ToolchainSpec.Component.GCC,
             ToolchainSpec.Component.BINUTILS,
@@ -295,8 +295,8 @@ public final class CondaToolchainProvider {
 
   /// Appends the platform to the arguments, unless it is the build platform, which is the default
   /// of `client.py`.
-  private static List<String> withPlatform(Platform platform, List<String> arguments) {
-    return platform == Platform.BUILD_HOST
+  private static List<String> withPlatform(LinuxTargetPlatform platform, List<String> arguments) {
+    return platform == LinuxTargetPlatform.BUILD_HOST
         ? arguments
         : Stream.concat(arguments.stream(), Stream.of("@platform " + platform.condaSubdir()))
             .toList();
@@ -304,7 +304,7 @@ public final class CondaToolchainProvider {
 
   /// Returns the requirements on `platform` that all builds share. For a hermetic spec they include
   /// the virtual package `__glibc`, which tells the solver what glibc version to assume.
-  private static Stream<String> sharedRequirements(ToolchainSpec spec, Platform platform) {
+  private static Stream<String> sharedRequirements(ToolchainSpec spec, LinuxTargetPlatform platform) {
     List<String> requirements = new ArrayList<>(spec.sharedRequirements());
     if (spec.isHermetic()) {
       requirements.add("__glibc " + spec.versions().get(ToolchainSpec.Component.SYSROOT));
@@ -368,7 +368,7 @@ public final class CondaToolchainProvider {
       Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {
     List<CondaPackage> unneededPackages = new ArrayList<>(toolchain.packages());
-    for (Platform platform : toolchain.spec().buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
       Set<String> reachableNames =
           findTransitiveClosure(
               toolchain,
@@ -386,7 +386,7 @@ public final class CondaToolchainProvider {
       PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
     PlatformBuildStrategy strategy = toolchain.spec().buildStrategy();
     List<String> unsatisfiedRequirements = new ArrayList<>();
-    for (Platform platform : strategy.platforms()) {
+    for (LinuxTargetPlatform platform : strategy.platforms()) {
       List<String> constraints = constraintArguments(requirements, platform, strategy).toList();
       if (!constraints.isEmpty()) {
         List<String> arguments =
@@ -401,7 +401,7 @@ public final class CondaToolchainProvider {
   /// Returns the pinned packages whose timestamp in the channel index is after `cutoffDate`.
   public List<CondaPackage> findPublishedAfter(Instant cutoffDate, PinnedToolchain toolchain) {
     Set<CondaPackage> recentPackages = new LinkedHashSet<>();
-    for (Platform platform : toolchain.spec().buildStrategy().platforms()) {
+    for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
       List<String> recentBuilds =
           query(
               RattlerClient.Task.TOO_RECENT,
@@ -431,7 +431,7 @@ public final class CondaToolchainProvider {
         .orElseGet(() -> {
           List<String> violations = new ArrayList<>();
           PlatformBuildStrategy strategy = toolchain.spec().buildStrategy();
-          for (Platform platform : strategy.platforms()) {
+          for (LinuxTargetPlatform platform : strategy.platforms()) {
             LibraryVersionCheck versionCheck =
                 new LibraryVersionCheck(
                     new MerkleTreeStore(store),
@@ -458,13 +458,13 @@ public final class CondaToolchainProvider {
         List::isEmpty);
   }
 
-  private static Stream<String> pinArguments(PinnedToolchain toolchain, Platform platform) {
+  private static Stream<String> pinArguments(PinnedToolchain toolchain, LinuxTargetPlatform platform) {
     return toolchain.packagesFor(platform).stream().map(pin -> "pin " + pin.exactRequirement());
   }
 
   private static Stream<String> constraintArguments(
       Collection<CondaRequirement> requirements,
-      Platform platform,
+      LinuxTargetPlatform platform,
       PlatformBuildStrategy strategy) {
     return requirements.stream()
         .filter(requirement -> requirement.kind() != CondaRequirement.Kind.GUESSED)
@@ -482,7 +482,7 @@ public final class CondaToolchainProvider {
 
   private Set<String> findTransitiveClosure(
       PinnedToolchain toolchain,
-      Platform platform,
+      LinuxTargetPlatform platform,
       List<String> sharedRequirements,
       Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.resource.Resource;
 
@@ -26,10 +26,10 @@ public enum HermeticBuildRules {
   public static final HermeticBuildRules NEWEST = THIRD;
 
   @SuppressWarnings("ImmutableEnumChecker") // only lazily loaded, never modified
-  private final Map<Platform, Supplier<PackageDefaults>> defaults = new EnumMap<>(Platform.class);
+  private final Map<LinuxTargetPlatform, Supplier<PackageDefaults>> defaults = new EnumMap<>(LinuxTargetPlatform.class);
 
   HermeticBuildRules(String... defaultsFiles) {
-    for (Platform platform : Platform.values()) {
+    for (LinuxTargetPlatform platform : LinuxTargetPlatform.values()) {
       defaults.put(
           platform,
           new Lazy<>(() ->
@@ -107,13 +107,13 @@ public enum HermeticBuildRules {
   }
 
   /// Returns the environment variables that this revision sets in every build for `platform`.
-  Map<String, String> environmentVariables(Platform platform) {
+  Map<String, String> environmentVariables(LinuxTargetPlatform platform) {
     Map<String, String> variables = new HashMap<>();
     if (compareTo(THIRD) >= 0) {
       // Force Cargo to print its progress counter, which it omits without a terminal.
       variables.put("CARGO_TERM_PROGRESS_WHEN", "always");
       variables.put("CARGO_TERM_PROGRESS_WIDTH", "80");
-      if (platform == Platform.LINUX_AARCH64) {
+      if (platform == LinuxTargetPlatform.LINUX_AARCH64) {
         // jemalloc aborts if the page size exceeds the one it was built for. Arm pages can be 64
         // KiB.
         variables.put("JEMALLOC_SYS_WITH_LG_PAGE", "16");
@@ -122,7 +122,7 @@ public enum HermeticBuildRules {
     return variables;
   }
 
-  public PackageDefaults defaults(Platform platform) {
+  public PackageDefaults defaults(LinuxTargetPlatform platform) {
     return Objects.requireNonNull(defaults.get(platform)).get();
   }
 

@@ -14,14 +14,14 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 
 /// Assembles a Linux root file system from conda packages. The packages are merged into `/usr`, and
 /// glibc comes from the sysroot package. A change here can change the bytes of hermetic wheels.
 record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
-  private static final String SYSROOT = Platform.BUILD_HOST.sysroot();
+  private static final String SYSROOT = LinuxTargetPlatform.BUILD_HOST.sysroot();
 
   /// Maps each symlink's path to its target. The targets are relative, so they also resolve when
   /// the rootfs is not mounted at `/`.
@@ -29,7 +29,7 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
       Map.ofEntries(
           Map.entry("bin", "usr/bin"),
           Map.entry("lib", "usr/lib"),
-          Map.entry(Platform.BUILD_HOST.loaderFolder(), "usr/" + SYSROOT + "/lib64"),
+          Map.entry(LinuxTargetPlatform.BUILD_HOST.loaderFolder(), "usr/" + SYSROOT + "/lib64"),
           Map.entry("etc/pki/tls/cert.pem", "../../../usr/ssl/cacert.pem"),
           Map.entry("etc/ssl/certs/ca-certificates.crt", "../../../usr/ssl/cacert.pem"),
           Map.entry("usr/bin/sh", "bash"),
@@ -117,7 +117,7 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     for (String path : treeStore.listFiles(usr, "lib/gcc")) {
       boolean forTarget =
-          spec.platform() == Platform.BUILD_HOST || path.startsWith(spec.platform().machine());
+          spec.platform() == LinuxTargetPlatform.BUILD_HOST || path.startsWith(spec.platform().machine());
       if (forTarget && path.endsWith("/specs")) {
         String specs =
             fileLocator.readText(treeStore.findFile(usr, "lib/gcc/" + path).orElseThrow());

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
 /// A toolchain spec resolved to exact conda packages with their hashes. This record's `toString()`
 /// is part of cache keys.
@@ -42,10 +42,10 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
     }
     for (ToolchainSpec.Component component : spec.sharedComponents()) {
       String version = spec.versionPrefix(component);
-      for (Platform platform : spec.buildStrategy().platforms()) {
+      for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
         String name =
             component.packageName.replace(
-                Platform.BUILD_HOST.condaSubdir(), platform.condaSubdir());
+                LinuxTargetPlatform.BUILD_HOST.condaSubdir(), platform.condaSubdir());
         if (packages.stream()
             .noneMatch(pkg -> pkg.runsOn(platform) && pkg.matches(name, version))) {
           throw new IllegalArgumentException(
@@ -53,7 +53,7 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
                   + component
                   + " "
                   + version
-                  + Platform.messageSuffix(List.of(platform)));
+                  + LinuxTargetPlatform.messageSuffix(List.of(platform)));
         }
       }
     }
@@ -77,7 +77,7 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
   }
 
   /// Returns the packages for `platform`, including `noarch` packages.
-  public List<CondaPackage> packagesFor(Platform platform) {
+  public List<CondaPackage> packagesFor(LinuxTargetPlatform platform) {
     return packages.stream().filter(pkg -> pkg.runsOn(platform)).toList();
   }
 

@@ -26,7 +26,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.registry.CondaChannelClient;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -272,7 +272,7 @@ public final class RattlerClient {
         "-c",
         Resource.text("engine/toolchain/client.py"),
         libraryFolder.path().toString(),
-        Platform.BUILD_HOST.condaSubdir());
+        LinuxTargetPlatform.BUILD_HOST.condaSubdir());
   }
 
   /// Returns true for a host interpreter that supports the py-rattler wheel. An interpreter from a

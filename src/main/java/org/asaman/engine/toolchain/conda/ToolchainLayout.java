@@ -5,7 +5,7 @@ import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 
@@ -15,9 +15,9 @@ record ToolchainLayout(CacheStore store) {
   /// The toolchain subfolder that is put on a build's `PATH`.
   static final String PROGRAMS_FOLDER = "path";
 
-  static final String TARGET_TRIPLE = Platform.BUILD_HOST.triple("conda");
+  static final String TARGET_TRIPLE = LinuxTargetPlatform.BUILD_HOST.triple("conda");
   private static final List<String> PROGRAM_PREFIXES =
-      List.of("", Platform.BUILD_HOST.multiarch() + "-", Platform.BUILD_HOST.triple("pc") + "-");
+      List.of("", LinuxTargetPlatform.BUILD_HOST.multiarch() + "-", LinuxTargetPlatform.BUILD_HOST.triple("pc") + "-");
   private static final List<String> COMPILERS = List.of("cc", "gcc", "c++", "g++");
   private static final List<String> RUST_PROGRAMS = List.of("cargo", "rustc", "rustdoc");
 
@@ -40,8 +40,8 @@ record ToolchainLayout(CacheStore store) {
     Digest compilerWrapper =
         store.putText(
             Resource.text("engine/toolchain/compiler.sh")
-                .replace("@TRIPLE@", Platform.BUILD_HOST.triple("conda"))
-                .replace("@MULTIARCH@", Platform.BUILD_HOST.multiarch()));
+                .replace("@TRIPLE@", LinuxTargetPlatform.BUILD_HOST.triple("conda"))
+                .replace("@MULTIARCH@", LinuxTargetPlatform.BUILD_HOST.multiarch()));
     PROGRAM_PREFIXES.forEach(prefix ->
         COMPILERS.forEach(
             name -> overlay.addExecutable(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
@@ -49,9 +49,9 @@ record ToolchainLayout(CacheStore store) {
     // not search. Add forwarding headers to the sysroot.
     for (int minor = 8; minor < 30; minor++) {
       String header =
-          "/usr/include/" + Platform.BUILD_HOST.multiarch() + "/python3." + minor + "/pyconfig.h";
+          "/usr/include/" + LinuxTargetPlatform.BUILD_HOST.multiarch() + "/python3." + minor + "/pyconfig.h";
       overlay.addFile(
-          Platform.BUILD_HOST.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
+          LinuxTargetPlatform.BUILD_HOST.sysroot() + header, store.putText("#include \"" + header + "\"\n"));
     }
     return treeStore.merge(mergedTree, overlay.store(store));
   }

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.requirements.ProjectName;
@@ -28,7 +28,7 @@ import org.asaman.formats.requirements.ProjectName;
 ///
 /// @param platform the target platform of the wheels
 public record ToolchainSpec(
-    SortedMap<Component, String> versions, Platform platform, HermeticBuildRules rules) {
+    SortedMap<Component, String> versions, LinuxTargetPlatform platform, HermeticBuildRules rules) {
   private static final Pattern VERSION_PATTERN = Pattern.compile("[0-9]{1,4}(\\.[0-9]{1,4}){0,2}");
 
   private static final String RULES_PREFIX = ",rules=";
@@ -46,15 +46,15 @@ public record ToolchainSpec(
   public static final ToolchainSpec DEFAULT =
       new ToolchainSpec(
           new TreeMap<>(Map.of(Component.GCC, "14.2", Component.SYSROOT, "2.28")),
-          Platform.BUILD_HOST,
+          LinuxTargetPlatform.BUILD_HOST,
           HermeticBuildRules.FIRST);
 
   /// A part of a toolchain whose version can be chosen.
   public enum Component {
-    GCC(Platform.BUILD_HOST.condaPackage("gxx_impl")),
-    BINUTILS(Platform.BUILD_HOST.condaPackage("binutils_impl")),
+    GCC(LinuxTargetPlatform.BUILD_HOST.condaPackage("gxx_impl")),
+    BINUTILS(LinuxTargetPlatform.BUILD_HOST.condaPackage("binutils_impl")),
     /// The headers and libraries of glibc.
-    SYSROOT(Platform.BUILD_HOST.condaPackage("sysroot")),
+    SYSROOT(LinuxTargetPlatform.BUILD_HOST.condaPackage("sysroot")),
     RUST("rust"),
     /// Replaces GCC as the compiler, but still uses GCC's libraries and start-up files.
     CLANG("clang"),
@@ -74,7 +74,7 @@ public record ToolchainSpec(
   /// @throws IllegalArgumentException if a version is malformed
   public ToolchainSpec {
     versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
-    if ((rules.isExplicitInSpec() || platform != Platform.BUILD_HOST)
+    if ((rules.isExplicitInSpec() || platform != LinuxTargetPlatform.BUILD_HOST)
         && !versions.containsKey(Component.PYTHON)) {
       throw new IllegalArgumentException("only hermetic builds have build rules or a platform");
     }
@@ -106,11 +106,11 @@ public record ToolchainSpec(
     }
     Matcher platforms = PLATFORMS_PATTERN.matcher(text);
     if (platforms.matches()) {
-      if (!platforms.group(3).equals(Platform.BUILD_HOST.toString())) {
+      if (!platforms.group(3).equals(LinuxTargetPlatform.BUILD_HOST.toString())) {
         throw new IllegalArgumentException(
-            "this asaman builds on " + Platform.BUILD_HOST + ", not on " + platforms.group(3));
+            "this asaman builds on " + LinuxTargetPlatform.BUILD_HOST + ", not on " + platforms.group(3));
       }
-      return parse(platforms.group(1)).with(Platform.parse(platforms.group(2)));
+      return parse(platforms.group(1)).with(LinuxTargetPlatform.parse(platforms.group(2)));
     }
     ToolchainSpec spec = DEFAULT;
     Set<Component> seenComponents = new HashSet<>();
@@ -145,7 +145,7 @@ public record ToolchainSpec(
     return new ToolchainSpec(versions, platform, newRules);
   }
 
-  public ToolchainSpec with(Platform newPlatform) {
+  public ToolchainSpec with(LinuxTargetPlatform newPlatform) {
     return new ToolchainSpec(versions, newPlatform, rules);
   }
 
@@ -164,8 +164,8 @@ public record ToolchainSpec(
   }
 
   /// Returns the Python and platform that a hermetic toolchain builds wheels for.
-  public PythonTarget target() {
-    return new PythonTarget(python(), platform);
+  public PythonBuildTarget target() {
+    return new PythonBuildTarget(python(), platform);
   }
 
   public boolean hasRust() {
@@ -185,7 +185,7 @@ public record ToolchainSpec(
   public ToolchainSpec withoutPython() {
     SortedMap<Component, String> newVersions = new TreeMap<>(versions);
     newVersions.remove(Component.PYTHON);
-    return new ToolchainSpec(newVersions, Platform.BUILD_HOST, HermeticBuildRules.FIRST);
+    return new ToolchainSpec(newVersions, LinuxTargetPlatform.BUILD_HOST, HermeticBuildRules.FIRST);
   }
 
   /// Returns the components that every build gets. In a hermetic toolchain these exclude the
@@ -238,9 +238,9 @@ public record ToolchainSpec(
     return versions.entrySet().stream()
             .map(entry -> entry.getKey() + "=" + entry.getValue())
             .collect(Collectors.joining(","))
-        + (platform == Platform.BUILD_HOST
+        + (platform == LinuxTargetPlatform.BUILD_HOST
             ? ""
-            : ",platform=" + platform + ",builder=" + Platform.BUILD_HOST)
+            : ",platform=" + platform + ",builder=" + LinuxTargetPlatform.BUILD_HOST)
         + (rules.isExplicitInSpec() ? RULES_PREFIX + rules : "");
   }
 }

@@ -8,7 +8,7 @@ import org.asaman.engine.execution.action.MerkleDirectory;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -20,7 +20,7 @@ import org.asaman.formats.resource.Resource;
 ///
 /// The build machine's libraries are moved next to its glibc. Each dynamic loader skips libraries
 /// of the other architecture. Both Pythons have the same version and share one standard library.
-record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
+record CrossBuildLayout(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
   private static final String HELPER_FOLDER = "libexec/asaman/";
   static final List<String> HELPER_FILES = List.of("disguise.sh", "disguise.c", "emulator.sh");
   static final String DISGUISE_SCRIPT = HELPER_FOLDER + "disguise.sh";
@@ -48,7 +48,7 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
   }
 
   Digest buildTree(List<PlatformBuildStrategy.UnpackedPackage> packages, String python) {
-    Digest builderTree = mergePackages(packages, Platform.BUILD_HOST.condaSubdir());
+    Digest builderTree = mergePackages(packages, LinuxTargetPlatform.BUILD_HOST.condaSubdir());
     Digest targetTree = mergePackages(packages, target.condaSubdir());
     Digest noarchTree = mergePackages(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
@@ -120,7 +120,7 @@ record CrossBuildLayout(MerkleTreeStore treeStore, Platform target) {
         .removeIf(entry -> entry.getKey().endsWith(".so") && entry.getValue() instanceof Node.Link);
     MerkleTreeBuilder movedLibraries = new MerkleTreeBuilder();
     movedLibraries.addDirectory(
-        Platform.BUILD_HOST.sysroot() + "/lib64", storeDirectory(libraries));
+        LinuxTargetPlatform.BUILD_HOST.sysroot() + "/lib64", storeDirectory(libraries));
     return treeStore.merge(
         storeDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
   }

@@ -2,7 +2,7 @@ package org.asaman.engine.toolchain.cross;
 
 import java.util.List;
 import java.util.Set;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageConfig;
 
 /// The cross-build equivalent of one conda requirement: programs for the build machine, and
@@ -15,10 +15,10 @@ record CrossBuildRequirements(List<String> forBuilder, List<String> forTarget) {
           "autoconf automake bison cmake flex git go libtool m4 make meson nasm ninja nodejs perl pkg-config swig"
               .split(" "));
 
-  static CrossBuildRequirements of(Platform target, String requirement, boolean isTool) {
+  static CrossBuildRequirements of(LinuxTargetPlatform target, String requirement, boolean isTool) {
     String name = PackageConfig.libraryName(requirement);
     String constraint = requirement.substring(name.length());
-    String builderSuffix = Platform.BUILD_HOST.condaPackage("");
+    String builderSuffix = LinuxTargetPlatform.BUILD_HOST.condaPackage("");
     String crossName = name.replace(builderSuffix, target.condaPackage(""));
     return switch (name.replace(builderSuffix, "_PLATFORM")) {
       case "python", "python_abi", "libstdcxx", "__glibc" ->

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.digest.Digest;
@@ -19,15 +19,15 @@ import org.asaman.formats.wheel.WheelName;
 /// run in QEMU.
 ///
 /// A change here can change the bytes of hermetic wheels.
-record CrossBuildStrategy(Platform platform) implements PlatformBuildStrategy {
+record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuildStrategy {
   @Override
-  public List<Platform> platforms() {
-    return List.of(platform, Platform.BUILD_HOST);
+  public List<LinuxTargetPlatform> platforms() {
+    return List.of(platform, LinuxTargetPlatform.BUILD_HOST);
   }
 
   @Override
   public Stream<String> translateRequirement(
-      Platform packagePlatform, String requirement, boolean isTool) {
+      LinuxTargetPlatform packagePlatform, String requirement, boolean isTool) {
     CrossBuildRequirements requirements = CrossBuildRequirements.of(platform, requirement, isTool);
     return (packagePlatform == platform ? requirements.forTarget() : requirements.forBuilder())
         .stream();

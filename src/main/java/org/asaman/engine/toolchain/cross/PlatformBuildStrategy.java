@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.digest.Digest;
@@ -19,8 +19,8 @@ import org.asaman.formats.wheel.WheelName;
 public interface PlatformBuildStrategy {
   PlatformBuildStrategy NATIVE = new PlatformBuildStrategy() {};
 
-  static PlatformBuildStrategy of(Platform target) {
-    return target == Platform.BUILD_HOST ? NATIVE : new CrossBuildStrategy(target);
+  static PlatformBuildStrategy of(LinuxTargetPlatform target) {
+    return target == LinuxTargetPlatform.BUILD_HOST ? NATIVE : new CrossBuildStrategy(target);
   }
 
   /// The file tree of a conda package.
@@ -29,8 +29,8 @@ public interface PlatformBuildStrategy {
   record UnpackedPackage(String subdir, Digest tree) {}
 
   /// Returns the platforms whose conda packages go into the rootfs, with the target platform first.
-  default List<Platform> platforms() {
-    return List.of(Platform.BUILD_HOST);
+  default List<LinuxTargetPlatform> platforms() {
+    return List.of(LinuxTargetPlatform.BUILD_HOST);
   }
 
   /// Translates a conda requirement of a native build into the requirements to solve on one of
@@ -39,12 +39,12 @@ public interface PlatformBuildStrategy {
   /// @param isTool true for a program that runs during the build; false for a library, or if
   ///   unknown
   default Stream<String> translateRequirement(
-      Platform packagePlatform, String requirement, boolean isTool) {
+      LinuxTargetPlatform packagePlatform, String requirement, boolean isTool) {
     return Stream.of(requirement);
   }
 
   /// Like [#translateRequirement], for a program that runs during the build.
-  default Stream<String> translateToolRequirement(Platform packagePlatform, String requirement) {
+  default Stream<String> translateToolRequirement(LinuxTargetPlatform packagePlatform, String requirement) {
     return translateRequirement(packagePlatform, requirement, /* isTool= */ true);
   }
 

@@ -15,7 +15,7 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -60,7 +60,7 @@ record CondaRequirementCollector(
       requirements.add(spec.requirement(Component.RUST));
     }
     if (scanner.hasFortran()) {
-      requirements.add(Platform.BUILD_HOST.condaPackage("gfortran_impl"));
+      requirements.add(LinuxTargetPlatform.BUILD_HOST.condaPackage("gfortran_impl"));
     }
     return requirements;
   }
@@ -121,7 +121,7 @@ record CondaRequirementCollector(
                 // default libraries of revision 2.
                 release.flatMap(sourceRelease ->
                     HermeticBuildRules.SECOND
-                        .defaults(Platform.BUILD_HOST)
+                        .defaults(LinuxTargetPlatform.BUILD_HOST)
                         .forRelease(sourceRelease)
                         .libraries()),
                 KnownNativeDependencies.CRATE.findPackages(scanner::hasLockedCrate),

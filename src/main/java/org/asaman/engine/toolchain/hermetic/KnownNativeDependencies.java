@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.resource.Resource;
 
 /// Looks up native dependencies that conda-forge's index does not record. Each constant is a kind
@@ -17,7 +17,7 @@ enum KnownNativeDependencies {
 
   private static final List<List<String>> ROWS =
       Resource.lines("engine/hermetic/needs.tsv")
-          .map(line -> line.replace("PLATFORM", Platform.BUILD_HOST.condaSubdir()))
+          .map(line -> line.replace("PLATFORM", LinuxTargetPlatform.BUILD_HOST.condaSubdir()))
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 

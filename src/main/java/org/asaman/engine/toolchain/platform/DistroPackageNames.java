@@ -20,22 +20,23 @@ import org.asaman.formats.resource.Resource;
 ///
 /// @param distribution the distribution that builds run on, or empty if it is not recognized
 public record DistroPackageNames(Optional<Distribution> distribution) {
-  /// The files that identify the distribution, in lookup order. An oversized file is skipped, as it
-  /// cannot be a real os-release file.
+  /// The files that identify the Linux distribution, in lookup order.
   private static final List<String> OS_RELEASE_PATHS =
       List.of("/etc/os-release", "/usr/lib/os-release");
 
+  /// A larger file cannot be a valid `os-release` file, and is ignored.
   private static final long MAX_OS_RELEASE_BYTES = 1 << 16;
 
   private static final Pattern DISTRO_ID_PATTERN =
       Pattern.compile("^(?:ID|ID_LIKE)=[\"']?([^\"'\n]*)", Pattern.MULTILINE);
 
-  /// Loads the package table lazily, on first use.
+  /// Loads `system-packages.tsv` on first use.
   private static final class TableHolder {
     static final Map<String, List<String>> ROWS_BY_KEY = indexRows();
   }
 
-  /// The conda-forge package names, which apply to hermetic builds.
+  /// The package names for `--hermetic` builds, which get their libraries from conda-forge instead
+  /// of a Linux distribution.
   public static final DistroPackageNames CONDA_FORGE =
       new DistroPackageNames(Optional.of(Distribution.CONDA_FORGE));
 
@@ -169,8 +170,8 @@ public record DistroPackageNames(Optional<Distribution> distribution) {
     return findPackage(Distribution.CONDA_FORGE, kind, name);
   }
 
-  /// Returns the package that provides `name`. For an unlisted header such as `a/b/c.h`, tries
-  /// `a/b/` and then `a/`.
+  /// Returns the distribution's package that provides `name`. If a header such as `a/b/c.h` is not
+  /// in `system-packages.tsv`, looks up its folders instead: `a/b/`, then `a/`.
   private static Optional<String> findPackage(Distribution distro, Kind kind, String name) {
     Optional<String> packageName =
         Optional.ofNullable(TableHolder.ROWS_BY_KEY.get(kind.lookupKey(name)))
@@ -182,7 +183,7 @@ public record DistroPackageNames(Optional<Distribution> distribution) {
         : packageName;
   }
 
-  /// Reads the package table. All rows have the same number of columns.
+  /// Reads the rows of `system-packages.tsv`, which all have the same number of columns.
   static List<List<String>> readRows() {
     return Resource.lines("engine/platform/system-packages.tsv")
         .map(line -> List.of(line.split("\t", -1)))

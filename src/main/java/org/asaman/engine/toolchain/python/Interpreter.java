@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -90,8 +90,8 @@ public record Interpreter(
         context);
   }
 
-  public PythonTarget target() {
-    return PythonTarget.of(name().minor(), platform);
+  public PythonBuildTarget target() {
+    return PythonBuildTarget.of(name().minor(), platform);
   }
 
   /// Returns the Python that launched asaman, if any.

@@ -9,7 +9,7 @@ import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.input.Original;
@@ -122,7 +122,7 @@ record FinalComparison(
       return judged;
     }
     remarks.add("the hermetic lock of its source is for another Python or platform");
-    if (!Platform.BUILD_HOST.isCurrent()) {
+    if (!LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       return judged;
     }
     WheelName built = WheelName.parse(judged.made().fileName());

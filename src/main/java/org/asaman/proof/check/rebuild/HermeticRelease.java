@@ -9,7 +9,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PythonName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.recipe.HermeticBuild;
@@ -37,7 +37,7 @@ final class HermeticRelease {
       BuildLock lock, WheelName wheel, boolean hasMachineCode, Optional<Long> time) {
     PackagePins own = lock.projectEntry().pins();
     PinnedToolchain pinned = lock.hermeticToolchain().map(shared -> shared.with(own)).orElse(null);
-    if (pinned == null || !Platform.BUILD_HOST.isCurrent()) {
+    if (pinned == null || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
       return List.of();
     }
     // uv ignores a sign and zeros before a number.

@@ -15,7 +15,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -50,7 +50,7 @@ record ProofSearch(
   /// else `ordinary` with what that try found.
   Outcome search(Recipe recipe, Judged ordinary) throws InterruptedException {
     PublisherCompiler publisher = PublisherCompiler.of(judge.hosted());
-    if (!Platform.LINUX_X86_64.isCurrent() || publisher.modules().isEmpty()) {
+    if (!LinuxTargetPlatform.LINUX_X86_64.isCurrent() || publisher.modules().isEmpty()) {
       return unproven(recipe, ordinary, CodeReport.ONLY_X86_64, false);
     }
     // An image that could not build the wheel has been replaced by a toolchain already.

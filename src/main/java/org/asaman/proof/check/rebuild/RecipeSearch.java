@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
@@ -23,7 +23,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -103,7 +103,7 @@ record RecipeSearch(
                     lock.filter(found ->
                             canonicalTime.isPresent() || found.hermeticToolchain().isPresent())
                         .flatMap(found -> found.projectEntry().cutoff())
-                        .map(ResolutionCutoff::instant))
+                        .map(ExcludeNewerCutoff::instant))
                 .or(() -> canonicalTime.flatMap(time -> BuildDate.ofRelease(time, task.listing())))
                 .or(() -> state.uploaded)
                 .or(state::lockedTime),
@@ -164,7 +164,7 @@ record RecipeSearch(
       // This machine may have no compiler, or one that is too old.
       if (!machineCode
           || !(e.problem() instanceof Problem.BuildFailed)
-          || !Platform.BUILD_HOST.isCurrent()) {
+          || !LinuxTargetPlatform.BUILD_HOST.isCurrent()) {
         throw e;
       }
       PublisherCompiler publisher = PublisherCompiler.of(wheel);

@@ -14,7 +14,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.settings.PipSettings;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.ProjectRootFinder;
@@ -38,7 +38,7 @@ final class LastRunCacheTest {
   void cacheRun() throws Exception {
     store = CacheStore.open(cache);
     variables.putAll(Map.of("TOKEN", SECRET, "HOME", project.toString(), "PATH", project + "/bin"));
-    BuildContext context = newContext();
+    ProcessWideBuildContext context = newContext();
     LastRunCache runCache = new LastRunCache(context, List.of(), _ -> {});
     FileAccessTracker.runWithChildThreads(() -> {
       ParallelTasks.runAll(() -> {
@@ -62,8 +62,8 @@ final class LastRunCacheTest {
     store.close();
   }
 
-  private BuildContext newContext() {
-    return new BuildContext("asaman", Path.of("uv"), store, variables);
+  private ProcessWideBuildContext newContext() {
+    return new ProcessWideBuildContext("asaman", Path.of("uv"), store, variables);
   }
 
   private Optional<String> cachedResult() {

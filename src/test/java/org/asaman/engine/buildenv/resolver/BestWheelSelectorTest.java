@@ -23,7 +23,7 @@ final class BestWheelSelectorTest {
   @TempDir Path folder;
 
   private static Optional<String> select(String... names) {
-    return new BestWheelSelector(ResolverFixture.PYTHON::tags)
+    return new BestWheelSelector(RequirementResolverFixture.PYTHON::tags)
         .select(
             Release.parse("a==1.0"),
             Stream.of(names)
@@ -34,12 +34,12 @@ final class BestWheelSelectorTest {
 
   @Test
   void prefersBestTagThenHighestBuildNumber() {
-    String minor = ResolverFixture.PYTHON.minorVersion().replace(".", "");
+    String minor = RequirementResolverFixture.PYTHON.minorVersion().replace(".", "");
     String nativeWheel = "a-1.0-cp" + minor + "-cp" + minor + "-manylinux_2_17_x86_64.whl";
 
     assertThat(select("a-1.0-py3-none-any.whl", nativeWheel, "a-1.0-py2.py3-none-any.whl"))
         .contains(
-            ResolverFixture.PYTHON.platform().equals("linux-x86_64")
+            RequirementResolverFixture.PYTHON.platform().equals("linux-x86_64")
                 ? nativeWheel
                 : "a-1.0-py3-none-any.whl");
     assertThat(
@@ -78,7 +78,7 @@ final class BestWheelSelectorTest {
       Path findLinks = Files.createDirectories(folder.resolve("links" + round));
       List<String> availableWheels = new ArrayList<>();
       for (int i = round; i < names.size(); i += round + 1) {
-        Path wheel = ResolverFixture.writeWheel(folder, "a", "1.0");
+        Path wheel = RequirementResolverFixture.writeWheel(folder, "a", "1.0");
         Files.copy(wheel, findLinks.resolve(names.get(i)));
         availableWheels.add(names.get(i));
       }
@@ -92,7 +92,7 @@ final class BestWheelSelectorTest {
         Files.createDirectories(folder.resolve(findLinks.getFileName() + "-taken"));
     List<String> command =
         List.of(
-            ResolverFixture.PYTHON.executable().toString(),
+            RequirementResolverFixture.PYTHON.executable().toString(),
             "-m",
             "pip",
             "download",

@@ -1,9 +1,9 @@
 package org.asaman.engine.buildenv.resolver;
 
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.CUTOFF_NOW;
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.NOW;
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.writeWheel;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.CUTOFF_NOW;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.NOW;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.requirements;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.writeWheel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -47,7 +47,8 @@ class BuildRequirementResolverTest {
     store.close();
   }
 
-  /// Returns a resolver whose uv appends a line to [#uvInvocationLog] each time it runs.
+  /// Returns a resolver that runs uv through a wrapper script. The script logs each call to
+  /// [#uvInvocationLog], so that tests can count the calls.
   private BuildRequirementResolver resolver(IndexConfiguration indexes) {
     Path uv = folder.resolve("uv");
     try {
@@ -57,7 +58,7 @@ class BuildRequirementResolverTest {
       throw new UncheckedIOException(e);
     }
     assertThat(uv.toFile().setExecutable(true)).isTrue();
-    return ResolverFixture.resolver(
+    return RequirementResolverFixture.resolver(
         new UvRunner(uv, "test", store, () -> indexes, System.getenv()), InstantSource.fixed(NOW));
   }
 
@@ -66,7 +67,7 @@ class BuildRequirementResolverTest {
   }
 
   private static Problem.UnresolvedBuildRequirements resolveExpectingFailure(
-      BuildRequirementResolver resolver, List<ResolutionCutoff> cutoffs, String... requirements) {
+      BuildRequirementResolver resolver, List<ExcludeNewerCutoff> cutoffs, String... requirements) {
     AsamanException e =
         catchThrowableOfType(
             AsamanException.class,
@@ -75,7 +76,7 @@ class BuildRequirementResolverTest {
                     "foo 1.0",
                     requirements(requirements),
                     () -> cutoffs,
-                    ResolverFixture.NO_CONSTRAINTS));
+                    RequirementResolverFixture.NO_CONSTRAINTS));
     return (Problem.UnresolvedBuildRequirements) e.problem();
   }
 
@@ -83,8 +84,8 @@ class BuildRequirementResolverTest {
     return resolved.pins().stream().map(pin -> pin.name() + " " + pin.version()).toList();
   }
 
-  private static ResolutionCutoff cutoff(String time, ResolutionCutoff.Reason reason) {
-    return new ResolutionCutoff(Instant.parse(time), reason);
+  private static ExcludeNewerCutoff cutoff(String time, ExcludeNewerCutoff.Reason reason) {
+    return new ExcludeNewerCutoff(Instant.parse(time), reason);
   }
 
   @Test
@@ -97,12 +98,12 @@ class BuildRequirementResolverTest {
     writeWheel(findLinks, "opt", "4");
 
     var resolved =
-        resolver(ResolverFixture.findLinksConfig(findLinks))
+        resolver(RequirementResolverFixture.findLinksConfig(findLinks))
             .resolve(
                 "foo 1.0",
                 requirements("back[more]<2"),
                 () -> CUTOFF_NOW,
-                ResolverFixture.NO_CONSTRAINTS);
+                RequirementResolverFixture.NO_CONSTRAINTS);
 
     assertThat(pinnedReleases(resolved)).containsExactly("back 1.5", "low 3", "opt 4");
     assertThat(resolved.pins().getFirst().hashes())
@@ -113,15 +114,15 @@ class BuildRequirementResolverTest {
   }
 
   @Test
-  void skipsUvAndIndexWhenNoRequirementApplies() {
+  void doesNotRunUvWhenAllRequirementMarkersAreFalse() {
     UvRunner missingUv =
-        ResolverFixture.missingUv(
+        RequirementResolverFixture.missingUv(
             store,
             () -> {
               throw new AssertionError("asked for");
             });
     BuildRequirementResolver resolver =
-        ResolverFixture.resolver(missingUv, InstantSource.fixed(NOW));
+        RequirementResolverFixture.resolver(missingUv, InstantSource.fixed(NOW));
 
     var resolved =
         resolver.resolve(
@@ -130,7 +131,7 @@ class BuildRequirementResolverTest {
             () -> {
               throw new AssertionError("asked for");
             },
-            ResolverFixture.NO_CONSTRAINTS);
+            RequirementResolverFixture.NO_CONSTRAINTS);
 
     assertThat(resolved).isEqualTo(ResolvedBuildRequirements.NONE);
   }
@@ -138,18 +139,18 @@ class BuildRequirementResolverTest {
   @Test
   void cachesResolutionUntilFindLinksChange() throws IOException {
     writeWheel(findLinks, "back", "1.0");
-    IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
+    IndexConfiguration indexes = RequirementResolverFixture.findLinksConfig(findLinks);
     var first =
         resolver(indexes)
             .resolve(
-                "foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
+                "foo 1.0", requirements("back"), () -> CUTOFF_NOW, RequirementResolverFixture.NO_CONSTRAINTS);
     BuildRequirementResolver resolverWithoutUv =
-        ResolverFixture.resolver(
-            ResolverFixture.missingUv(store, () -> indexes), InstantSource.fixed(NOW));
+        RequirementResolverFixture.resolver(
+            RequirementResolverFixture.missingUv(store, () -> indexes), InstantSource.fixed(NOW));
 
     assertThat(
             resolverWithoutUv.resolve(
-                "bar 2.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS))
+                "bar 2.0", requirements("back"), () -> CUTOFF_NOW, RequirementResolverFixture.NO_CONSTRAINTS))
         .isEqualTo(first);
 
     writeWheel(findLinks, "back", "1.1");
@@ -160,7 +161,7 @@ class BuildRequirementResolverTest {
                         "foo 1.0",
                         requirements("back"),
                         () -> CUTOFF_NOW,
-                        ResolverFixture.NO_CONSTRAINTS)))
+                        RequirementResolverFixture.NO_CONSTRAINTS)))
         .containsExactly("back 1.1");
   }
 
@@ -170,7 +171,7 @@ class BuildRequirementResolverTest {
       index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
       index.add(writeWheel(findLinks, "back", "2.0"), "2024-06-01T12:00:00Z");
       BuildRequirementResolver resolver =
-          resolver(ResolverFixture.indexConfig(index.url("", "dated")));
+          resolver(RequirementResolverFixture.indexConfig(index.url("", "dated")));
 
       assertThat(
               pinnedReleases(
@@ -180,8 +181,8 @@ class BuildRequirementResolverTest {
                       () ->
                           List.of(
                               cutoff(
-                                  "2024-06-01T11:59:59.5Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
-                      ResolverFixture.NO_CONSTRAINTS)))
+                                  "2024-06-01T11:59:59.5Z", ExcludeNewerCutoff.Reason.UPLOAD_TIME)),
+                      RequirementResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 1.0");
       assertThat(
               pinnedReleases(
@@ -190,29 +191,29 @@ class BuildRequirementResolverTest {
                       requirements("back"),
                       () ->
                           List.of(
-                              cutoff("2024-06-01T12:00:01Z", ResolutionCutoff.Reason.UPLOAD_TIME)),
-                      ResolverFixture.NO_CONSTRAINTS)))
+                              cutoff("2024-06-01T12:00:01Z", ExcludeNewerCutoff.Reason.UPLOAD_TIME)),
+                      RequirementResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 2.0");
     }
   }
 
   @Test
-  void triesNextCutoffWhenResolutionFails() throws IOException {
+  void retriesWithLaterExcludeNewerDateOnFailure() throws IOException {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
       index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
-      ResolutionCutoff earlyCutoff =
-          cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
-      ResolutionCutoff laterCutoff =
-          cutoff("2021-01-01T00:00:00Z", ResolutionCutoff.Reason.NEWEST_IN_FILE);
+      ExcludeNewerCutoff earlyCutoff =
+          cutoff("2019-01-01T00:00:00Z", ExcludeNewerCutoff.Reason.UPLOAD_TIME);
+      ExcludeNewerCutoff laterCutoff =
+          cutoff("2021-01-01T00:00:00Z", ExcludeNewerCutoff.Reason.NEWEST_IN_FILE);
       BuildRequirementResolver resolver =
-          resolver(ResolverFixture.indexConfig(index.url("", "dated")));
+          resolver(RequirementResolverFixture.indexConfig(index.url("", "dated")));
 
       var resolved =
           resolver.resolve(
               "foo 1.0",
               requirements("back"),
               () -> List.of(earlyCutoff, laterCutoff),
-              ResolverFixture.NO_CONSTRAINTS);
+              RequirementResolverFixture.NO_CONSTRAINTS);
 
       assertThat(resolved.cutoff()).contains(laterCutoff);
       Problem.UnresolvedBuildRequirements problem =
@@ -227,18 +228,18 @@ class BuildRequirementResolverTest {
   }
 
   @Test
-  void cachesResolutionWithoutUploadTimesForOneDay() throws IOException {
+  void cachedResultExpiresDailyIfIndexLacksUploadTimes() throws IOException {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
       index.add(writeWheel(findLinks, "back", "1.0", "Requires-Dist: low"), "");
       index.add(writeWheel(findLinks, "low", "2.0"), "");
-      IndexConfiguration indexes = ResolverFixture.indexConfig(index.url("", "undated"));
+      IndexConfiguration indexes = RequirementResolverFixture.indexConfig(index.url("", "undated"));
       var resolved =
           resolver(indexes)
               .resolve(
                   "foo 1.0",
                   requirements("back"),
                   () -> CUTOFF_NOW,
-                  ResolverFixture.NO_CONSTRAINTS);
+                  RequirementResolverFixture.NO_CONSTRAINTS);
 
       assertThat(pinnedReleases(resolved)).containsExactly("back 1.0", "low 2.0");
       assertThat(resolved.undatedProjects())
@@ -252,21 +253,21 @@ class BuildRequirementResolverTest {
                       "foo 1.0",
                       requirements("back"),
                       () -> CUTOFF_NOW,
-                      ResolverFixture.NO_CONSTRAINTS))
+                      RequirementResolverFixture.NO_CONSTRAINTS))
           .isEqualTo(resolved);
       assertThat(index.requests()).hasSize(requestCount);
       InstantSource tomorrow = InstantSource.fixed(NOW.plus(Duration.ofDays(1)));
-      UvRunner missingUv = ResolverFixture.missingUv(store, () -> indexes);
+      UvRunner missingUv = RequirementResolverFixture.missingUv(store, () -> indexes);
       AsamanException e =
           catchThrowableOfType(
               AsamanException.class,
               () ->
-                  ResolverFixture.resolver(missingUv, tomorrow)
+                  RequirementResolverFixture.resolver(missingUv, tomorrow)
                       .resolve(
                           "foo",
                           requirements("back"),
                           () -> CUTOFF_NOW,
-                          ResolverFixture.NO_CONSTRAINTS));
+                          RequirementResolverFixture.NO_CONSTRAINTS));
       assertThat(e.problem()).isInstanceOf(Problem.BadTool.class);
     }
   }
@@ -279,7 +280,7 @@ class BuildRequirementResolverTest {
       second.add(writeWheel(findLinks.resolve("2"), "back", "9.0"), "2020-01-01T00:00:00Z");
       second.add(writeWheel(findLinks.resolve("2"), "low", "2.0"), "2020-01-01T00:00:00Z");
       IndexConfiguration indexes =
-          ResolverFixture.indexConfig(
+          RequirementResolverFixture.indexConfig(
               first.url("", "dated"), first.url("", "no"), second.url("", "dated"));
 
       var resolved =
@@ -288,7 +289,7 @@ class BuildRequirementResolverTest {
                   "foo 1.0",
                   requirements("back", "low"),
                   () -> CUTOFF_NOW,
-                  ResolverFixture.NO_CONSTRAINTS);
+                  RequirementResolverFixture.NO_CONSTRAINTS);
 
       assertThat(pinnedReleases(resolved)).containsExactly("back 1.0", "low 2.0");
       assertThat(second.requests()).noneMatch(request -> request.contains("/back/"));
@@ -296,13 +297,13 @@ class BuildRequirementResolverTest {
   }
 
   @Test
-  void skipsLaterCutoffsWhenIndexIsUnreachable() throws IOException {
+  void doesNotRerunUvWhenIndexIsUnreachable() throws IOException {
     FakeWheelIndex index = new FakeWheelIndex();
     index.close();
-    ResolutionCutoff earlyCutoff =
-        cutoff("2019-01-01T00:00:00Z", ResolutionCutoff.Reason.UPLOAD_TIME);
+    ExcludeNewerCutoff earlyCutoff =
+        cutoff("2019-01-01T00:00:00Z", ExcludeNewerCutoff.Reason.UPLOAD_TIME);
     BuildRequirementResolver resolver =
-        resolver(ResolverFixture.indexConfig(index.url("", "dated")));
+        resolver(RequirementResolverFixture.indexConfig(index.url("", "dated")));
 
     Problem.UnresolvedBuildRequirements problem =
         resolveExpectingFailure(resolver, List.of(earlyCutoff, CUTOFF_NOW.getFirst()), "back");
@@ -315,7 +316,7 @@ class BuildRequirementResolverTest {
   void suggestsCheckingCredentialsOnHttp403() throws IOException {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
       BuildRequirementResolver resolver =
-          resolver(ResolverFixture.indexConfig(index.url("me:hunter2@", "forbidden")));
+          resolver(RequirementResolverFixture.indexConfig(index.url("me:hunter2@", "forbidden")));
 
       AsamanException error =
           catchThrowableOfType(
@@ -325,7 +326,7 @@ class BuildRequirementResolverTest {
                           "foo 1.0",
                           requirements("back"),
                           () -> CUTOFF_NOW,
-                          ResolverFixture.NO_CONSTRAINTS))
+                          RequirementResolverFixture.NO_CONSTRAINTS))
               .error();
       Problem.IndexFailed problem = (Problem.IndexFailed) error.problem();
 
@@ -336,14 +337,14 @@ class BuildRequirementResolverTest {
   }
 
   @Test
-  void sendsCredentialsWithoutLeakingToErrorsOrCache() throws IOException {
+  void keepsIndexPasswordOutOfErrorsAndCache() throws IOException {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
       index.add(writeWheel(findLinks, "back", "1.0"), "2020-01-01T00:00:00Z");
-      IndexConfiguration indexes = ResolverFixture.indexConfig(index.url("me:hunter2@", "dated"));
+      IndexConfiguration indexes = RequirementResolverFixture.indexConfig(index.url("me:hunter2@", "dated"));
 
       resolver(indexes)
           .resolve(
-              "foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS);
+              "foo 1.0", requirements("back"), () -> CUTOFF_NOW, RequirementResolverFixture.NO_CONSTRAINTS);
 
       assertThat(index.requests()).anyMatch(request -> request.contains(" Basic "));
       index.close();
@@ -361,10 +362,10 @@ class BuildRequirementResolverTest {
   }
 
   @Test
-  void rejectsMissingSdistOnlyAndUrlRequirements() throws IOException {
+  void rejectsRequirementsThatHaveNoWheelOnIndex() throws IOException {
     Files.createDirectories(findLinks);
     Files.writeString(findLinks.resolve("low-1.0.tar.gz"), "an sdist");
-    BuildRequirementResolver resolver = resolver(ResolverFixture.findLinksConfig(findLinks));
+    BuildRequirementResolver resolver = resolver(RequirementResolverFixture.findLinksConfig(findLinks));
 
     Problem.UnresolvedBuildRequirements missingProblem =
         resolveExpectingFailure(resolver, CUTOFF_NOW, "nowhere");
@@ -384,7 +385,7 @@ class BuildRequirementResolverTest {
   @Test
   void runsUvOnceForConcurrentIdenticalRequests() throws Exception {
     writeWheel(findLinks, "back", "1.0");
-    IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
+    IndexConfiguration indexes = RequirementResolverFixture.findLinksConfig(findLinks);
     BuildRequirementResolver resolver = resolver(indexes);
     try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<ResolvedBuildRequirements>> results =
@@ -395,7 +396,7 @@ class BuildRequirementResolverTest {
                           "foo " + i,
                           requirements("back"),
                           () -> CUTOFF_NOW,
-                          ResolverFixture.NO_CONSTRAINTS)))
+                          RequirementResolverFixture.NO_CONSTRAINTS)))
               .toList();
       for (Future<ResolvedBuildRequirements> result : results) {
         assertThat(pinnedReleases(result.get())).containsExactly("back 1.0");
@@ -405,7 +406,7 @@ class BuildRequirementResolverTest {
   }
 
   @Test
-  void estimatesMissingUploadTimesFromArchives() throws IOException {
+  void estimatesMissingUploadTimesFromZipTimestamps() throws IOException {
     try (FakeWheelIndex index = new FakeWheelIndex()) {
       for (int year = 2018; year <= 2022; year++) {
         Path file = writeWheel(findLinks, "back", year + ".0");
@@ -419,16 +420,16 @@ class BuildRequirementResolverTest {
         index.add(file, "");
       }
       BuildRequirementResolver resolver =
-          resolver(ResolverFixture.indexConfig(index.url("", "undated")));
-      List<ResolutionCutoff> cutoffs = List.of(ResolutionCutoff.parse("2020-01-01"));
+          resolver(RequirementResolverFixture.indexConfig(index.url("", "undated")));
+      List<ExcludeNewerCutoff> cutoffs = List.of(ExcludeNewerCutoff.parse("2020-01-01"));
       assertThat(
               pinnedReleases(
                   resolver.resolve(
-                      "foo", requirements("back"), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS)))
+                      "foo", requirements("back"), () -> cutoffs, RequirementResolverFixture.NO_CONSTRAINTS)))
           .containsExactly("back 2019.0");
       var resolvedPastCutoff =
           resolver.resolve(
-              "foo", requirements("back>2021"), () -> cutoffs, ResolverFixture.NO_CONSTRAINTS);
+              "foo", requirements("back>2021"), () -> cutoffs, RequirementResolverFixture.NO_CONSTRAINTS);
       assertThat(resolvedPastCutoff.missingUploadTimeWarning().orElseThrow())
           .contains("back 2022.0", "--exclude-newer 2020-01-01");
     }

@@ -37,7 +37,10 @@ final class FakeWheelIndex implements AutoCloseable {
         .put(name, new HostedWheel(wheel, uploadTime));
   }
 
-  /// Returns the URL of an index such as `dated`. `credentials` is empty or `user:password@`.
+  /// Returns the URL of one of this server's indexes.
+  ///
+  /// @param credentials `user:password@`, or an empty string
+  /// @param index the first path segment: `dated`, `undated` or `forbidden`
   String url(String credentials, String index) {
     return "http://"
         + credentials

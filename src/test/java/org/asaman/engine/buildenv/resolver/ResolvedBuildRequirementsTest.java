@@ -1,6 +1,6 @@
 package org.asaman.engine.buildenv.resolver;
 
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.requirements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ResolvedBuildRequirementsTest {
   private static final String HASH = " --hash=sha256:" + "0a".repeat(32);
-  private static final Map<String, String> MARKERS = ResolverFixture.PYTHON.markers();
+  private static final Map<String, String> MARKERS = RequirementResolverFixture.PYTHON.markers();
   private final ResolvedBuildRequirements resolved =
       new ResolvedBuildRequirements(
           requirements("Setup-Tools[Core_x]>=61"),
@@ -27,13 +27,13 @@ class ResolvedBuildRequirementsTest {
   }
 
   @Test
-  void satisfiesRequirementsThatMatchPins() {
+  void satisfiesRequirementThatAllowsResolvedVersion() {
     assertThat(satisfies()).isTrue();
     assertThat(satisfies("wheel", "SETUP_tools>=60", "wheel==0.42.0")).isTrue();
   }
 
   @Test
-  void doesNotSatisfyOtherNamesVersionsUrlsOrExtras() {
+  void doesNotSatisfyRequirementWithoutMatchingPackage() {
     assertThat(satisfies("wheel", "numpy")).isFalse();
     assertThat(satisfies("wheel>=0.43")).isFalse();
     assertThat(satisfies("wheel @ https://example.invalid/wheel.whl")).isFalse();
@@ -41,7 +41,7 @@ class ResolvedBuildRequirementsTest {
   }
 
   @Test
-  void satisfiesOnlyOriginallyRequestedExtras() {
+  void satisfiesExtraOnlyIfItWasResolved() {
     assertThat(satisfies("setup-tools[core.X]")).isTrue();
     assertThat(satisfies("setup-tools[core-x,other]")).isFalse();
   }
@@ -53,7 +53,7 @@ class ResolvedBuildRequirementsTest {
   }
 
   @Test
-  void sortsFormatsAndValidatesPins() {
+  void holdsExactVersionsWithHashesSortedByName() {
     assertThat(resolved.pins())
         .extracting(pin -> pin.name().value())
         .containsExactly("setup-tools", "wheel");

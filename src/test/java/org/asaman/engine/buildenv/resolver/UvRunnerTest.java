@@ -54,7 +54,7 @@ class UvRunnerTest {
   }
 
   @Test
-  void passesOrderedIndexesAndNetworkSettingsToUv() throws Exception {
+  void passesIndexSettingsAsEnvironmentVariables() throws Exception {
     Files.writeString(folder.resolve(".netrc"), "default login me password secret");
     Map<String, String> userEnvironment =
         Map.of(
@@ -97,9 +97,9 @@ class UvRunnerTest {
   void sendsNetrcCredentialsOnlyToIndexHost() throws Exception {
     Path netrc = Files.writeString(folder.resolve("n"), "default login me password se%c/r@t");
     byte[] fooWheel =
-        Files.readAllBytes(ResolverFixture.writeWheel(folder.resolve("offered"), "foo", "1.0"));
+        Files.readAllBytes(RequirementResolverFixture.writeWheel(folder.resolve("offered"), "foo", "1.0"));
     byte[] barWheel =
-        Files.readAllBytes(ResolverFixture.writeWheel(folder.resolve("offered"), "bar", "1.0"));
+        Files.readAllBytes(RequirementResolverFixture.writeWheel(folder.resolve("offered"), "bar", "1.0"));
     String externalWheelName = "bar-1.0-py3-none-any.whl";
     Map<String, String> userEnvironment =
         Map.of("PATH", System.getenv("PATH"), "NETRC", netrc.toString(), "HOME", folder.toString());
@@ -116,26 +116,26 @@ class UvRunnerTest {
               Map.of("url", externalUrl.toString(), "core-metadata", false));
       UvRunner uv =
           new UvRunner(
-              ResolverFixture.uvBinary(),
+              RequirementResolverFixture.uvBinary(),
               "test",
               store,
-              () -> ResolverFixture.indexConfig(index.index().url().toString()),
+              () -> RequirementResolverFixture.indexConfig(index.index().url().toString()),
               userEnvironment);
-      BuildRequirementResolver resolver = ResolverFixture.resolver(uv, InstantSource.system());
+      BuildRequirementResolver resolver = RequirementResolverFixture.resolver(uv, InstantSource.system());
 
       ResolvedBuildRequirements resolved =
           resolver.resolve(
               "x 1.0",
-              ResolverFixture.requirements("foo"),
-              () -> ResolverFixture.CUTOFF_NOW,
-              ResolverFixture.NO_CONSTRAINTS);
+              RequirementResolverFixture.requirements("foo"),
+              () -> RequirementResolverFixture.CUTOFF_NOW,
+              RequirementResolverFixture.NO_CONSTRAINTS);
       assertThat(resolved.pins()).hasSize(1);
       assertThatThrownBy(() ->
               resolver.resolve(
                   "x 1.0",
-                  ResolverFixture.requirements("bar"),
-                  () -> ResolverFixture.CUTOFF_NOW,
-                  ResolverFixture.NO_CONSTRAINTS))
+                  RequirementResolverFixture.requirements("bar"),
+                  () -> RequirementResolverFixture.CUTOFF_NOW,
+                  RequirementResolverFixture.NO_CONSTRAINTS))
           .isInstanceOf(AsamanException.class);
 
       assertThat(otherHost.requests())
@@ -160,7 +160,7 @@ class UvRunnerTest {
   @Test
   void detectsUvVersion() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      UvRunner uv = UvRunner.of(ResolverFixture.uvBinary(), store, this::configuration, Map.of());
+      UvRunner uv = UvRunner.of(RequirementResolverFixture.uvBinary(), store, this::configuration, Map.of());
 
       assertThat(uv.version()).matches("uv \\d+\\.\\d+\\.\\d+ .*");
     }

@@ -1,10 +1,10 @@
 package org.asaman.engine.buildenv.venv;
 
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.CUTOFF_NOW;
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.NOW;
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.PYTHON;
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.writeWheel;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.CUTOFF_NOW;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.NOW;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.PYTHON;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.requirements;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.writeWheel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -26,7 +26,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolverFixture;
+import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
@@ -52,20 +52,20 @@ class BuildEnvironmentFactoryTest {
 
   @AfterEach
   void deleteSymlinks() throws IOException {
-    ResolverFixture.deleteSymlinks(folder);
+    RequirementResolverFixture.deleteSymlinks(folder);
   }
 
   private List<PinnedBuildRequirement> resolvePins(CacheStore store) {
-    IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
-    return ResolverFixture.resolver(
-            ResolverFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
-        .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, ResolverFixture.NO_CONSTRAINTS)
+    IndexConfiguration indexes = RequirementResolverFixture.findLinksConfig(findLinks);
+    return RequirementResolverFixture.resolver(
+            RequirementResolverFixture.uv(store, () -> indexes), InstantSource.fixed(NOW))
+        .resolve("foo 1.0", requirements("back"), () -> CUTOFF_NOW, RequirementResolverFixture.NO_CONSTRAINTS)
         .pins();
   }
 
   private List<BuildToolWheel> downloadWheels(CacheStore store) {
-    return ResolverFixture.downloadWheels(
-        store, ResolverFixture.findLinksConfig(findLinks), resolvePins(store));
+    return RequirementResolverFixture.downloadWheels(
+        store, RequirementResolverFixture.findLinksConfig(findLinks), resolvePins(store));
   }
 
   private static Path materialize(BuildEnvironmentFactory factory, List<BuildToolWheel> wheels) {
@@ -73,13 +73,13 @@ class BuildEnvironmentFactoryTest {
   }
 
   private BuildEnvironmentFactory newFactory(CacheStore store) {
-    IndexConfiguration indexes = ResolverFixture.findLinksConfig(findLinks);
-    return new BuildEnvironmentFactory(ResolverFixture.uv(store, () -> indexes), PYTHON);
+    IndexConfiguration indexes = RequirementResolverFixture.findLinksConfig(findLinks);
+    return new BuildEnvironmentFactory(RequirementResolverFixture.uv(store, () -> indexes), PYTHON);
   }
 
   private static BuildEnvironmentFactory newFactoryWithoutUv(CacheStore store) {
     UvRunner missingUv =
-        ResolverFixture.missingUv(
+        RequirementResolverFixture.missingUv(
             store,
             () -> {
               throw new AssertionError("asked for");
@@ -164,7 +164,7 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void newlineInModuleNameCannotInjectAnotherPath() throws Exception {
+  void newlineInModuleNameCannotCompileFileOutsideVenv() throws Exception {
     Path outsideModule = Files.writeString(folder.resolve("other.py"), "answer = 42\n");
     Path venv = Files.createDirectory(folder.resolve("tree"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
@@ -174,7 +174,7 @@ class BuildEnvironmentFactoryTest {
           new BuildEnvironment(
               content,
               List.of(new BuildEnvironment.Entry.File(path, /* executable= */ false, content)));
-      new BytecodeCache(store, PYTHON).writeBytecode(environment, new AppendOnlyDirectory(venv));
+      new PythonBytecodeCache(store, PYTHON).writeBytecode(environment, new AppendOnlyDirectory(venv));
     }
     assertThat(folder.resolve("__pycache__")).doesNotExist();
   }
@@ -264,8 +264,8 @@ class BuildEnvironmentFactoryTest {
           catchThrowableOfType(
               AsamanException.class,
               () ->
-                  ResolverFixture.downloadWheels(
-                      store, ResolverFixture.findLinksConfig(findLinks), pins));
+                  RequirementResolverFixture.downloadWheels(
+                      store, RequirementResolverFixture.findLinksConfig(findLinks), pins));
 
       assertThat(e.problem())
           .isInstanceOfSatisfying(
@@ -345,7 +345,7 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void snapshotSkipsSymlinkNamedPycache() throws IOException {
+  void omitsPycacheSymlinkFromVenvFileList() throws IOException {
     Path venv = Files.createDirectory(folder.resolve("tree"));
     Files.writeString(venv.resolve("module.py"), "");
     Files.createSymbolicLink(venv.resolve("__pycache__"), folder);
@@ -382,7 +382,7 @@ class BuildEnvironmentFactoryTest {
   }
 
   @Test
-  void rejectsFileAndFolderConflictBetweenWheels() throws IOException {
+  void rejectsWheelsThatUseSamePathAsFileAndFolder() throws IOException {
     try (var wheelZip = FileSystems.newFileSystem(findLinks.resolve("low-2.0-py3-none-any.whl"))) {
       Files.writeString(Files.createDirectory(wheelZip.getPath("back.py")).resolve("inner.py"), "");
     }
@@ -408,7 +408,7 @@ class BuildEnvironmentFactoryTest {
       AppendOnlyDirectory cleanFolder = new AppendOnlyDirectory(store.createTempFolder("other"));
       Files.createFile(maliciousFolder.prepareFile(pyc));
       Files.createFile(cleanFolder.prepareFile(module.path()));
-      BytecodeCache bytecodeCache = new BytecodeCache(store, PYTHON);
+      PythonBytecodeCache bytecodeCache = new PythonBytecodeCache(store, PYTHON);
       bytecodeCache.registerForReuse(
           BuildEnvironment.ofSubset(List.of(module, plantedPyc)), maliciousFolder.path());
       bytecodeCache.writeBytecode(BuildEnvironment.ofSubset(List.of(module)), cleanFolder);

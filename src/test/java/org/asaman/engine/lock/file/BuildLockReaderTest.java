@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.source.crates.Crate;
@@ -62,9 +62,9 @@ final class BuildLockReaderTest {
                 release.name() + "-1.0.tar.gz", "https://h.invalid/" + release.name() + ".tar.gz")),
         /* requested= */ false,
         Optional.of(
-            new ResolutionCutoff(
+            new ExcludeNewerCutoff(
                 Instant.parse("2024-01-02T03:04:05Z"),
-                ResolutionCutoff.Reason.INTERPRETER_RELEASE)),
+                ExcludeNewerCutoff.Reason.INTERPRETER_RELEASE)),
         new TreeSet<>(Set.of(ProjectName.of("undated"))),
         "back.end:obj",
         List.of("."),

@@ -18,7 +18,7 @@ import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.WrapFile;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.testing.LockField;
 import org.junit.jupiter.api.Test;
@@ -69,7 +69,7 @@ final class LockFieldsTest {
                 componentNames(ToolchainSpec.class).filter(name -> !name.equals("versions")),
                 findAll(
                     "(\\w+)=",
-                    ToolchainSpec.parse("python=3.11").with(Platform.LINUX_AARCH64).toString()))
+                    ToolchainSpec.parse("python=3.11").with(LinuxTargetPlatform.LINUX_AARCH64).toString()))
             .flatMap(names -> names);
     return Map.of(
         "toolchain.spec",

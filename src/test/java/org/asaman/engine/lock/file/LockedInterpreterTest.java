@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.platform.Platform;
-import org.asaman.engine.toolchain.platform.PythonTarget;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
+import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.wheel.WheelName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +30,7 @@ final class LockedInterpreterTest {
     assertThat(
             Stream.of("3.14", "3.14t", "3.15", "3.15t")
                 .filter(python ->
-                    LockedInterpreter.hermetic(new PythonTarget(python, Platform.BUILD_HOST))
+                    LockedInterpreter.hermetic(new PythonBuildTarget(python, LinuxTargetPlatform.BUILD_HOST))
                         .canInstall(wheel)))
         .containsExactly(expectedPythons.split(" "));
   }

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.config.PackageSettings;
@@ -30,7 +30,7 @@ final class HermeticBuildRulesTest {
     Files.writeString(
         folder.resolve("asaman.toml"), "[packages." + release.name() + "]\n" + userSettings);
     return rules
-        .defaults(Platform.BUILD_HOST)
+        .defaults(LinuxTargetPlatform.BUILD_HOST)
         .mergeWithUserConfig(
             FileOwnership.readConfigBeside(folder.resolve("r.txt"))
                 .forPackage(release.name(), release.version()),
@@ -94,7 +94,7 @@ final class HermeticBuildRulesTest {
         .containsExactly("config-settings setup-args = [\"-Da=b\"]");
     assertThat(
             HermeticBuildRules.THIRD
-                .defaults(Platform.LINUX_AARCH64)
+                .defaults(LinuxTargetPlatform.LINUX_AARCH64)
                 .forRelease(Release.parse("numpy==2.6"))
                 .lockLines())
         .isEmpty();
@@ -121,8 +121,8 @@ final class HermeticBuildRulesTest {
 
   @Test
   void setsEnvironmentVariablesOnlyFromRevision3() {
-    assertThat(HermeticBuildRules.SECOND.environmentVariables(Platform.LINUX_AARCH64)).isEmpty();
-    assertThat(HermeticBuildRules.THIRD.environmentVariables(Platform.LINUX_X86_64))
+    assertThat(HermeticBuildRules.SECOND.environmentVariables(LinuxTargetPlatform.LINUX_AARCH64)).isEmpty();
+    assertThat(HermeticBuildRules.THIRD.environmentVariables(LinuxTargetPlatform.LINUX_X86_64))
         .containsOnlyKeys("CARGO_TERM_PROGRESS_WHEN", "CARGO_TERM_PROGRESS_WIDTH");
   }
 

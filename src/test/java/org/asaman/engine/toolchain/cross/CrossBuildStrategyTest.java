@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.wheel.WheelName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CrossBuildStrategyTest {
-  private static final PlatformBuildStrategy ARM = PlatformBuildStrategy.of(Platform.LINUX_AARCH64);
+  private static final PlatformBuildStrategy ARM = PlatformBuildStrategy.of(LinuxTargetPlatform.LINUX_AARCH64);
   private static final Map<String, String> FILE_CONTENTS =
       Map.of(
           "x86", elfHeader(62),
@@ -96,9 +96,9 @@ class CrossBuildStrategyTest {
           """)
   void splitsRequirementsBetweenBuildAndTargetPlatform(
       String requirement, boolean isTool, String expectedForBuilder, String expectedForTarget) {
-    assertThat(ARM.translateRequirement(Platform.BUILD_HOST, requirement, isTool).toList())
+    assertThat(ARM.translateRequirement(LinuxTargetPlatform.BUILD_HOST, requirement, isTool).toList())
         .hasToString(expectedForBuilder);
-    assertThat(ARM.translateRequirement(Platform.LINUX_AARCH64, requirement, isTool).toList())
+    assertThat(ARM.translateRequirement(LinuxTargetPlatform.LINUX_AARCH64, requirement, isTool).toList())
         .hasToString(expectedForTarget);
   }
 }

@@ -32,7 +32,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.BuildContext;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
 import org.asaman.engine.toolchain.conda.CondaSolution;
@@ -403,7 +403,7 @@ final class CondaPinResolverTest {
   }
 
   private IndexClient createIndex(CacheStore store, String options) throws IOException {
-    BuildContext context = new BuildContext("asaman", Needed.uv(), store, System.getenv());
+    ProcessWideBuildContext context = new ProcessWideBuildContext("asaman", Needed.uv(), store, System.getenv());
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
     return IndexClients.of(

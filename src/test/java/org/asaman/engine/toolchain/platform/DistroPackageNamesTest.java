@@ -11,7 +11,7 @@ final class DistroPackageNamesTest {
   private static final int COLUMNS = 8;
 
   @Test
-  void packageTableIsSortedAndHasNoBlankCells() {
+  void systemPackagesTsvIsWellFormed() {
     List<List<String>> rows = DistroPackageNames.readRows();
     assertThat(rows).hasSizeGreaterThan(150).allMatch(row -> row.size() == COLUMNS);
     assertThat(rows).allMatch(row -> row.stream().noneMatch(String::isBlank));
@@ -19,7 +19,7 @@ final class DistroPackageNamesTest {
   }
 
   @Test
-  void mapsEachDependencyToOnePackage() {
+  void mapsEachHeaderLibraryOrProgramToOnePackage() {
     for (int column = 3; column < COLUMNS - 1; column++) {
       int columnIndex = column;
       assertThat(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import org.asaman.engine.lock.file.HermeticLockTest;
-import org.asaman.engine.toolchain.platform.Platform;
+import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,7 @@ class HermeticReleaseTest {
   })
   void theLockBindsAllMachineCodeThatItsPythonCanInstall(
       String tag, boolean machineCode, boolean bound) {
-    Needed.require(Platform.BUILD_HOST.isCurrent(), "x86-64 Linux");
+    Needed.require(LinuxTargetPlatform.BUILD_HOST.isCurrent(), "x86-64 Linux");
     var builds =
         HermeticRelease.candidates(
             HermeticLockTest.read(HermeticLockTest.LOCK),

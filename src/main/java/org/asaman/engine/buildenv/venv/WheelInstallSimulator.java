@@ -25,16 +25,16 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
-/// Predicts the files that uv would install from a simple wheel, without extracting it. Only
-/// `RECORD` and the entry point scripts are written to the cache.
-record WheelInstallListing(CacheStore store, Interpreter interpreter) {
-  /// Matches `name = module:function`. Excludes scripts named like pip or an interpreter, which uv
-  /// treats specially.
+/// Predicts the files that uv would install from a simple wheel, without extracting the wheel. The
+/// files that uv would generate (console scripts and `RECORD`) are created in the cache.
+record WheelInstallSimulator(CacheStore store, Interpreter interpreter) {
+  /// Matches an entry point of the form `name = module:function`. Names such as `pip3` or `python`
+  /// do not match, because uv has special rules for them.
   private static final Pattern ENTRY_POINT_PATTERN =
       Pattern.compile("(?!pip|python|pypy|graalpy)(\\w[\\w-]*) *= *([\\w.]+):((\\w+)[\\w.]*)");
 
-  /// Returns the script for an entry point. It must match uv's script byte for byte, because it is
-  /// part of the cache key of builds.
+  /// Returns the launcher script for a console entry point. The text must match uv's script byte
+  /// for byte, because any difference would invalidate cached builds.
   private static byte[] renderScript(Matcher entryPoint) {
     return """
     #!/bin/sh

@@ -18,12 +18,12 @@ import org.asaman.engine.host.files.FileTimeNormalizer;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 
-/// Precompiles the modules of build environments, purely for speed. Identical modules are compiled
-/// once per run, even across tools. No code from a build tool or a build is executed.
-final class BytecodeCache {
+/// Creates `.pyc` files for the build tools in a virtual environment, so that builds start faster.
+/// Modules with identical source are compiled only once per run. The modules are never executed.
+final class PythonBytecodeCache {
 
-  /// Matches modules of setuptools and wheel that serve only other platforms, other commands or
-  /// type checkers.
+  /// Matches modules of setuptools and wheel that are not worth precompiling, because builds rarely
+  /// import them. Examples are the MSVC compiler support and the `upload` command.
   private static final Pattern RARELY_IMPORTED_PATTERN =
       Pattern.compile(
           "/setuptools/(_vendor/(inflect|typeguard|autocommand|wheel/cli/[a-z])|_distutils/(_?msvc9?|bcpp|zosc|cygwinc)compiler"
@@ -32,17 +32,17 @@ final class BytecodeCache {
 
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final BytecodeCompiler compiler;
+  private final PythonBytecodeCompiler compiler;
   private final Map<Digest, Path> pycBySourceDigest = new ConcurrentHashMap<>();
 
-  BytecodeCache(CacheStore store, Interpreter interpreter) {
+  PythonBytecodeCache(CacheStore store, Interpreter interpreter) {
     this.store = store;
     this.interpreter = interpreter;
-    this.compiler = new BytecodeCompiler(interpreter);
+    this.compiler = new PythonBytecodeCompiler(interpreter);
   }
 
-  /// Adds `.pyc` files to an environment materialized in `folder`, hard-linking those that were
-  /// already compiled.
+  /// Adds `.pyc` files to the virtual environment in `folder`. If an identical module was compiled
+  /// earlier, hard-links its `.pyc` file instead of compiling again.
   void writeBytecode(BuildEnvironment environment, AppendOnlyDirectory folder) throws IOException {
     List<BuildEnvironment.Entry.File> uncompiledModules = new ArrayList<>();
     for (BuildEnvironment.Entry.File module : modulesToCompile(environment)) {
@@ -56,11 +56,11 @@ final class BytecodeCache {
     }
   }
 
-  /// Registers the `.pyc` files in a completed environment folder, so that later environments can
-  /// hard-link them.
+  /// Remembers the locations of the `.pyc` files in `folder`, so that later virtual environments
+  /// can hard-link them instead of compiling.
   void registerForReuse(BuildEnvironment environment, Path folder) {
-    // On a case-insensitive file system, a file that a wheel ships in `__PYCACHE__` could be
-    // mistaken for bytecode that we compiled.
+    // Reuse nothing if a wheel ships a folder such as `__PYCACHE__`. On a case-insensitive file
+    // system, its files could pass for bytecode that asaman compiled.
     if (environment.entries().stream()
         .anyMatch(entry -> entry.path().toLowerCase(Locale.ROOT).contains("/__pycache__"))) {
       return;
@@ -95,8 +95,8 @@ final class BytecodeCache {
         + ".pyc";
   }
 
-  /// Compiles the modules into `folder`. Files that are invalid for this Python version get no
-  /// bytecode, and are tried again for the next environment.
+  /// Compiles the modules to `.pyc` files in `folder`. Skips modules that this Python version
+  /// cannot compile, such as Python 2 code.
   private void compile(AppendOnlyDirectory folder, List<BuildEnvironment.Entry.File> modules)
       throws IOException {
     try (ScratchFolder outputFolder = store.createScratchFolder("bytecode")) {
@@ -117,8 +117,8 @@ final class BytecodeCache {
     }
   }
 
-  /// Returns true if a wheel build is likely to import the module. Python compiles any other module
-  /// on demand.
+  /// Returns true if a build is likely to import the module, so that precompiling it pays off. A
+  /// wrong guess is harmless, because Python compiles modules on import.
   private static boolean isLikelyImported(String path) {
     return !path.contains("/test/")
         && !path.contains("/tests/")

@@ -18,10 +18,10 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// Holds the releases of one build tool, and predicts for [FastPathResolver] which one uv would
-/// select.
-final class BuildToolCandidates {
-  /// @param wheel the pinned release's only wheel that is compatible with the interpreter
+/// Predicts which release of a build tool, such as setuptools, uv would select. This lets
+/// [GreedyRequirementResolver] avoid starting uv.
+final class BuildToolVersionSelector {
+  /// A selected release, and the wheel to install for it.
   record Candidate(PinnedBuildRequirement pin, DistributionFile wheel) {}
 
   private static final Pattern SUPPORTED_FILE_PATTERN = Pattern.compile(".*\\.(whl|tar\\.gz|zip)");
@@ -34,7 +34,7 @@ final class BuildToolCandidates {
       new TreeMap<>(Comparator.reverseOrder());
   private final List<String> unparsedFileNames = new ArrayList<>();
 
-  BuildToolCandidates(
+  BuildToolVersionSelector(
       IndexProjectListing project, Version pythonVersion, BestWheelSelector wheelSelector) {
     this.name = project.name();
     this.pythonVersion = pythonVersion;
@@ -49,11 +49,11 @@ final class BuildToolCandidates {
     }
   }
 
-  /// Returns the newest final release that matches `specifiers` and had a usable wheel before
-  /// `cutoff`.
+  /// Returns the newest release that matches `specifiers`. Skips pre-releases, and releases that
+  /// had no usable wheel before `cutoff`.
   ///
-  /// @throws UvFallbackException if there is no such release, or if uv might choose differently, as
-  ///   with local versions or missing upload times
+  /// @throws UvFallbackException if no release matches, or if uv might select another one, for
+  ///   example because upload times are missing
   Candidate selectNewest(SpecifierSet specifiers, Instant cutoff) {
     for (var release : releasesNewestFirst.entrySet()) {
       Version version = release.getKey();
@@ -65,7 +65,7 @@ final class BuildToolCandidates {
         continue;
       }
       String versionText = version.toString();
-      UvFallbackException.throwUnless(
+      FallBackToUvException.throwUnless(
           version.local().isEmpty()
               && release.getValue().stream()
                   .allMatch(file -> isSupportedByFastPath(file, versionText))
@@ -73,22 +73,22 @@ final class BuildToolCandidates {
       List<Hash> hashes = files.stream().map(file -> file.hashes().getFirst()).distinct().toList();
       PinnedBuildRequirement pin = new PinnedBuildRequirement(name, version, hashes);
       List<DistributionFile> wheels = files.stream().filter(wheelSelector::isCompatible).toList();
-      UvFallbackException.throwUnless(wheels.size() == 1 && hashes.size() == files.size());
+      FallBackToUvException.throwUnless(wheels.size() == 1 && hashes.size() == files.size());
       return new Candidate(pin, wheels.getFirst());
     }
-    throw new UvFallbackException();
+    throw new FallBackToUvException();
   }
 
   /// Returns true if the file was uploaded before `cutoff`, comparing whole milliseconds as uv
   /// does.
   private static boolean isUploadedBefore(DistributionFile file, Instant cutoff) {
     return file.uploadTime()
-        .orElseThrow(UvFallbackException::new)
+        .orElseThrow(FallBackToUvException::new)
         .isBefore(cutoff.truncatedTo(ChronoUnit.MILLIS));
   }
 
-  /// Returns true for a wheel that uv might use. Only `>=` clauses of `Requires-Python` are
-  /// checked, since only a lower bound is certain to make uv skip a wheel.
+  /// Returns false if uv would certainly skip this file: it is not a wheel, is yanked, or needs a
+  /// newer Python. Upper bounds in `Requires-Python` are not checked, because uv may ignore them.
   private boolean isPossiblyUsableWheel(DistributionFile file) {
     return file.isWheel()
         && file.yanked().isEmpty()

@@ -26,9 +26,12 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
-/// A target system that consists only of conda-forge packages. Each build gets its own rootfs, with
-/// the packages shared by all builds plus its own compilers and libraries.
-final class HermeticSystem implements TargetSystem {
+/// Provides Python, compilers and libraries entirely from pinned conda-forge packages, with nothing
+/// from the host.
+///
+/// Each build gets its own root file system. It holds the base packages, such as Python, plus the
+/// compilers and libraries for that build.
+final class HermeticTargetSystem implements TargetSystem {
   private final PinnedToolchain sharedToolchain;
   private final CondaToolchainProvider conda;
   private final CacheStore store;
@@ -38,11 +41,12 @@ final class HermeticSystem implements TargetSystem {
   private final CondaPinCheck pinCheck;
   private final OnceMap<PackagePins, RootfsExecutionContext> rootfsByPins = new OnceMap<>();
 
-  /// Downloads any shared packages that are not cached, and probes their Python interpreter.
-  HermeticSystem(
+  /// Installs the conda packages that every build needs, downloading them if necessary. Then runs
+  /// the installed Python to read its properties.
+  HermeticTargetSystem(
       PinnedToolchain sharedToolchain,
       CondaToolchainProvider conda,
-      BuildContext context,
+      ProcessWideBuildContext context,
       SandboxKind sandbox) {
     this.sharedToolchain = sharedToolchain;
     this.conda = conda;
@@ -76,7 +80,7 @@ final class HermeticSystem implements TargetSystem {
   }
 
   @Override
-  public SourcePackage withPins(
+  public SourcePackage withPinnedCondaPackages(
       SourcePackage unpinnedSource,
       Optional<PackagePins> lockedPins,
       IndexClient index,

@@ -6,16 +6,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.process.OperatingSystem;
 
-/// A platform that hermetic wheels can be built for, with its names in Python, Java, conda and
-/// compilers.
-public enum Platform {
+/// An OS and CPU architecture that asaman can build wheels for with conda-forge's compilers.
+/// Python, Java, conda and GCC each have their own name for the platform.
+public enum LinuxTargetPlatform {
   LINUX_X86_64("x86_64", "amd64", "linux-64", "/lib64/ld-linux-x86-64.so.2"),
   LINUX_AARCH64("aarch64", "aarch64", "linux-aarch64", "/lib/ld-linux-aarch64.so.1");
 
-  /// The platform that all pinned compilers run on. Wheels for other platforms are cross-compiled.
-  public static final Platform BUILD_HOST = LINUX_X86_64;
+  /// The platform on which asaman runs the conda-forge compilers. Wheels for other platforms are
+  /// cross-compiled.
+  public static final LinuxTargetPlatform BUILD_HOST = LINUX_X86_64;
 
-  /// The hint shown on a machine that cannot run hermetic builds.
+  /// The hint shown when a `--hermetic` build is requested on a machine other than x86-64 Linux.
   public static final String BUILD_IN_CI_HINT =
       "let CI build the wheels: see docs/ci.md#complete-a-pull-request";
 
@@ -30,7 +31,7 @@ public enum Platform {
   private final String condaSubdir;
   private final String loader;
 
-  Platform(String machine, String javaArch, String condaSubdir, String loader) {
+  LinuxTargetPlatform(String machine, String javaArch, String condaSubdir, String loader) {
     this.machine = machine;
     this.javaArch = javaArch;
     this.condaSubdir = condaSubdir;
@@ -38,14 +39,14 @@ public enum Platform {
   }
 
   /// Looks up a platform by its `sysconfig.get_platform()` name, such as `linux-x86_64`.
-  public static Optional<Platform> find(String name) {
+  public static Optional<LinuxTargetPlatform> find(String name) {
     return Arrays.stream(values()).filter(platform -> platform.toString().equals(name)).findFirst();
   }
 
   /// Parses a user-supplied platform name, such as `linux-x86_64`.
   ///
   /// @throws IllegalArgumentException if the platform is not supported
-  public static Platform parse(String name) {
+  public static LinuxTargetPlatform parse(String name) {
     return find(name)
         .orElseThrow(() ->
             new IllegalArgumentException(
@@ -53,13 +54,13 @@ public enum Platform {
                     .formatted(name, LINUX_X86_64, LINUX_AARCH64)));
   }
 
-  /// Returns a suffix such as " on linux-aarch64" to follow Python versions in a message, or an
-  /// empty string if the only platform is [#BUILD_HOST].
-  public static String messageSuffix(Collection<Platform> platforms) {
+  /// Returns the platform part of a message such as "3.12 on linux-aarch64". Returns an empty
+  /// string if the only platform is the default, linux-x86_64.
+  public static String messageSuffix(Collection<LinuxTargetPlatform> platforms) {
     return platforms.stream().allMatch(BUILD_HOST::equals)
         ? ""
         : platforms.stream()
-            .map(Platform::toString)
+            .map(LinuxTargetPlatform::toString)
             .collect(Collectors.joining(" and ", " on ", ""));
   }
 
@@ -78,7 +79,8 @@ public enum Platform {
     return condaSubdir;
   }
 
-  /// Returns the target triple for a vendor such as `conda`, or `unknown` for Rust.
+  /// Returns the compiler target triple, such as `x86_64-conda-linux-gnu`. The vendor is `conda`
+  /// for GCC and `unknown` for Rust.
   public String triple(String vendor) {
     return machine + "-" + vendor + "-linux-gnu";
   }

@@ -17,7 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
 /// Supplies the URL of the index that installers use when none is configured, by querying uv.
-public record DefaultIndex(Path uv, HostFileCache hostFileCache) implements Supplier<IndexUrl> {
+public record DefaultIndexUrlSupplier(Path uv, HostFileCache hostFileCache) implements Supplier<IndexUrl> {
   private static final Pattern DEFAULT_INDEX_PATTERN =
       Pattern.compile("--default-index\\s.*?(https://[\\w.-]+/simple)\\b", Pattern.DOTALL);
 
@@ -29,7 +29,8 @@ public record DefaultIndex(Path uv, HostFileCache hostFileCache) implements Supp
             () -> new HostFileCache.ProgramOutput(readUrlFromUvHelp(), Optional.of(List.of(uv)))));
   }
 
-  /// Extracts the URL from uv's `--help` output, which needs no interpreter, cache or network.
+  /// Extracts the default index URL from `uv pip compile --help`. That command needs no
+  /// interpreter, cache or network.
   private String readUrlFromUvHelp() {
     List<String> command = List.of(uv.toString(), "pip", "compile", "--help");
     try {

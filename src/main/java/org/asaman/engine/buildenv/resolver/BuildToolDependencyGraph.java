@@ -16,9 +16,9 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadataReader;
 
-/// Walks the dependency graph of one package's pinned build tools, using their wheel metadata, to
-/// find unused pins and unsatisfied requirements.
-public final class BuildToolGraph {
+/// Checks a package's pinned build tools against its build requirements, by following each wheel's
+/// `Requires-Dist`. Finds tools that nothing needs, and requirements that no tool satisfies.
+public final class BuildToolDependencyGraph {
   private static final Pattern NAME_AND_MARKER_PATTERN =
       Pattern.compile("\\s*([A-Za-z0-9](?:[\\w.-]*[A-Za-z0-9])?)[^;]*(;.*)?");
 
@@ -40,7 +40,7 @@ public final class BuildToolGraph {
     }
   }
 
-  public BuildToolGraph(
+  public BuildToolDependencyGraph(
       List<BuildToolWheel> pinnedTools,
       Function<BuildToolWheel, List<Requirement>> dependenciesOf,
       Map<String, String> markers) {
@@ -64,8 +64,8 @@ public final class BuildToolGraph {
     return ExceptionTranslator.tryParse(() -> Requirement.parse(text));
   }
 
-  /// Marks the tools that these requirements transitively need as reachable, and records each
-  /// requirement that no pinned tool satisfies.
+  /// Follows the requirements and their transitive dependencies. Each matching tool is added to
+  /// [#reachableTools]. A requirement without a match is added to [#unsatisfiedRequirements].
   public void addRequired(List<Requirement> requirements) {
     Deque<Requirement> queue = new ArrayDeque<>(filterByMarkers(requirements, Set.of()));
     while (!queue.isEmpty()) {
@@ -82,8 +82,9 @@ public final class BuildToolGraph {
     }
   }
 
-  /// Like [#addRequired], but skips the given requirements that no pinned tool satisfies. Returns
-  /// true if more tools became reachable.
+  /// Marks the tools that match these requirements as reachable, along with their dependencies. A
+  /// requirement in the list that matches no tool is ignored. Returns true if any tool was newly
+  /// marked.
   public boolean addOptional(List<Requirement> requirements) {
     int previousSize = reachable.size();
     addRequired(
@@ -113,7 +114,8 @@ public final class BuildToolGraph {
         .toList();
   }
 
-  /// Returns the requirements seen so far whose markers evaluate differently under `otherMarkers`.
+  /// Returns the visited requirements whose marker gives a different result in another environment.
+  /// An example is `tomli; python_version < "3.11"` on Python 3.10 versus 3.12.
   public Stream<Requirement> requirementsDifferingIn(Map<String, String> otherMarkers) {
     return evaluations.stream()
         .filter(evaluation -> evaluation.appliesTo(markers) != evaluation.appliesTo(otherMarkers))

@@ -7,9 +7,9 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 
-/// A target system that builds inside the container image or other root file system given by
-/// `--root`.
-record ContainerImageSystem(
+/// Provides Python, compilers and libraries from the container image or other root file system
+/// given by `--root`.
+record ContainerImageTargetSystem(
     Interpreter python, RootfsExecutionContext image, Supplier<BuildRecord.Root> rootfsInfo)
     implements TargetSystem {
   @Override
@@ -18,7 +18,7 @@ record ContainerImageSystem(
   }
 
   @Override
-  public Optional<BuildRecord.Root> rootfsForRecord() {
+  public Optional<BuildRecord.Root> describeRootfs() {
     return Optional.of(rootfsInfo.get());
   }
 }

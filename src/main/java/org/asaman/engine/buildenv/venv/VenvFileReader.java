@@ -20,9 +20,10 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 
-/// Reads the files of a build environment from its wheels or, for installer-generated files, from
-/// the cache. Each file is verified against its digest.
-final class EnvironmentFileReader implements AutoCloseable {
+/// Supplies the file contents for a virtual environment, verified against their digests. Most files
+/// are read directly from the wheels. Generated files, such as console scripts, are read from the
+/// cache.
+final class VenvFileReader implements AutoCloseable {
   private record OpenWheel(ZipArchive archive, Map<String, ZipMember> membersByName) {}
 
   private final CacheStore store;
@@ -32,7 +33,7 @@ final class EnvironmentFileReader implements AutoCloseable {
   private final Map<String, OpenWheel> openWheels = new HashMap<>();
 
   /// @param restoreGeneratedFiles regenerates files that have been evicted from the cache
-  EnvironmentFileReader(
+  VenvFileReader(
       CacheStore store,
       String sitePackages,
       List<BuildToolWheel> wheels,
@@ -82,8 +83,8 @@ final class EnvironmentFileReader implements AutoCloseable {
     }
   }
 
-  /// Passes each wheel's copy of the file to `consumer` until it accepts one, and returns true if
-  /// it did. Wheels are opened lazily, starting with those most likely to contain the file.
+  /// Searches the wheels for `file`, and passes its content to `consumer`. If `consumer` returns
+  /// false, the search continues with the next wheel. Returns true once `consumer` does.
   private boolean readFromWheels(
       BuildEnvironment.Entry.File file, IOPredicate<InputStream> consumer) throws IOException {
     boolean isGenerated =
@@ -93,6 +94,8 @@ final class EnvironmentFileReader implements AutoCloseable {
       return false;
     }
     String name = file.path().substring(sitePackages.length() + 1);
+    // Opening a wheel is slow, so start with those that are already open or are named like the
+    // file's package.
     List<BuildToolWheel> searchOrder = new ArrayList<>(wheels);
     searchOrder.sort(
         Comparator.comparing(wheel ->

@@ -22,8 +22,9 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
-/// Wraps the host or a container image, replacing its compilers with those pinned by `--toolchain`.
-record PinnedToolchainSystem(
+/// Provides builds with the conda-forge compilers selected by `--toolchain`. Everything else,
+/// including Python, comes from `base`: the host or a container image.
+record PinnedCompilerTargetSystem(
     TargetSystem base,
     PinnedToolchain packages,
     CondaToolchainProvider conda,
@@ -50,12 +51,12 @@ record PinnedToolchainSystem(
   }
 
   @Override
-  public List<String> toolsForRecord(Supplier<SystemToolchain> usedToolchain) {
+  public List<String> describeSystemTools(Supplier<SystemToolchain> usedToolchain) {
     List<String> replacedTools =
         packages.spec().hasRust()
             ? List.of("cc", "c++", "ld", "rustc")
             : List.of("cc", "c++", "ld");
-    return base.toolsForRecord(usedToolchain).stream()
+    return base.describeSystemTools(usedToolchain).stream()
         .filter(line -> !replacedTools.contains(line.split(":", 2)[0]))
         .toList();
   }
@@ -86,7 +87,7 @@ record PinnedToolchainSystem(
   }
 
   @Override
-  public Optional<BuildRecord.Root> rootfsForRecord() {
-    return base.rootfsForRecord();
+  public Optional<BuildRecord.Root> describeRootfs() {
+    return base.describeRootfs();
   }
 }

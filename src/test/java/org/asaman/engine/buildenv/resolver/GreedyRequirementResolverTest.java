@@ -28,8 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compares [FastPathResolver] with the real uv. `-Dcases=N` sets the number of random indexes.
-class FastPathResolverTest {
+/// Checks that [GreedyRequirementResolver] selects the same versions as uv on randomly generated
+/// package indexes. `-Dcases=N` sets the number of indexes.
+class GreedyRequirementResolverTest {
   private static final Instant FIRST_UPLOAD_TIME = Instant.parse("2020-01-01T00:00:00.000500Z");
   private static final List<String> NAMES = List.of("a", "a_b", "a0", "b");
   private static final List<String> VERSIONS =
@@ -49,9 +50,9 @@ class FastPathResolverTest {
   }
 
   @Test
-  void matchesUvOnRandomIndexes() throws IOException {
+  void resolvesSameVersionsAsUvOnRandomIndexes() throws IOException {
     int cases = Integer.getInteger("cases", 30);
-    int fastPathHits = 0;
+    int resolvedWithoutUvCount = 0;
     for (int seed = 0; seed < cases; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       try (FakeIndex server = new FakeIndex();
@@ -62,16 +63,16 @@ class FastPathResolverTest {
           }
         }
         IndexConfiguration indexes = IndexConfiguration.of(server.index());
-        FastPathResolver fastPath =
-            new FastPathResolver(
+        GreedyRequirementResolver greedyResolver =
+            new GreedyRequirementResolver(
                 new IndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of()),
                 caseStore,
-                ResolverFixture.PYTHON);
+                RequirementResolverFixture.PYTHON);
         BuildRequirementResolver uvResolver =
             new BuildRequirementResolver(
-                ResolverFixture.uv(caseStore, () -> indexes),
+                RequirementResolverFixture.uv(caseStore, () -> indexes),
                 IndexClient.offline("here"),
-                ResolverFixture.PYTHON,
+                RequirementResolverFixture.PYTHON,
                 InstantSource.system(),
                 CachePolicy.REFRESH);
         for (int i = 0; i < 4; i++) {
@@ -83,15 +84,15 @@ class FastPathResolverTest {
               FIRST_UPLOAD_TIME
                   .plusSeconds(random.nextInt(3, 10))
                   .plusNanos(300_000L * random.nextInt(3));
-          Optional<List<PinnedBuildRequirement>> pins = fastPath.resolve(requirements, cutoff);
+          Optional<List<PinnedBuildRequirement>> pins = greedyResolver.resolve(requirements, cutoff);
           if (pins.isPresent()) {
-            fastPathHits++;
+            resolvedWithoutUvCount++;
             var expected =
                 uvResolver.resolve(
                     "seed " + seed,
                     requirements,
-                    () -> List.of(new ResolutionCutoff(cutoff, ResolutionCutoff.Reason.ASKED)),
-                    ResolverFixture.NO_CONSTRAINTS);
+                    () -> List.of(new ExcludeNewerCutoff(cutoff, ExcludeNewerCutoff.Reason.ASKED)),
+                    RequirementResolverFixture.NO_CONSTRAINTS);
             assertThat(pins.get())
                 .as("seed %d: %s as of %s", seed, requirements, cutoff)
                 .hasToString(expected.pins().toString());
@@ -99,24 +100,24 @@ class FastPathResolverTest {
         }
       }
     }
-    assertThat(fastPathHits).isBetween(cases, 3 * cases);
+    assertThat(resolvedWithoutUvCount).isBetween(cases, 3 * cases);
   }
 
   @Test
-  void resolvesSimpleCaseWithoutUvOrRepeatedRequests() throws IOException {
+  void resolvesSimpleRequirementsWithoutRunningUv() throws IOException {
     try (FakeWheelIndex server = new FakeWheelIndex()) {
       server.add(
-          ResolverFixture.writeWheel(folder, "back", "1.0", "Requires-Dist: low<2"),
+          RequirementResolverFixture.writeWheel(folder, "back", "1.0", "Requires-Dist: low<2"),
           FIRST_UPLOAD_TIME.toString());
-      server.add(ResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
-      server.add(ResolverFixture.writeWheel(folder, "low", "2.0"), FIRST_UPLOAD_TIME.toString());
-      IndexConfiguration indexes = ResolverFixture.indexConfig(server.url("", "dated"));
+      server.add(RequirementResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
+      server.add(RequirementResolverFixture.writeWheel(folder, "low", "2.0"), FIRST_UPLOAD_TIME.toString());
+      IndexConfiguration indexes = RequirementResolverFixture.indexConfig(server.url("", "dated"));
       IndexClient index = new IndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of());
       BuildRequirementResolver resolver =
           new BuildRequirementResolver(
-              ResolverFixture.missingUv(store, () -> indexes),
+              RequirementResolverFixture.missingUv(store, () -> indexes),
               index,
-              ResolverFixture.PYTHON,
+              RequirementResolverFixture.PYTHON,
               InstantSource.system(),
               CachePolicy.USE);
 
@@ -124,11 +125,11 @@ class FastPathResolverTest {
         var resolved =
             resolver.resolve(
                 "foo",
-                ResolverFixture.requirements(requirement),
-                () -> ResolverFixture.CUTOFF_NOW,
-                ResolverFixture.NO_CONSTRAINTS);
+                RequirementResolverFixture.requirements(requirement),
+                () -> RequirementResolverFixture.CUTOFF_NOW,
+                RequirementResolverFixture.NO_CONSTRAINTS);
         assertThat(
-                new BuildToolDownloader(store, index, ResolverFixture.PYTHON)
+                new BuildToolDownloader(store, index, RequirementResolverFixture.PYTHON)
                     .fetchAll("foo", resolved.pins()))
             .extracting(BuildToolWheel::fileName)
             .containsExactly("back-1.0-py3-none-any.whl", "low-1.0-py3-none-any.whl");
@@ -140,21 +141,21 @@ class FastPathResolverTest {
   @Test
   void fallsBackToUvOnlyForProjectsInFindLinks() throws IOException {
     try (FakeWheelIndex server = new FakeWheelIndex()) {
-      server.add(ResolverFixture.writeWheel(folder, "back", "1.0"), FIRST_UPLOAD_TIME.toString());
-      server.add(ResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
+      server.add(RequirementResolverFixture.writeWheel(folder, "back", "1.0"), FIRST_UPLOAD_TIME.toString());
+      server.add(RequirementResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
       Path findLinks =
-          ResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
+          RequirementResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
       IndexOptions options = IndexOptionsFixture.withFindLinks(findLinks.toUri());
       IndexClient index =
           new IndexClient(
               options,
-              () -> ResolverFixture.indexConfig(server.url("", "dated")).withOptions(options),
+              () -> RequirementResolverFixture.indexConfig(server.url("", "dated")).withOptions(options),
               Map.of());
-      FastPathResolver fastPath = new FastPathResolver(index, store, ResolverFixture.PYTHON);
+      GreedyRequirementResolver greedyResolver = new GreedyRequirementResolver(index, store, RequirementResolverFixture.PYTHON);
 
-      assertThat(fastPath.resolve(ResolverFixture.requirements("back"), ResolverFixture.NOW))
+      assertThat(greedyResolver.resolve(RequirementResolverFixture.requirements("back"), RequirementResolverFixture.NOW))
           .isPresent();
-      assertThat(fastPath.resolve(ResolverFixture.requirements("low"), ResolverFixture.NOW))
+      assertThat(greedyResolver.resolve(RequirementResolverFixture.requirements("low"), RequirementResolverFixture.NOW))
           .isEmpty();
     }
   }
@@ -188,7 +189,7 @@ class FastPathResolverTest {
             "Requires-Dist: b; os_name > 'a'"));
     byte[] wheel =
         Files.readAllBytes(
-            ResolverFixture.writeWheel(
+            RequirementResolverFixture.writeWheel(
                 folder, name, version, metadataLines.toArray(String[]::new)));
     boolean yanked = random.nextInt(8) == 0;
     String requiresPython =

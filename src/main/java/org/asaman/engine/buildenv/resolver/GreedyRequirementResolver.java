@@ -29,40 +29,42 @@ import org.asaman.formats.requirements.Specifier;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
-/// Computes the same resolution as uv without starting it, in cases that need no backtracking.
+/// Resolves simple build requirements without starting uv, with the same result as uv.
 ///
-/// Each direct requirement gets its newest matching release, which every dependent must accept. For
-/// a transitive dependency, all requirements on it must select the same newest release. Under these
-/// conditions, the order of uv's decisions cannot affect the result.
-final class FastPathResolver {
-  /// Limits the number of downloads that an index can trigger through dependency metadata.
+/// It picks the newest matching release of each project, and never backtracks. It gives up if a
+/// dependency conflicts with a picked release, or if two requirements pick different releases of a
+/// transitive dependency. In all other cases, uv picks the same releases whatever order it works
+/// in.
+final class GreedyRequirementResolver {
+  /// The maximum number of projects to resolve without uv. This keeps an index from causing endless
+  /// downloads through a chain of dependencies.
   private static final int MAX_TOOLS = 64;
 
   private final IndexClient index;
   private final CacheStore store;
   private final Interpreter interpreter;
   private final BestWheelSelector wheelSelector;
-  private final OnceMap<ProjectName, BuildToolCandidates> candidatesCache = new OnceMap<>();
+  private final OnceMap<ProjectName, BuildToolVersionSelector> versionSelectors = new OnceMap<>();
   private final OnceMap<DistributionFile, BuildToolMetadata> metadataCache = new OnceMap<>();
 
-  FastPathResolver(IndexClient index, CacheStore store, Interpreter interpreter) {
+  GreedyRequirementResolver(IndexClient index, CacheStore store, Interpreter interpreter) {
     this.index = index;
     this.store = store;
     this.interpreter = interpreter;
     this.wheelSelector = new BestWheelSelector(interpreter::tags);
   }
 
-  /// Returns the pins sorted by name, or empty if uv is needed to resolve the requirements or to
-  /// explain an error.
+  /// Returns the resolved versions, sorted by project name. Returns empty if the case is too
+  /// complex or an error occurs; the caller must then run uv.
   ///
-  /// @param requirements requirements whose markers match the interpreter
+  /// @param requirements the build requirements, already filtered by their markers
   Optional<List<PinnedBuildRequirement>> resolve(List<Requirement> requirements, Instant cutoff) {
-    if (!UvTargetOptions.describesExactly(interpreter) || !interpreter.isStable()) {
+    if (!UvInterpreterOptions.describesExactly(interpreter) || !interpreter.isStable()) {
       return Optional.empty();
     }
     try {
       return Optional.of(resolveGreedily(requirements, cutoff));
-    } catch (UvFallbackException | AsamanException | SetupException | IllegalArgumentException _) {
+    } catch (FallBackToUvException | AsamanException | SetupException | IllegalArgumentException _) {
       return Optional.empty();
     }
   }
@@ -72,9 +74,9 @@ final class FastPathResolver {
     Map<ProjectName, SpecifierSet> directSpecifiers = new HashMap<>();
     requirements.forEach(requirement ->
         directSpecifiers.merge(requirement.name(), requirement.specifier(), SpecifierSet::and));
-    Function<Requirement, BuildToolCandidates.Candidate> selectNewest =
+    Function<Requirement, BuildToolVersionSelector.Candidate> selectNewest =
         requirement ->
-            fetchCandidates(requirement.name())
+            loadVersionSelector(requirement.name())
                 .selectNewest(
                     directSpecifiers.getOrDefault(requirement.name(), requirement.specifier()),
                     cutoff);
@@ -85,14 +87,14 @@ final class FastPathResolver {
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       Consumer<Requirement> enqueue =
           requirement -> {
-            UvFallbackException.throwUnless(
+            FallBackToUvException.throwUnless(
                 isSupported(requirement) && prefetchedProjects.size() < MAX_TOOLS);
             if (seen.add(requirement)) {
               queue.add(requirement);
             }
             if (prefetchedProjects.add(requirement.name())) {
-              // Prefetch the metadata. The future can be ignored, since the loop below gets the
-              // same result or exception.
+              // Start fetching the metadata in the background. The future is not needed, because
+              // `fetchMetadata` caches its result or exception for the loop below.
               Future<?> _ =
                   executor.submit(() -> fetchMetadata(selectNewest.apply(requirement).wheel()));
             }
@@ -100,9 +102,9 @@ final class FastPathResolver {
       requirements.forEach(enqueue);
       while (!queue.isEmpty()) {
         Requirement requirement = queue.remove();
-        BuildToolCandidates.Candidate candidate = selectNewest.apply(requirement);
+        BuildToolVersionSelector.Candidate candidate = selectNewest.apply(requirement);
         PinnedBuildRequirement pin = pins.computeIfAbsent(requirement.name(), _ -> candidate.pin());
-        UvFallbackException.throwUnless(
+        FallBackToUvException.throwUnless(
             pin.equals(candidate.pin()) && requirement.specifier().contains(pin.version()));
         fetchMetadata(candidate.wheel())
             .dependencies(interpreter.markers(), requirement.extras())
@@ -122,12 +124,12 @@ final class FastPathResolver {
                         .isPresent());
   }
 
-  private BuildToolCandidates fetchCandidates(ProjectName name) {
-    return candidatesCache.get(
+  private BuildToolVersionSelector loadVersionSelector(ProjectName name) {
+    return versionSelectors.get(
         name,
         () ->
-            new BuildToolCandidates(
-                index.findProjectOnSoleIndex(name).orElseThrow(UvFallbackException::new),
+            new BuildToolVersionSelector(
+                index.findProjectOnSoleIndex(name).orElseThrow(FallBackToUvException::new),
                 pythonVersion(),
                 wheelSelector));
   }

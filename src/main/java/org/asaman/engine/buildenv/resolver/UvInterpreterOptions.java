@@ -6,12 +6,12 @@ import java.util.regex.Pattern;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 
-/// Builds the options that tell uv which interpreter to resolve for.
+/// Builds the command-line options that tell uv which interpreter to resolve for.
 ///
-/// uv needs the network, so it runs on the host and cannot start an interpreter inside a rootfs.
-/// Such an interpreter is described by its version, architecture and libc, which are all that uv's
-/// resolution depends on.
-final class UvTargetOptions {
+/// uv runs on the host, because it needs the network. From there it cannot start an interpreter
+/// inside a container image. Such an interpreter is described with `--python-version` and
+/// `--python-platform` instead of `--python`.
+final class UvInterpreterOptions {
   private static final Pattern GLIBC_PATTERN = Pattern.compile("glibc 2\\.(\\d{1,3})(?!\\d).*");
 
   private static final String SUPPORTED_MACHINES_REGEX = "x86_64|aarch64";
@@ -20,7 +20,7 @@ final class UvTargetOptions {
   private static final List<Integer> GLIBC_MINORS =
       List.of(40, 39, 38, 37, 36, 35, 34, 33, 32, 31, 28, 17);
 
-  private UvTargetOptions() {}
+  private UvInterpreterOptions() {}
 
   static List<String> forInterpreter(Interpreter interpreter) {
     if (interpreter.context().isHost()) {
@@ -36,8 +36,9 @@ final class UvTargetOptions {
         pythonPlatform(interpreter));
   }
 
-  /// Returns true if these options give uv exactly the interpreter's wheel tags and its values for
-  /// the common markers.
+  /// Returns true if uv will use the same wheel tags and common marker values as the interpreter.
+  /// This is false if `--python-platform` can only approximate the interpreter, for example glibc
+  /// 2.30 as `manylinux_2_28`.
   static boolean describesExactly(Interpreter interpreter) {
     Matcher glibc = GLIBC_PATTERN.matcher(interpreter.libc());
     return interpreter.context().isHost()

@@ -21,11 +21,11 @@ import org.asaman.engine.host.files.FileTimeNormalizer;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 
-/// Writes build environments to the cache's `trees/` folder. Each large package is extracted and
-/// compiled once, and then mounted into every environment that contains it.
-final class EnvironmentMaterializer {
-  /// For a package with fewer files, writing them is faster than mounting the package for every
-  /// build.
+/// Writes virtual environments to the cache's `trees/` folder. A large package, such as setuptools,
+/// is extracted and compiled only once. It is then mounted into every environment that needs it.
+final class VenvWriter {
+  /// A package needs at least this many files to be mounted into a virtual environment. Smaller
+  /// packages are copied, which is faster than mounting them for every build.
   private static final int MIN_FILES_PER_MOUNT = 12;
 
   /// Limits the number of mounts, because the sandbox's command line has a maximum length.
@@ -33,28 +33,30 @@ final class EnvironmentMaterializer {
 
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final BytecodeCache bytecodeCache;
+  private final PythonBytecodeCache bytecodeCache;
   private final OnceMap<Digest, LazyInputDirectory.OnDisk> environments = new OnceMap<>();
   private final OnceMap<String, Path> folders = new OnceMap<>();
 
-  /// Maps each entry to a folder written in this run from which it can be hard-linked, since
-  /// versions of a tool share most files. The key includes the path, so a build never sees two hard
-  /// links to the same file.
+  /// For each file written in this run, the folder that it was written to. Versions of a tool share
+  /// most files, so later environments hard-link them from there.
+  ///
+  /// Files are shared only if their relative paths match too. Two files in the same environment are
+  /// therefore never hard links to each other.
   private final Map<BuildEnvironment.Entry, Path> folderByEntry = new ConcurrentHashMap<>();
 
-  EnvironmentMaterializer(CacheStore store, Interpreter interpreter) {
+  VenvWriter(CacheStore store, Interpreter interpreter) {
     this.store = store;
     this.interpreter = interpreter;
-    this.bytecodeCache = new BytecodeCache(store, interpreter);
+    this.bytecodeCache = new PythonBytecodeCache(store, interpreter);
   }
 
   LazyInputDirectory.OnDisk materialize(
-      BuildEnvironment environment, EnvironmentFileReader reader) {
+      BuildEnvironment environment, VenvFileReader reader) {
     return environments.get(environment.digest(), () -> splitIntoMounts(environment, reader));
   }
 
   private LazyInputDirectory.OnDisk splitIntoMounts(
-      BuildEnvironment environment, EnvironmentFileReader reader) {
+      BuildEnvironment environment, VenvFileReader reader) {
     SortedMap<String, Path> mounts = new TreeMap<>();
     List<BuildEnvironment.Entry> unmountedEntries = new ArrayList<>();
     environment.entries().stream()
@@ -77,8 +79,9 @@ final class EnvironmentMaterializer {
         mounts);
   }
 
-  /// Returns the top-level folder in site-packages that contains the entry, or an empty string if
-  /// there is none.
+  /// Returns the entry's top-level package folder: `…/site-packages/foo` for
+  /// `…/site-packages/foo/bar/x.py`. Returns an empty string if the entry is not in a package
+  /// folder.
   private String topLevelPackagePath(BuildEnvironment.Entry entry) {
     String sitePackages = interpreter.sitePackages() + "/";
     return entry.path().startsWith(sitePackages)
@@ -86,12 +89,13 @@ final class EnvironmentMaterializer {
         : "";
   }
 
-  /// Returns the cached folder for `subset`, or writes it. The key includes the rootfs, because
-  /// bytecode compiled inside a rootfs must be used only by builds in that rootfs.
+  /// Returns a cached folder with the files of `subset` and their bytecode, and writes it if it is
+  /// missing. Each container image gets its own folder, so that builds never run bytecode compiled
+  /// in another image.
   private Path findOrWriteFolder(
-      BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
-    // The key's prefix avoids folders written by older asaman versions, which have no digest to
-    // verify against.
+      BuildEnvironment subset, Set<String> mountPoints, VenvFileReader reader) {
+    // Older asaman versions cached these folders without a checksum. The "checked tools 1" prefix
+    // changes the cache key, so that those folders are not reused.
     String key =
         Digest.ofUtf8(
                 String.join(
@@ -116,7 +120,7 @@ final class EnvironmentMaterializer {
 
   /// Writes the entries to a temporary folder, and then atomically moves it into the cache.
   private Path writeFolder(
-      String key, BuildEnvironment subset, Set<String> mountPoints, EnvironmentFileReader reader) {
+      String key, BuildEnvironment subset, Set<String> mountPoints, VenvFileReader reader) {
     AppendOnlyDirectory staging = new AppendOnlyDirectory(store.createTempFolder("tree"));
     try {
       for (BuildEnvironment.Entry entry : subset.entries()) {
@@ -143,7 +147,7 @@ final class EnvironmentMaterializer {
   }
 
   private void writeEntry(
-      BuildEnvironment.Entry entry, AppendOnlyDirectory folder, EnvironmentFileReader reader)
+      BuildEnvironment.Entry entry, AppendOnlyDirectory folder, VenvFileReader reader)
       throws IOException {
     switch (entry) {
       case BuildEnvironment.Entry.Symlink(String path, String target) ->

@@ -16,24 +16,25 @@ import org.asaman.formats.config.Cooldown;
 /// The cutoff date for resolving build requirements, and the reason it was chosen.
 ///
 /// As with uv's `--exclude-newer`, only files uploaded before the cutoff are considered.
-public record ResolutionCutoff(Instant instant, Reason reason) {
+public record ExcludeNewerCutoff(Instant instant, Reason reason) {
 
-  /// The origin of a cutoff date. The constant names are stored in build locks and build records.
+  /// The reason why a cutoff date was chosen. Do not rename the constants: their names are written
+  /// to lock files and build records.
   public enum Reason {
-    /// The user specified the cutoff explicitly.
+    /// The user set the cutoff date, for example with `--exclude-newer`.
     ASKED,
     /// The cutoff is the upload time of the package's sdist, according to the index.
     UPLOAD_TIME,
-    /// The cutoff is the release date of the minor Python version, because the sdist is older than
-    /// that.
+    /// The sdist is older than the Python version in use, such as 3.12. The cutoff was therefore
+    /// moved forward to that version's release date.
     INTERPRETER_RELEASE,
-    /// The cutoff is the newest sdist upload time in the requirements file, because resolution
-    /// failed at the package's own date.
+    /// Resolution failed at the upload time of the package's own sdist. The cutoff was therefore
+    /// moved forward to the upload time of the newest sdist in the requirements file.
     NEWEST_IN_FILE,
     /// The cutoff is the time of the commit that is being built.
     COMMIT,
-    /// A setting moved the cutoff: earlier for a cooldown (`exclude-newer`), or later for a build
-    /// constraint.
+    /// The user's settings moved the cutoff. A minimum release age (`exclude-newer = "7 days"`)
+    /// moves it back. A build constraint that needs a newer tool moves it forward.
     INSTALLER,
     /// The cutoff is the start of today (UTC), because no index has an upload time for the sdist.
     TODAY;
@@ -46,7 +47,7 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
           .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is none of the reasons"));
     }
 
-    /// Returns the lowercase name used in build locks and build records.
+    /// Returns the name as lock files spell it, such as `upload_time`.
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -55,13 +56,13 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
 
   /// Parses a user-specified cutoff: an ISO date, meaning the start of that day in UTC, or an ISO
   /// date and time with an offset.
-  public static ResolutionCutoff parse(String text) {
+  public static ExcludeNewerCutoff parse(String text) {
     try {
       Instant instant =
           text.length() <= 10
               ? LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant()
               : OffsetDateTime.parse(text).toInstant();
-      return new ResolutionCutoff(instant, Reason.ASKED);
+      return new ExcludeNewerCutoff(instant, Reason.ASKED);
     } catch (DateTimeParseException _) {
       throw new IllegalArgumentException(
           "'" + text + "' is neither a date like 2024-01-31 nor a time like 2024-01-31T12:00:00Z");
@@ -70,9 +71,9 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
 
   /// Parses an ISO date or timestamp, or a duration such as `7 days` that counts back from the
   /// start of today (UTC).
-  public static ResolutionCutoff parse(String text, Instant now) {
+  public static ExcludeNewerCutoff parse(String text, Instant now) {
     return Cooldown.parseDuration(text)
-        .map(age -> new ResolutionCutoff(today(now).instant.minus(age), Reason.ASKED))
+        .map(age -> new ExcludeNewerCutoff(today(now).instant.minus(age), Reason.ASKED))
         .orElseGet(() -> parse(text));
   }
 
@@ -80,7 +81,7 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
   ///
   /// @param uploadTime the upload time of the package's sdist
   /// @param newestUploadTime the newest upload time among all sdists in the requirements file
-  public static List<ResolutionCutoff> candidates(
+  public static List<ExcludeNewerCutoff> candidates(
       Optional<Instant> uploadTime,
       Optional<Instant> newestUploadTime,
       Interpreter interpreter,
@@ -88,42 +89,43 @@ public record ResolutionCutoff(Instant instant, Reason reason) {
     if (uploadTime.isEmpty()) {
       return List.of(today(now));
     }
-    ResolutionCutoff uploadCutoff = new ResolutionCutoff(uploadTime.get(), Reason.UPLOAD_TIME);
-    ResolutionCutoff first =
+    ExcludeNewerCutoff uploadCutoff = new ExcludeNewerCutoff(uploadTime.get(), Reason.UPLOAD_TIME);
+    ExcludeNewerCutoff first =
         PythonReleaseDates.releaseDate(interpreter.minorVersion())
             .filter(uploadCutoff.instant()::isBefore)
-            .map(releaseDate -> new ResolutionCutoff(releaseDate, Reason.INTERPRETER_RELEASE))
+            .map(releaseDate -> new ExcludeNewerCutoff(releaseDate, Reason.INTERPRETER_RELEASE))
             .orElse(uploadCutoff);
     return newestUploadTime
         .filter(first.instant()::isBefore)
-        .map(newest -> List.of(first, new ResolutionCutoff(newest, Reason.NEWEST_IN_FILE)))
+        .map(newest -> List.of(first, new ExcludeNewerCutoff(newest, Reason.NEWEST_IN_FILE)))
         .orElse(List.of(first));
   }
 
-  /// Returns the cutoff for building a commit: the commit time, but no earlier than the Python
-  /// version's release, since older tools may not run on it.
-  public static ResolutionCutoff ofCommit(Instant commitTime, Interpreter interpreter) {
-    ResolutionCutoff first =
+  /// Returns the `--exclude-newer` date for building a git commit, which is normally the commit
+  /// time. If the Python version was released later, uses that date instead, because older tools
+  /// may not run on it.
+  public static ExcludeNewerCutoff ofCommit(Instant commitTime, Interpreter interpreter) {
+    ExcludeNewerCutoff first =
         candidates(Optional.of(commitTime), Optional.empty(), interpreter, commitTime).getFirst();
     return first.reason == Reason.UPLOAD_TIME
-        ? new ResolutionCutoff(commitTime, Reason.COMMIT)
+        ? new ExcludeNewerCutoff(commitTime, Reason.COMMIT)
         : first;
   }
 
-  public static ResolutionCutoff today(Instant now) {
-    return new ResolutionCutoff(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY);
+  public static ExcludeNewerCutoff today(Instant now) {
+    return new ExcludeNewerCutoff(now.truncatedTo(ChronoUnit.DAYS), Reason.TODAY);
   }
 
   /// Returns this cutoff, moved earlier if the cooldown (minimum release age) requires it. A
   /// user-specified cutoff is never moved.
-  public ResolutionCutoff applyCooldown(Cooldown cooldown, Instant now) {
-    // When building a commit, count the cooldown back from the commit time, so that a later build
-    // gets the same tools.
+  public ExcludeNewerCutoff applyCooldown(Cooldown cooldown, Instant now) {
+    // For a git commit, measure the minimum release age from the commit time instead of from today.
+    // Rebuilding the commit next week then selects the same tools.
     Instant cutoff = cooldown.cutoff(reason == Reason.COMMIT ? instant : today(now).instant);
     if (reason == Reason.ASKED || !cutoff.isBefore(instant)) {
       return this;
     }
-    return new ResolutionCutoff(
+    return new ExcludeNewerCutoff(
         cutoff,
         reason == Reason.TODAY && cooldown.minAge().isPresent() ? Reason.TODAY : Reason.INSTALLER);
   }

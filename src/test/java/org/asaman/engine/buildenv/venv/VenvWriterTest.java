@@ -7,20 +7,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.engine.buildenv.resolver.ResolverFixture;
+import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
 import org.asaman.engine.host.cache.CacheStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class EnvironmentMaterializerTest {
-  private static final String SITE_PACKAGES = ResolverFixture.PYTHON.sitePackages();
+final class VenvWriterTest {
+  private static final String SITE_PACKAGES = RequirementResolverFixture.PYTHON.sitePackages();
   private static final String SHARED_MODULE = SITE_PACKAGES + "/shared.py";
   private static final String DUPLICATE_MODULE = SITE_PACKAGES + "/twin.py";
   private static final String VERSION_MODULE = SITE_PACKAGES + "/version.py";
   private static final String SHARED_PYC =
-      SITE_PACKAGES + "/__pycache__/shared." + ResolverFixture.PYTHON.cacheTag() + ".pyc";
+      SITE_PACKAGES + "/__pycache__/shared." + RequirementResolverFixture.PYTHON.cacheTag() + ".pyc";
   private static final String SHARED_SOURCE = "answer = 42";
 
   @TempDir Path folder;
@@ -36,8 +36,8 @@ final class EnvironmentMaterializerTest {
     store.close();
   }
 
-  private EnvironmentMaterializer newMaterializer() {
-    return new EnvironmentMaterializer(store, ResolverFixture.PYTHON);
+  private VenvWriter newVenvWriter() {
+    return new VenvWriter(store, RequirementResolverFixture.PYTHON);
   }
 
   private BuildEnvironment.Entry file(String path, String text) {
@@ -45,24 +45,24 @@ final class EnvironmentMaterializerTest {
         path, /* executable= */ false, store.put(text.getBytes(UTF_8)));
   }
 
-  private Path materialize(EnvironmentMaterializer materializer, int version) {
+  private Path materialize(VenvWriter venvWriter, int version) {
     BuildEnvironment environment =
         BuildEnvironment.ofSubset(
             List.of(
                 file(SHARED_MODULE, SHARED_SOURCE),
                 file(DUPLICATE_MODULE, SHARED_SOURCE),
                 file(VERSION_MODULE, "v = " + version)));
-    try (EnvironmentFileReader reader =
-        new EnvironmentFileReader(store, SITE_PACKAGES, List.of(), () -> {})) {
-      return materializer.materialize(environment, reader).folder();
+    try (VenvFileReader reader =
+        new VenvFileReader(store, SITE_PACKAGES, List.of(), () -> {})) {
+      return venvWriter.materialize(environment, reader).folder();
     }
   }
 
   @Test
-  void hardLinksUnchangedFilesAcrossToolVersions() throws IOException {
-    EnvironmentMaterializer materializer = newMaterializer();
-    Path firstFolder = materialize(materializer, 1);
-    Path secondFolder = materialize(materializer, 2);
+  void hardLinksIdenticalFilesBetweenVenvs() throws IOException {
+    VenvWriter venvWriter = newVenvWriter();
+    Path firstFolder = materialize(venvWriter, 1);
+    Path secondFolder = materialize(venvWriter, 2);
 
     assertThat(
             Files.isSameFile(
@@ -79,37 +79,37 @@ final class EnvironmentMaterializerTest {
   }
 
   @Test
-  void repairsEveryFolderSharingTruncatedFile() throws IOException {
-    EnvironmentMaterializer materializer = newMaterializer();
-    Path firstFolder = materialize(materializer, 1);
-    Files.writeString(materialize(materializer, 2).resolve(SHARED_MODULE), "");
+  void restoresTruncatedHardLinkedFileInEveryVenv() throws IOException {
+    VenvWriter venvWriter = newVenvWriter();
+    Path firstFolder = materialize(venvWriter, 1);
+    Files.writeString(materialize(venvWriter, 2).resolve(SHARED_MODULE), "");
     assertThat(firstFolder.resolve(SHARED_MODULE)).isEmptyFile();
 
-    EnvironmentMaterializer nextMaterializer = newMaterializer();
+    VenvWriter nextRunWriter = newVenvWriter();
     for (int version : List.of(3, 1, 2)) {
-      assertThat(materialize(nextMaterializer, version).resolve(SHARED_MODULE))
+      assertThat(materialize(nextRunWriter, version).resolve(SHARED_MODULE))
           .hasContent(SHARED_SOURCE);
     }
   }
 
   @Test
-  void restoresModifiedFilesAndRemovesAddedOnes() throws IOException {
-    Path venv = materialize(newMaterializer(), 1);
+  void revertsChangesMadeToCachedVenv() throws IOException {
+    Path venv = materialize(newVenvWriter(), 1);
     Files.writeString(venv.resolve(VERSION_MODULE), "v = 2");
-    assertThat(materialize(newMaterializer(), 1).resolve(VERSION_MODULE)).hasContent("v = 1");
+    assertThat(materialize(newVenvWriter(), 1).resolve(VERSION_MODULE)).hasContent("v = 1");
     Files.writeString(venv.resolve(SHARED_PYC), "");
-    assertThat(materialize(newMaterializer(), 1).resolve(SHARED_PYC)).isNotEmptyFile();
+    assertThat(materialize(newVenvWriter(), 1).resolve(SHARED_PYC)).isNotEmptyFile();
     Files.createFile(venv.resolve(SITE_PACKAGES + "/added.pth"));
-    assertThat(materialize(newMaterializer(), 1).resolve(SITE_PACKAGES + "/added.pth"))
+    assertThat(materialize(newVenvWriter(), 1).resolve(SITE_PACKAGES + "/added.pth"))
         .doesNotExist();
   }
 
   @Test
   void rewritesFilesWhenHardLinkSourceWasDeleted() {
-    EnvironmentMaterializer materializer = newMaterializer();
-    store.removeFolder(materialize(materializer, 1));
+    VenvWriter venvWriter = newVenvWriter();
+    store.removeFolder(materialize(venvWriter, 1));
 
-    Path secondFolder = materialize(materializer, 2);
+    Path secondFolder = materialize(venvWriter, 2);
 
     assertThat(secondFolder.resolve(SHARED_MODULE)).hasContent(SHARED_SOURCE);
     assertThat(secondFolder.resolve(SHARED_PYC)).isNotEmptyFile();

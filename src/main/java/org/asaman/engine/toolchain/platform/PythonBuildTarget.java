@@ -4,19 +4,22 @@ import java.util.List;
 import org.asaman.formats.config.OnlyBinary;
 import org.asaman.formats.config.PythonName;
 
-/// A Python version on a platform. A hermetic build lock has pins for each target.
+/// A Python version and a platform to build wheels for. `asaman lock --hermetic` pins the build
+/// tools for each such pair.
 ///
 /// @param python the minor version, such as `3.14` or `3.14t`
 
-public record PythonTarget(String python, Platform platform) {
-  /// Creates a target from a platform name. A platform without hermetic builds maps to
-  /// [Platform#BUILD_HOST], since its build lock has only one target anyway.
-  public static PythonTarget of(String python, String platform) {
-    return new PythonTarget(python, Platform.find(platform).orElse(Platform.BUILD_HOST));
+public record PythonBuildTarget(String python, LinuxTargetPlatform platform) {
+  /// Creates an instance from a platform name such as `linux-aarch64`.
+  ///
+  /// An unknown platform, such as macOS, is treated as linux-x86_64. That is harmless: a lock file
+  /// created there covers a single platform, so there is nothing to tell apart.
+  public static PythonBuildTarget of(String python, String platform) {
+    return new PythonBuildTarget(python, LinuxTargetPlatform.find(platform).orElse(LinuxTargetPlatform.BUILD_HOST));
   }
 
   /// Returns true if both targets have the same environment marker values, as 3.14 and 3.14t do.
-  public boolean hasSameMarkersAs(PythonTarget other) {
+  public boolean hasSameMarkersAs(PythonBuildTarget other) {
     return platform == other.platform
         && PythonName.of(python).version().equals(PythonName.of(other.python).version());
   }
@@ -29,6 +32,6 @@ public record PythonTarget(String python, Platform platform) {
 
   @Override
   public String toString() {
-    return python + Platform.messageSuffix(List.of(platform));
+    return python + LinuxTargetPlatform.messageSuffix(List.of(platform));
   }
 }

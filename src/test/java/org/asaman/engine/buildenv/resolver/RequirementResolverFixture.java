@@ -34,13 +34,13 @@ import org.asaman.testing.Needed;
 
 /// Helpers for tests that resolve and install build requirements with the real python3 and uv,
 /// using tiny generated wheels.
-public final class ResolverFixture {
+public final class RequirementResolverFixture {
   public static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
   public static final Instant NOW = Instant.parse("2030-06-15T13:14:15Z");
-  public static final List<ResolutionCutoff> CUTOFF_NOW =
-      List.of(new ResolutionCutoff(NOW, ResolutionCutoff.Reason.ASKED));
+  public static final List<ExcludeNewerCutoff> CUTOFF_NOW =
+      List.of(new ExcludeNewerCutoff(NOW, ExcludeNewerCutoff.Reason.ASKED));
 
-  private ResolverFixture() {}
+  private RequirementResolverFixture() {}
 
   static Path uvBinary() {
     return Needed.uv();
@@ -83,7 +83,7 @@ public final class ResolverFixture {
         Keyring.NONE);
   }
 
-  /// Downloads the wheels for the pins into the cache.
+  /// Downloads the wheel of each pinned requirement into the cache.
   public static List<BuildToolWheel> downloadWheels(
       CacheStore store, IndexConfiguration indexes, List<PinnedBuildRequirement> pins) {
     IndexOptions options =
@@ -102,7 +102,8 @@ public final class ResolverFixture {
     return Stream.of(texts).map(Requirement::parse).toList();
   }
 
-  /// Deletes all symbolic links, which JUnit would warn about.
+  /// Deletes all symlinks below `folder`. JUnit would otherwise warn about them when it cleans up a
+  /// `@TempDir`.
   public static void deleteSymlinks(Path folder) throws IOException {
     try (Stream<Path> paths = Files.walk(folder)) {
       for (Path link : paths.filter(Files::isSymbolicLink).toList()) {
@@ -153,7 +154,6 @@ public final class ResolverFixture {
     zip.closeEntry();
   }
 
-  /// Returns a resolver with a new index client.
   public static BuildRequirementResolver resolver(UvRunner uv, InstantSource clock) {
     IndexClient index =
         new IndexClient(IndexOptionsFixture.DEFAULT, uv.indexes(), uv.environment());

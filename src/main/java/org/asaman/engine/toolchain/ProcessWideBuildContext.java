@@ -11,11 +11,11 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
-/// The state shared by all build runs in one process.
+/// The state shared by all builds in one asaman process.
 ///
-/// @param sourceLocks mutexes, keyed by source digest, that prevent concurrent builds of the same
-///   source
-public record BuildContext(
+/// @param sourceLocks one mutex per source digest, so that two threads never build the same source
+///   code at once
+public record ProcessWideBuildContext(
     String program,
     Path uv,
     CacheStore store,
@@ -23,7 +23,7 @@ public record BuildContext(
     SandboxPreflightCheck sandboxCheck,
     KeyedLocks<Digest> sourceLocks) {
 
-  public BuildContext(String program, Path uv, CacheStore store, Map<String, String> environment) {
+  public ProcessWideBuildContext(String program, Path uv, CacheStore store, Map<String, String> environment) {
     this(
         program,
         uv,
@@ -33,7 +33,8 @@ public record BuildContext(
         new KeyedLocks<>());
   }
 
-  /// Returns the persistent cache of digests of the host's files.
+  /// Returns the on-disk cache that avoids rehashing unchanged files on this machine, such as the
+  /// Python binary.
   public HostFileCache hostFileCache() {
     return HostFileCache.backedBy(store);
   }

@@ -14,25 +14,26 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.resource.Resource;
 
 /// Compiles Python modules to bytecode in a subprocess, without executing them.
-final class BytecodeCompiler {
+final class PythonBytecodeCompiler {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  /// `MALLOC_TOP_PAD_` keeps the process from growing and shrinking its heap for every module.
+  /// The environment variables of the Python subprocess. `MALLOC_TOP_PAD_` makes glibc keep 64 MiB
+  /// of spare heap, which avoids resizing the heap for every module.
   private static final Map<String, String> ENVIRONMENT =
       Map.of("LC_ALL", "C.UTF-8", "MALLOC_TOP_PAD_", "67108864");
 
   private final Interpreter interpreter;
   private final Lazy<WorkerProcessPool> workers;
 
-  BytecodeCompiler(Interpreter interpreter) {
+  PythonBytecodeCompiler(Interpreter interpreter) {
     this.interpreter = interpreter;
     this.workers = new Lazy<>(() -> new WorkerProcessPool(compilerProcess("")));
   }
 
-  /// Compiles each module to a file in `outputFolder` that is named after its list index (`0`, `1`,
-  /// …). An invalid module produces no file.
+  /// Compiles the first module to `outputFolder/0`, the second to `outputFolder/1`, and so on. An
+  /// invalid module produces no file.
   ///
-  /// @return false if the process failed, in which case output files may be incomplete
+  /// @return false if the Python process failed, in which case output files may be incomplete
   boolean compile(Path folder, List<String> modules, Path outputFolder) throws IOException {
     ExecutionContext context = interpreter.context();
     String batch =

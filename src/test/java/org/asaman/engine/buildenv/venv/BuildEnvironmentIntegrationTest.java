@@ -1,7 +1,7 @@
 package org.asaman.engine.buildenv.venv;
 
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.PYTHON;
-import static org.asaman.engine.buildenv.resolver.ResolverFixture.requirements;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.PYTHON;
+import static org.asaman.engine.buildenv.resolver.RequirementResolverFixture.requirements;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,9 +13,9 @@ import java.time.InstantSource;
 import java.util.List;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
-import org.asaman.engine.buildenv.resolver.ResolutionCutoff;
+import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
-import org.asaman.engine.buildenv.resolver.ResolverFixture;
+import org.asaman.engine.buildenv.resolver.RequirementResolverFixture;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
@@ -27,22 +27,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Creates build environments from real packages. Needs access to the index that pip is configured
-/// to use.
-class RealIndexBuildEnvironmentTest {
-  private static final List<ResolutionCutoff> CUTOFF_2024 =
-      List.of(ResolutionCutoff.parse("2024-01-01"));
+/// Creates virtual environments with the published setuptools and hatchling wheels. Needs network
+/// access to the index that pip is configured to use.
+class BuildEnvironmentIntegrationTest {
+  private static final List<ExcludeNewerCutoff> CUTOFF_2024 =
+      List.of(ExcludeNewerCutoff.parse("2024-01-01"));
 
   @TempDir Path folder;
 
   @AfterEach
   void deleteSymlinks() throws IOException {
-    ResolverFixture.deleteSymlinks(folder);
+    RequirementResolverFixture.deleteSymlinks(folder);
   }
 
   private static IndexConfiguration requireReachableIndexes() {
     IndexConfiguration configuration = Needed.configuredIndex();
-    ResolverFixture.requireAvailable(
+    RequirementResolverFixture.requireAvailable(
         configuration.indexes().stream().allMatch(index -> isReachable(index.url())),
         "the index that pip is configured to use");
     return configuration;
@@ -59,22 +59,22 @@ class RealIndexBuildEnvironmentTest {
   }
 
   @Test
-  void resolvesAndInstallsRealBackendsReproducibly() {
+  void installsSetuptoolsAndHatchlingReproducibly() {
     IndexConfiguration indexes = requireReachableIndexes();
     BuildEnvironment first;
     ResolvedBuildRequirements resolved;
     try (CacheStore store = CacheStore.open(folder.resolve("one"))) {
-      UvRunner uv = ResolverFixture.uv(store, () -> indexes);
+      UvRunner uv = RequirementResolverFixture.uv(store, () -> indexes);
       resolved =
-          ResolverFixture.resolver(uv, InstantSource.system())
+          RequirementResolverFixture.resolver(uv, InstantSource.system())
               .resolve(
                   "foo 1.0",
                   requirements("setuptools>=61", "hatchling"),
                   () -> CUTOFF_2024,
-                  ResolverFixture.NO_CONSTRAINTS);
+                  RequirementResolverFixture.NO_CONSTRAINTS);
       first =
           new BuildEnvironmentFactory(uv, PYTHON)
-              .create("foo 1.0", ResolverFixture.downloadWheels(store, indexes, resolved.pins()));
+              .create("foo 1.0", RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins()));
     }
 
     assertThat(resolved.undatedProjects()).isEmpty();
@@ -89,15 +89,15 @@ class RealIndexBuildEnvironmentTest {
     assertThat(resolved.satisfiesAll(requirements("packaging", "wheel"), PYTHON.markers()))
         .isFalse();
     try (CacheStore store = CacheStore.open(folder.resolve("two"))) {
-      UvRunner uv = ResolverFixture.uv(store, () -> indexes);
+      UvRunner uv = RequirementResolverFixture.uv(store, () -> indexes);
       BuildEnvironment second =
           new BuildEnvironmentFactory(uv, PYTHON)
-              .create("bar 1.0", ResolverFixture.downloadWheels(store, indexes, resolved.pins()));
+              .create("bar 1.0", RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins()));
       assertThat(second.entries()).isEqualTo(first.entries());
       assertThat(second.digest()).isEqualTo(first.digest());
-      List<BuildToolWheel> wheels = ResolverFixture.downloadWheels(store, indexes, resolved.pins());
+      List<BuildToolWheel> wheels = RequirementResolverFixture.downloadWheels(store, indexes, resolved.pins());
       assertPackagesAreSharedAndRepaired(
-          new BuildEnvironmentFactory(ResolverFixture.missingUv(store, () -> indexes), PYTHON),
+          new BuildEnvironmentFactory(RequirementResolverFixture.missingUv(store, () -> indexes), PYTHON),
           store,
           wheels);
       assertThat(new BuildToolInstaller(uv, PYTHON).installWithUv("foo 1.0", wheels))
@@ -125,7 +125,7 @@ class RealIndexBuildEnvironmentTest {
 
     assertThat(setuptoolsFolder.resolve("dist.py").toFile().delete()).isTrue();
     BuildEnvironmentFactory nextRunFactory =
-        new BuildEnvironmentFactory(ResolverFixture.missingUv(store, () -> null), PYTHON);
+        new BuildEnvironmentFactory(RequirementResolverFixture.missingUv(store, () -> null), PYTHON);
     assertThat(
             nextRunFactory
                 .materialize("b", fullEnvironment, wheels)

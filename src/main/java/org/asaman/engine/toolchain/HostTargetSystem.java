@@ -21,8 +21,8 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.python.Interpreter;
 
-/// A target system that builds with the host's own Python, compilers and libraries.
-record HostSystem(
+/// Provides builds with the Python, compilers and libraries installed on this machine.
+record HostTargetSystem(
     Interpreter python,
     SandboxKind sandbox,
     Map<String, String> environment,
@@ -33,8 +33,8 @@ record HostSystem(
     return Optional.empty();
   }
 
-  /// Returns a `PATH` with `System32` and git's folder on Windows, where git has no standard
-  /// location. Other systems need no variables.
+  /// Returns the environment variables that builds need, which is none except on Windows. There git
+  /// has no standard location, so `PATH` is set to `System32` and git's folder.
   @Override
   public SortedMap<String, String> variables() {
     if (!OperatingSystem.isWindows()) {
@@ -65,7 +65,7 @@ record HostSystem(
   }
 
   @Override
-  public List<String> toolsForRecord(Supplier<SystemToolchain> usedToolchain) {
+  public List<String> describeSystemTools(Supplier<SystemToolchain> usedToolchain) {
     return usedToolchain.get().fingerprint().lines().toList();
   }
 }
