@@ -174,7 +174,7 @@ public record LockPlan(
         lockedPackages,
         retainedEntries,
         oldLock
-            .filter(lock -> !lock.rules().hasLockTargets() || lock.isFor(plan.python()))
+            .filter(lock -> !lock.rules().supportsMultiTargetLock() || lock.isFor(plan.python()))
             .map(BuildLock::requirements)
             .orElseGet(TreeMap::new),
         updateOptions.cachePolicy(),

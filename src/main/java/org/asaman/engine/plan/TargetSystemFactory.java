@@ -32,7 +32,7 @@ import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.conda.RattlerClient;
+import org.asaman.engine.toolchain.conda.PyRattlerClient;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.InstallerSettings;
@@ -174,8 +174,8 @@ public final class TargetSystemFactory {
         () -> {
           Optional<String> mirror = plan.request().settings().toolchain().mirror();
           IndexClients indexes = IndexClients.of(plan, context, listener);
-          RattlerClient client =
-              new RattlerClient(
+          PyRattlerClient client =
+              new PyRattlerClient(
                   context.store(),
                   indexes.toolIndex(),
                   plan.python(),

@@ -201,7 +201,7 @@ record ToolchainPlanner(
     List<String> pythons = lockOptions.minorVersions();
     throwUsageIf(
         (pythons.size() > 1 || !lockOptions.platforms().equals(List.of(LinuxTargetPlatform.BUILD_HOST)))
-            && !rules.hasLockTargets(),
+            && !rules.supportsMultiTargetLock(),
         "a lock with the first build rules holds one Python, on " + LinuxTargetPlatform.BUILD_HOST,
         "run asaman lock "
             + lockFile.file().inputPath()

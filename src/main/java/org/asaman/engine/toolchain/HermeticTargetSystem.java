@@ -17,7 +17,7 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
+import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
@@ -38,7 +38,7 @@ final class HermeticTargetSystem implements TargetSystem {
   private final RootfsExecutionContext sharedRootfs;
   private final Interpreter toolPython;
   private final Interpreter python;
-  private final CondaPinCheck pinCheck;
+  private final CondaPinValidator pinCheck;
   private final OnceMap<PackagePins, RootfsExecutionContext> rootfsByPins = new OnceMap<>();
 
   /// Installs the conda packages that every build needs, downloading them if necessary. Then runs
@@ -61,7 +61,7 @@ final class HermeticTargetSystem implements TargetSystem {
             sharedRootfs,
             context.hostFileCache());
     this.python = sharedToolchain.spec().buildStrategy().targetInterpreter(toolPython);
-    this.pinCheck = new CondaPinCheck(store, conda, python.markers());
+    this.pinCheck = new CondaPinValidator(store, conda, python.markers());
   }
 
   @Override

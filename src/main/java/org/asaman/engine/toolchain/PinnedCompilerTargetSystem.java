@@ -16,7 +16,7 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
+import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -28,7 +28,7 @@ record PinnedCompilerTargetSystem(
     TargetSystem base,
     PinnedToolchain packages,
     CondaToolchainProvider conda,
-    CondaPinCheck pinCheck)
+    CondaPinValidator pinCheck)
     implements TargetSystem {
   @Override
   public Optional<PinnedToolchain> toolchain() {

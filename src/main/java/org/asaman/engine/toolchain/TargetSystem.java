@@ -30,7 +30,7 @@ import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.engine.toolchain.hermetic.CondaPinCheck;
+import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
@@ -73,7 +73,7 @@ public sealed interface TargetSystem
     return packages.spec().isHermetic()
         ? new HermeticTargetSystem(packages, conda, context, sandbox)
         : new PinnedCompilerTargetSystem(
-            this, packages, conda, new CondaPinCheck(context.store(), conda, python().markers()));
+            this, packages, conda, new CondaPinValidator(context.store(), conda, python().markers()));
   }
 
   /// Returns the interpreter that the wheels are built for.

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
@@ -82,7 +82,7 @@ final class EmbeddedComponents {
                         crate.name(),
                         crate.version(),
                         SbomComponent.purl("cargo", crate.name(), crate.version())))));
-    for (WrapFile wrap : wheel.wraps()) {
+    for (MesonWrapArchive wrap : wheel.wraps()) {
       // An archive without a version holds only Meson's build files for another archive.
       Matcher name = ARCHIVE.matcher(wrap.name());
       if (name.matches()) {

@@ -7,7 +7,7 @@ import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.proof.recipe.Recipe;
 
@@ -23,7 +23,7 @@ public record ShippedWheel(
     List<Part> tools,
     List<CondaPackage> toolchain,
     List<Crate> crates,
-    List<WrapFile> wraps,
+    List<MesonWrapArchive> wraps,
     List<BuildRecord.Graft> grafts,
     boolean isPublished) {
   /// A wheel of which nobody knows how it was built.

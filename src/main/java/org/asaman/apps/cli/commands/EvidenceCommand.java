@@ -21,7 +21,7 @@ import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -177,7 +177,7 @@ public final class EvidenceCommand extends VerifyCommand {
               .map(CondaPackage::parse)
               .toList(),
           inputs.crates().stream().map(Crate::parse).toList(),
-          inputs.wraps().orElse(List.of()).stream().map(WrapFile::parse).toList(),
+          inputs.wraps().orElse(List.of()).stream().map(MesonWrapArchive::parse).toList(),
           inputs.repair().map(BuildRecord.Repair::grafted).orElse(List.of()),
           isPublished);
     }

@@ -25,7 +25,7 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.InstallerSettings;
@@ -91,7 +91,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                 Long.toString(root.optionalNumber("build-rules").orElse(0)),
                 HermeticBuildRules::parse)
             : HermeticBuildRules.FIRST;
-    if (hasTargets && !rules.hasLockTargets()) {
+    if (hasTargets && !rules.supportsMultiTargetLock()) {
       throw root.error(
           "build-rules", "the first build rules have no lock in this format", RECREATE_HINT);
     }
@@ -148,7 +148,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     TomlTableReader interpreter = root.table("interpreter");
     LockTableSchema.rejectUnknownKeys(interpreter, LockTableSchema.INTERPRETER);
     Optional<PinnedToolchain> toolchain =
-        (!rules.hasLockTargets()
+        (!rules.supportsMultiTargetLock()
                 ? root.optionalTable("toolchain")
                 : Optional.of(root.table("toolchain")))
             .map(table -> readToolchain(table, rules));
@@ -166,7 +166,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
           readPackage(
               table,
               toolchain,
-              !rules.hasLockTargets()
+              !rules.supportsMultiTargetLock()
                   ? table.parseEach("build-requirements", Release::parse)
                   : readPackageTools(table, requirements));
       if (packages.putIfAbsent(entry.release(), entry) != null) {
@@ -231,7 +231,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   private static PinnedToolchain readToolchain(TomlTableReader table, HermeticBuildRules rules) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.TOOLCHAIN);
     List<CondaPackage> packages = table.parseEach("packages", CondaPackage::parse);
-    if (!rules.hasLockTargets()
+    if (!rules.supportsMultiTargetLock()
         && table.parseRequired("spec", ToolchainSpec::parse).platform() != LinuxTargetPlatform.BUILD_HOST) {
       throw table.error("spec", "this format has no platforms", RECREATE_HINT);
     }
@@ -299,7 +299,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         new PackagePins(
             table.parseEach("toolchain", CondaPackage::parse),
             table.parseEach("switches", PackagePins::requireValidSwitch),
-            table.parseEach("wraps", WrapFile::parse));
+            table.parseEach("wraps", MesonWrapArchive::parse));
     if (!pins.wraps().isEmpty()
         && toolchain
             .map(sharedToolchain -> !sharedToolchain.spec().rules().pinsMesonWraps())

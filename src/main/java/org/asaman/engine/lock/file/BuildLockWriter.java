@@ -48,7 +48,7 @@ public final class BuildLockWriter {
   private BuildLockWriter(BuildLock lock, Optional<Path> folder) {
     this.lock = lock;
     this.folder = folder;
-    this.hasTargets = lock.rules().hasLockTargets();
+    this.hasTargets = lock.rules().supportsMultiTargetLock();
   }
 
   /// Returns the lock as TOML.

@@ -20,7 +20,7 @@ final class LockConflictResolver {
                 ours.locks().stream(),
                 theirs.locks().stream()
                     .filter(lock ->
-                        ours.first().rules().hasLockTargets()
+                        ours.first().rules().supportsMultiTargetLock()
                             && ours.find(lock.target()).isEmpty()))
             .map(lock ->
                 mergeTarget(

@@ -25,7 +25,7 @@ import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.Config;
 import org.asaman.formats.digest.Digest;
@@ -200,7 +200,7 @@ public record WheelWithBuildRecord(
                     .filter(_ -> ExpectedBuildInputs.recordedRules(inputs).pinsMesonWraps())
                     .orElse(List.of())
                     .stream()
-                    .map(WrapFile::parse)
+                    .map(MesonWrapArchive::parse)
                     .toList()));
     Config config =
         expected.line().isPresent()

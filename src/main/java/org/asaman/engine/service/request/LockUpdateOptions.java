@@ -68,7 +68,7 @@ public record LockUpdateOptions(
                 .filter(toolchain ->
                     upgrades.stream()
                         .noneMatch(name ->
-                            toolchain.spec().isSharedProgram(name) && !lock.hasProject(name))));
+                            toolchain.spec().isBaseProgram(name) && !lock.hasProject(name))));
   }
 
   /// Returns a warning for each `--upgrade` name that has no effect, either because it is not in
@@ -93,7 +93,7 @@ public record LockUpdateOptions(
     return lock.hasProject(name)
         || lock.hermeticToolchain()
             .map(sharedToolchain ->
-                sharedToolchain.spec().isSharedProgram(name)
+                sharedToolchain.spec().isBaseProgram(name)
                     || lock.packages().values().stream()
                         .anyMatch(
                             new CondaUpgradeScope(Set.of(name), bundledLibraries, sharedToolchain)

@@ -17,13 +17,15 @@ import org.asaman.engine.host.files.FileStatus;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Locates files by digest in the folders of unpacked conda packages, so that the cache need not
-/// also store each file as a blob. A file's hash is verified once per run, before its first use.
+/// Finds a file of an unpacked conda package by its content hash. This saves storing a second copy
+/// of every file in the cache.
+///
+/// Each file is checked against its hash once per run, before its first use.
 final class CondaFileLocator {
   private final CacheStore store;
   private final FileDigestCache digestCache;
   private final Map<Digest, Location> locations = new ConcurrentHashMap<>();
-  private final Set<Path> damagedFolders = ConcurrentHashMap.newKeySet();
+  private final Set<Path> corruptFolders = ConcurrentHashMap.newKeySet();
 
   private record Location(Path packageFolder, String path, boolean verified) {}
 
@@ -32,9 +34,9 @@ final class CondaFileLocator {
     this.digestCache = new FileDigestCache(store, "conda packages");
   }
 
-  /// Returns a cache for directories that contain or hard-link package files.
+  /// Returns a cache for folders of conda files, such as unpacked packages or root file systems.
   ///
-  /// @param cacheSubfolder where the directories are stored, such as `trees` or `roots`
+  /// @param cacheSubfolder their parent folder in asaman's cache: `trees` or `roots`
   VerifiedDirectoryCache directoryCache(String cacheSubfolder) {
     return new VerifiedDirectoryCache(store, cacheSubfolder, digestCache);
   }
@@ -43,9 +45,9 @@ final class CondaFileLocator {
     return digestCache.digest(file, FileStatus.of(file));
   }
 
-  /// Registers the files of the package that is unpacked in `folder`.
+  /// Records where each file of an unpacked package is, so that it can be found by its hash.
   ///
-  /// @param verified true if this run has already hashed `folder` and found that it matches `tree`
+  /// @param verified true if this run has already checked the files in `folder` against `tree`
   void addPackage(Digest tree, Path folder, boolean verified) {
     new MerkleTreeStore(store)
         .forEachFile(
@@ -54,9 +56,10 @@ final class CondaFileLocator {
                 locations.putIfAbsent(file.content(), new Location(folder, path, verified)));
   }
 
-  /// Creates `target` as a hard link to the package file with this digest. Content that exists only
-  /// as a cached blob is copied instead, so that a corrupted `target` can be restored from the
-  /// blob.
+  /// Creates the file `target` with the given content.
+  ///
+  /// A file from a conda package is hard-linked. Any other file is copied from the cache, so that
+  /// damage to `target` cannot corrupt the cached original.
   void materialize(Digest content, Path target, boolean executable) throws IOException {
     if (locations.containsKey(content)) {
       CacheStore.linkOrCopy(locate(content), target, executable);
@@ -71,7 +74,7 @@ final class CondaFileLocator {
         ExceptionTranslator.read(file, () -> Files.readAllBytes(file)), StandardCharsets.UTF_8);
   }
 
-  /// Stores every file of `tree` as a blob in the cache, as remote execution requires.
+  /// Copies every file of `tree` into the content-addressed cache, as remote execution requires.
   void storeBlobs(Digest tree) {
     new MerkleTreeStore(store)
         .forEachFile(
@@ -91,12 +94,12 @@ final class CondaFileLocator {
       return store.verifiedPath(content);
     }
     Path file = location.packageFolder().resolve(location.path());
-    if (damagedFolders.contains(location.packageFolder())) {
+    if (corruptFolders.contains(location.packageFolder())) {
       throw CacheStore.corruptionError(location.packageFolder());
     }
     if (!location.verified()) {
       if (!ExceptionTranslator.tryRead(() -> digest(file)).equals(Optional.of(content))) {
-        damagedFolders.add(location.packageFolder());
+        corruptFolders.add(location.packageFolder());
         store.removeFolder(location.packageFolder());
         throw CacheStore.corruptionError(file);
       }

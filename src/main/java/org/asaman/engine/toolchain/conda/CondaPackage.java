@@ -39,8 +39,10 @@ public record CondaPackage(String path, Digest content) {
         matcher.group(1), new Digest(matcher.group(3), Long.parseLong(matcher.group(2))));
   }
 
-  /// Parses the concatenated solver output for one or more platforms. If a `noarch` package appears
-  /// more than once, the last entry wins.
+  /// Parses one package per line of solver output.
+  ///
+  /// A cross-build runs the solver twice, so a `noarch` package can be listed twice. The later line
+  /// wins.
   static List<CondaPackage> parseAll(List<String> lines) {
     Map<String, CondaPackage> byName = new LinkedHashMap<>();
     lines.stream().map(CondaPackage::parse).forEach(pkg -> byName.put(pkg.qualifiedName(), pkg));
@@ -56,8 +58,8 @@ public record CondaPackage(String path, Digest content) {
     return subdir().equals("noarch") || subdir().equals(platform.condaSubdir());
   }
 
-  /// Returns a name that is unique within a toolchain: `zlib` if the package runs on the build
-  /// machine, and otherwise the name with its platform, as in `zlib:linux-aarch64`.
+  /// Returns the package name, such as `zlib`. A package for a foreign architecture gets a suffix,
+  /// as in `zlib:linux-aarch64`, because a cross-build can use both.
   public String qualifiedName() {
     return name() + (runsOn(LinuxTargetPlatform.BUILD_HOST) ? "" : ":" + subdir());
   }

@@ -27,22 +27,21 @@ import org.asaman.formats.requirements.PortablePath;
 
 /// Unpacks each conda package into its own cache folder, which all toolchains share.
 ///
-/// The hashes of the unpacked files identify a rootfs in the cache keys of builds. They are
-/// therefore computed here and not read from the package's manifest, in which one package could
-/// claim the hashes of another.
+/// File hashes end up in the cache keys of builds, so this class computes them. It does not trust a
+/// package's manifest, because a malicious package could claim the hashes of another.
 ///
-/// @param forRootfs true if the packages go into `/usr` of a hermetic rootfs; false if they are
-///   used from an arbitrary folder on an existing system
+/// @param forRootfs true to prepare the packages for `/usr` in a sandbox's root file system; false
+///   to prepare them as compilers for an existing system
 record CondaPackageCache(
-    CacheStore store, RattlerClient client, CondaFileLocator fileLocator, boolean forRootfs) {
+    CacheStore store, PyRattlerClient client, CondaFileLocator fileLocator, boolean forRootfs) {
   /// Matches files that builds do not need: metadata, manuals, locales and compilers for other
   /// languages.
   private static final Pattern UNUSED_FILES =
       Pattern.compile(
           "(info|share|etc|man)/.*|.*/sysroot/usr/(share|lib64/(locale|gconv))/.*|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
 
-  /// Like [#UNUSED_FILES], but spares what a rootfs needs: program data, the C.UTF-8 locale, and
-  /// each package's licence and file list.
+  /// Matches the files to omit from a sandbox's root file system. Unlike [#UNUSED_FILES], it does
+  /// not match program data, the C.UTF-8 locale, licences or package file lists.
   private static final Pattern UNUSED_ROOTFS_FILES =
       Pattern.compile(
           "info/(?!licenses/|LICENSE\\.txt|index\\.json|files$|paths\\.json).*|(man|share/(doc|gtk-doc|info|locale|man))/.*|.*/sysroot/usr/(share/.*|lib64/locale/locale-archive.*)|lib/gcc/.*/plugin/.*|.*/cc1obj(plus)?");
@@ -69,8 +68,8 @@ record CondaPackageCache(
     return "conda-" + tree.hash();
   }
 
-  /// Registers the files of a cached package and returns true if its folder is intact. A corrupt
-  /// folder is deleted.
+  /// Returns true if the unpacked package is cached and intact, and then adds its files to
+  /// `fileLocator`. Deletes a corrupt package folder.
   private boolean tryReuse(Digest tree) {
     Optional<Path> folder =
         findIntactFolder(tree).filter(_ -> new MerkleTreeStore(store).hasAllDirectories(tree));
@@ -100,7 +99,8 @@ record CondaPackageCache(
           cachedFolder.isPresent()
               ? cachedFolder.get()
               : store.commitFolder(unpackedFolder, CACHE_SUBFOLDER, folderName(tree));
-      // If a concurrent run cached the package first, its folder is used and still needs verifying.
+      // Another process may have cached the package first, leaving `unpackedFolder` unmoved. Its
+      // copy is then used, and counts as unverified.
       fileLocator.addPackage(
           tree, folder, cachedFolder.isPresent() || Files.notExists(unpackedFolder));
       store.putValue(cacheKey(pkg), tree);
@@ -170,8 +170,11 @@ record CondaPackageCache(
     return file;
   }
 
-  /// Marks a `.pyc` file as unchecked (PEP 552), because cached source files have arbitrary
-  /// modification times. Stale bytecode is emptied instead, which makes Python ignore it.
+  /// Makes Python load a `.pyc` file without checking the timestamp of its `.py` file (PEP 552).
+  /// Timestamps in the cache are arbitrary, so that check would fail.
+  ///
+  /// @param isStale true if the `.py` file gets patched. The `.pyc` file is then emptied, so that
+  ///   Python ignores it
   private static void disableTimestampCheck(Path bytecode, boolean isStale) throws IOException {
     byte[] content = isStale ? new byte[0] : Files.readAllBytes(requirePatchableSize(bytecode));
     if (content.length > 4) {
@@ -180,8 +183,8 @@ record CondaPackageCache(
     replaceFile(bytecode, out -> out.write(content));
   }
 
-  /// Removes `-rpath` from a GCC specs file. Conda's GCC makes every library it links search the
-  /// conda environment at run time, which a wheel must not do.
+  /// Removes `-rpath` from a GCC specs file. Otherwise, the libraries in a built wheel would look
+  /// for their dependencies in a conda environment at run time.
   private static void removeRpath(Path specs) throws IOException {
     String text = Files.readString(specs).replaceAll("-rpath /[^\\s}]*", "");
     replaceFile(specs, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));

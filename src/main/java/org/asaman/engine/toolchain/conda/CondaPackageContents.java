@@ -10,11 +10,11 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// The shared libraries and pkg-config modules that a conda package provides. The component names
-/// are stored as JSON keys in the cache.
+/// The shared libraries and pkg-config modules that a conda package provides.
 ///
-/// @param libraries maps the file name of each shared library in `lib` to its hash or symlink
-///   target
+/// Do not rename these fields: they are the JSON keys in the cache.
+///
+/// @param libraries maps a file name such as `libz.so.1` to its hash or symlink target
 /// @param pkgConfig maps each pkg-config module to the modules that it requires
 public record CondaPackageContents(
     SortedMap<String, String> libraries, SortedMap<String, List<String>> pkgConfig) {

@@ -27,7 +27,7 @@ final class CondaPackageDownloader {
   private static final long LARGE_DOWNLOAD_BYTES = 50_000_000;
 
   private final CacheStore store;
-  private final RattlerClient client;
+  private final PyRattlerClient client;
   private final CondaFileLocator fileLocator;
   private final Optional<String> offlineSource;
   private final ProgressListener listener;
@@ -42,7 +42,7 @@ final class CondaPackageDownloader {
 
   CondaPackageDownloader(
       CacheStore store,
-      RattlerClient client,
+      PyRattlerClient client,
       CondaFileLocator fileLocator,
       Optional<String> offlineSource,
       ProgressListener listener) {
@@ -160,9 +160,11 @@ final class CondaPackageDownloader {
     return !store.has(pkg.content()) || !isFromChannel(pkg);
   }
 
-  /// Returns true if the channel has served this content under this package name, or if the run is
-  /// offline. A cached blob alone is not enough: an untrusted pin could name the hash of any file
-  /// in the cache.
+  /// Returns true if this package was downloaded from the conda channel before. Always true in an
+  /// offline run, which has no channel.
+  ///
+  /// Finding the package's hash in the cache is not enough. A malicious lock file could pass off
+  /// any cached file as a package by listing its hash.
   private boolean isFromChannel(CondaPackage pkg) {
     return offlineSource.isPresent() || store.findValue(downloadKey(pkg)).isPresent();
   }

@@ -18,9 +18,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Replaces the install prefix placeholder in the files of a conda package with `/usr`.
+/// Patches the files of a conda package for installation in `/usr`. Conda packages contain a
+/// placeholder path wherever they refer to their install folder.
 ///
-/// @param placeholders the placeholder of each file that contains one, keyed by path
+/// @param placeholders maps the path of each file to patch to its placeholder
 record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
   private static final String PREFIX = "/usr";
   private static final long MAX_MANIFEST_BYTES = 64L << 20;
@@ -28,9 +29,11 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
   /// The placeholder used by old packages that do not declare one.
   private static final String DEFAULT_PLACEHOLDER = "/opt/anaconda1anaconda2anaconda3";
 
-  /// Paths below the prefix that get a special replacement in binaries; the first match wins. A
-  /// library that is bundled into a wheel keeps its embedded paths, so they should point to
-  /// standard locations on the user's system that only root can write to.
+  /// Maps conda paths in binaries to system paths, such as `PREFIX/etc` to `/etc`. The first match
+  /// wins.
+  ///
+  /// A library that is bundled into a wheel reads these paths on the user's machine. They should
+  /// therefore be standard locations that only root can write to.
   private static final List<Map.Entry<String, String>> BINARY_PATH_MAPPINGS =
       List.of(
           Map.entry("/ssl/certs", "/etc/ssl/certs"),
@@ -38,8 +41,8 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
           Map.entry("/ssl/cacert.pem", "/etc/ssl/certs/ca-certificates.crt"),
           Map.entry("/etc", "/etc"),
           Map.entry("/var", "/var"),
-          // The dynamic loader expands $ORIGIN. `portable.py` puts these plug-ins next to their
-          // library.
+          // `portable.py` copies these plug-ins into the wheel, next to the library that loads
+          // them. The dynamic loader expands $ORIGIN to that folder.
           Map.entry("/lib/ossl-modules", "$ORIGIN/ossl-modules"),
           Map.entry("/lib/mariadb/plugin", "$ORIGIN/plugin"));
 
@@ -88,8 +91,10 @@ record CondaPrefixRelocator(Map<String, Placeholder> placeholders) {
     return placeholders.containsKey(path);
   }
 
-  /// Copies `in` to `out`, replacing the placeholder. Works on chunks that end at a NUL byte, to
-  /// avoid loading a large library into memory.
+  /// Copies `in` to `out`, replacing conda's placeholder path with `/usr`.
+  ///
+  /// Works in chunks, because libraries can be large. Each chunk ends at a NUL byte, so no C string
+  /// is split.
   void relocate(String path, InputStream in, OutputStream out) throws IOException {
     Placeholder placeholder = Objects.requireNonNull(placeholders.get(path));
     StringBuilder pendingText = new StringBuilder();

@@ -6,25 +6,25 @@ import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageConfig;
 
-/// A requirement for the conda solver. The names of the components and of the kinds are stored in
-/// the cache.
+/// A requirement for the conda solver.
+///
+/// Do not rename the fields or the [Kind] constants: they are stored as JSON in the cache.
 ///
 /// @param requirement a conda match spec, such as `libsqlite >=3.50`
 public record CondaRequirement(Kind kind, String requirement) {
-  /// Where a requirement comes from, which decides whether the solver may relax it. For a library,
-  /// the solver also adds the `-devel` package with its headers.
+  /// The origin of a requirement, which decides how the solver treats it. For example, the solver
+  /// may drop an auto-detected library, and adds a `-devel` header package for every library.
   public enum Kind {
-    /// A base package that every build in the build lock gets, such as Python.
+    /// A base package that every build gets, such as Python.
     SHARED,
     /// A compiler or another program.
     TOOL,
     /// A library listed in the `libraries` setting.
     NAMED,
-    /// A library that asaman detected. If it is unsatisfiable, the solver drops its version
-    /// constraint or the whole requirement.
+    /// An auto-detected library. If no version fits, the solver drops the version constraint or the
+    /// whole requirement.
     FOUND,
-    /// A version constraint on an already selected package. The solver drops it if it is
-    /// unsatisfiable.
+    /// An extra version constraint on an already selected package. Ignored if no version fits.
     BOUND,
     /// Guessed package names, such as `libfoo|foo`. The solver takes the first one that is
     /// available and is not a Python package.
@@ -41,8 +41,8 @@ public record CondaRequirement(Kind kind, String requirement) {
         .map(PackageConfig::libraryName);
   }
 
-  /// Translates this requirement into those to solve on `platform`. A cross-build solves the build
-  /// platform and the target platform separately.
+  /// Returns what to request from the solver for `platform`. For example, a cross-build requests
+  /// `cmake` only for the build machine, and `libffi` only for the target.
   Stream<CondaRequirement> forPlatform(LinuxTargetPlatform platform, PlatformBuildStrategy strategy) {
     return strategy.translateRequirement(platform, requirement, isTool()).map(kind::of);
   }

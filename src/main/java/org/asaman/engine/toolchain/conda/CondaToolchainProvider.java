@@ -48,7 +48,7 @@ public final class CondaToolchainProvider {
   private static final String CUTOFF_PREFIX = "@before ";
 
   private final CacheStore store;
-  private final RattlerClient client;
+  private final PyRattlerClient client;
   private final Optional<String> offlineSource;
   private final CondaFileLocator fileLocator;
   private final CondaPackageDownloader downloader;
@@ -59,11 +59,11 @@ public final class CondaToolchainProvider {
 
   /// Creates a provider, or throws if this machine is not x86-64 Linux.
   ///
-  /// @param offlineSource in an offline run, describes the bundle that supplies all packages
-  /// @param cutoff the user's cutoff date; packages published later are excluded
+  /// @param offlineSource present in an offline run; names the output of `asaman bundle` in errors
+  /// @param cutoff the date from `--exclude-newer` or a cooldown; newer packages are excluded
   public CondaToolchainProvider(
       CacheStore store,
-      RattlerClient client,
+      PyRattlerClient client,
       Optional<String> offlineSource,
       Supplier<Optional<Instant>> cutoff,
       ProgressListener listener) {
@@ -80,7 +80,8 @@ public final class CondaToolchainProvider {
     this.cutoff = cutoff;
   }
 
-  /// Returns the available versions of a component, oldest first. The list is cached for the day.
+  /// Returns the available versions of a tool such as GCC or Rust, oldest first. The list is cached
+  /// for the day.
   public List<Version> listVersions(ToolchainSpec.Component component) {
     List<String> names =
         Stream.of(ToolchainSpec.Component.values())
@@ -89,7 +90,7 @@ public final class CondaToolchainProvider {
             .toList();
     String prefix = component.packageName + " ";
     return query(
-        RattlerClient.Task.VERSIONS,
+        PyRattlerClient.Task.VERSIONS,
         names,
         today(),
         CachePolicy.USE,
@@ -103,10 +104,10 @@ public final class CondaToolchainProvider {
                 .toList());
   }
 
-  /// Returns the versions of a package published up to the user's cutoff date, oldest first.
+  /// Returns the versions of a conda package, oldest first. Respects `--exclude-newer`.
   public List<Version> listVersions(String name, LinuxTargetPlatform platform) {
     return query(
-        RattlerClient.Task.VERSIONS,
+        PyRattlerClient.Task.VERSIONS,
         withPlatform(platform, withCutoff(List.of(name), List.of())),
         today(),
         CachePolicy.USE,
@@ -117,20 +118,19 @@ public final class CondaToolchainProvider {
                 .toList());
   }
 
-  /// Resolves a spec to pinned packages without downloading them. The result is cached, and the
-  /// user's cutoff date does not apply.
+  /// Resolves a spec such as `gcc=14.2` to exact conda packages, without downloading them. Ignores
+  /// `--exclude-newer`. The result is cached.
   public PinnedToolchain resolve(ToolchainSpec spec) {
     return solve(spec, arguments -> arguments, CachePolicy.USE);
   }
 
-  /// Resolves a spec to packages published up to the user's cutoff date. [CachePolicy#REFRESH]
-  /// ignores a cached resolution.
+  /// Resolves a spec such as `gcc=14.2` to exact conda packages. Respects `--exclude-newer`.
   public PinnedToolchain resolve(ToolchainSpec spec, CachePolicy cachePolicy) {
     return solve(spec, arguments -> withCutoff(arguments, List.of()), cachePolicy);
   }
 
-  /// Returns a suffix for "not found" messages that mentions the user's cutoff date, or an empty
-  /// string if none is set.
+  /// Returns text such as " before DATE, …" to append to a "not found" error. Returns an empty
+  /// string if the user has set no cutoff date.
   public String describeCutoff() {
     return cutoff
         .get()
@@ -156,8 +156,8 @@ public final class CondaToolchainProvider {
         pinnedPackages.stream().map(pin -> "@pinned " + pin.exactRequirement()));
   }
 
-  /// Solves the spec for each platform. In a cross-build, the second platform is constrained to the
-  /// exact Python version selected for the first.
+  /// Runs the conda solver once per platform. A cross-build has two platforms, and both get exactly
+  /// the same Python version.
   private PinnedToolchain solve(
       ToolchainSpec spec, UnaryOperator<List<String>> applyCutoff, CachePolicy cachePolicy) {
     List<String> outputLines = new ArrayList<>();
@@ -170,7 +170,7 @@ public final class CondaToolchainProvider {
           Stream.concat(sharedRequirements(spec, platform), pythonRequirement).toList();
       outputLines.addAll(
           query(
-              RattlerClient.Task.SOLVE,
+              PyRattlerClient.Task.SOLVE,
               withPlatform(platform, applyCutoff.apply(arguments)),
               spec.isHermetic() ? today() : "",
               cachePolicy,
@@ -179,10 +179,11 @@ public final class CondaToolchainProvider {
     return parseOrThrow(() -> new PinnedToolchain(spec, CondaPackage.parseAll(outputLines)));
   }
 
-  /// Resolves all packages of one hermetic build, keeping the Python and glibc of
-  /// `sharedToolchain`. The result is cached only for the day, so that libraries pick up security
-  /// fixes.
-  public CondaSolution resolve(
+  /// Resolves the conda packages for building one sdist. Python and glibc stay at their versions in
+  /// `sharedToolchain`.
+  ///
+  /// The cached result expires daily, so that libraries pick up security fixes.
+  public CondaSolverResult resolve(
       PinnedToolchain sharedToolchain,
       Collection<CondaRequirement> requirements,
       CachePolicy cachePolicy) {
@@ -207,38 +208,37 @@ public final class CondaToolchainProvider {
       }
       outputLines.addAll(
           query(
-              RattlerClient.Task.CHOOSE,
+              PyRattlerClient.Task.CHOOSE,
               withPlatform(platform, withCutoff(arguments, sharedToolchain.packagesFor(platform))),
               today(),
               cachePolicy,
-              validateWith(CondaSolution::parse)));
+              validateWith(CondaSolverResult::parse)));
     }
-    CondaSolution solution = CondaSolution.parse(outputLines);
+    CondaSolverResult solution = CondaSolverResult.parse(outputLines);
     PinnedToolchain _ =
         parseOrThrow(() -> new PinnedToolchain(sharedToolchain.spec(), solution.packages()));
     return solution;
   }
 
-  /// Upgrades `packages` to the newest versions that are compatible with the toolchain's Python,
-  /// its compilers and `requirements`.
+  /// Upgrades `packages` as far as `requirements` and the toolchain's Python and compilers allow.
   ///
-  /// @return only the packages that change, and those that are held back
-  public CondaSolution upgrade(
+  /// @return the changed packages, and the packages that could not reach their newest version
+  public CondaSolverResult upgrade(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
       List<CondaPackage> packages) {
     return queryUpgrade(toolchain, requirements, packages, "move ");
   }
 
-  /// Returns the members of `packages` for which a newer version exists, without changing any pin.
-  public List<CondaSolution.HeldBackPackage> findHeldBack(
+  /// Returns those of `packages` that have a newer version in the conda channel.
+  public List<CondaSolverResult.HeldBackPackage> findHeldBack(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
       List<CondaPackage> packages) {
     return queryUpgrade(toolchain, requirements, packages, "check ").heldBack();
   }
 
-  private CondaSolution queryUpgrade(
+  private CondaSolverResult queryUpgrade(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
       List<CondaPackage> packages,
@@ -264,14 +264,14 @@ public final class CondaToolchainProvider {
       if (!commands.isEmpty()) {
         outputLines.addAll(
             query(
-                RattlerClient.Task.UPGRADE,
+                PyRattlerClient.Task.UPGRADE,
                 withPlatform(platform, withCutoff(arguments, toolchain.packagesFor(platform))),
                 today(),
                 CachePolicy.REFRESH,
-                validateWith(CondaSolution::parse)));
+                validateWith(CondaSolverResult::parse)));
       }
     }
-    CondaSolution solution = CondaSolution.parse(outputLines);
+    CondaSolverResult solution = CondaSolverResult.parse(outputLines);
     PinnedToolchain _ =
         parseOrThrow(() -> toolchain.with(new PackagePins(solution.packages(), List.of())));
     return solution;
@@ -293,8 +293,8 @@ public final class CondaToolchainProvider {
     };
   }
 
-  /// Appends the platform to the arguments, unless it is the build platform, which is the default
-  /// of `client.py`.
+  /// Appends `@platform` to the solver arguments. Omits it for the build machine's platform, which
+  /// is the solver's default.
   private static List<String> withPlatform(LinuxTargetPlatform platform, List<String> arguments) {
     return platform == LinuxTargetPlatform.BUILD_HOST
         ? arguments
@@ -302,8 +302,8 @@ public final class CondaToolchainProvider {
             .toList();
   }
 
-  /// Returns the requirements on `platform` that all builds share. For a hermetic spec they include
-  /// the virtual package `__glibc`, which tells the solver what glibc version to assume.
+  /// Returns the conda requirements that every build has, such as Python and bash. Hermetic builds
+  /// also get the virtual package `__glibc`, which tells the solver their glibc version.
   private static Stream<String> sharedRequirements(ToolchainSpec spec, LinuxTargetPlatform platform) {
     List<String> requirements = new ArrayList<>(spec.sharedRequirements());
     if (spec.isHermetic()) {
@@ -314,8 +314,8 @@ public final class CondaToolchainProvider {
             requirement -> spec.buildStrategy().translateToolRequirement(platform, requirement));
   }
 
-  /// Returns the shared libraries and pkg-config modules of each package for the target platform. A
-  /// package is downloaded only if its listing is not cached.
+  /// Returns the shared libraries and pkg-config modules in each of the target platform's packages.
+  /// Downloads a package only if this information is not cached yet.
   public SequencedMap<CondaPackage, CondaPackageContents> readContents(PinnedToolchain toolchain) {
     Function<CondaPackage, Digest> key =
         pkg -> Digest.ofLines("conda contents 1", origin(), pkg.toString());
@@ -342,27 +342,31 @@ public final class CondaToolchainProvider {
     return sortedContents;
   }
 
-  /// Returns the native library requirements of conda-forge's own build of a release, or of the
-  /// nearest version. The list is empty if conda-forge does not package the project.
+  /// Looks up a Python package on conda-forge, and returns the native libraries that it depends on
+  /// there, such as `libxml2` for lxml.
+  ///
+  /// Uses the nearest version if the exact one is missing. Returns an empty list for an unknown
+  /// project.
   public List<String> findLibraries(Release release) {
     return query(
-        RattlerClient.Task.LIBRARIES,
+        PyRattlerClient.Task.LIBRARIES,
         List.of(release.name().value(), release.version().toString()),
         today(),
         CachePolicy.USE,
         lines -> lines);
   }
 
-  /// Returns the native library requirements of all conda-forge builds of a project. The result
-  /// stays cached until [CachePolicy#REFRESH] is passed.
+  /// Like [#findLibraries], but combines the native libraries of all versions of the project. The
+  /// cached result does not expire.
   public List<String> findLibrariesOfAnyRelease(ProjectName project, CachePolicy cachePolicy) {
     return query(
-        RattlerClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
+        PyRattlerClient.Task.LIBRARIES, List.of(project.value()), "", cachePolicy, lines -> lines);
   }
 
-  /// Returns the pinned packages that neither the toolchain's spec nor `requirements` depend on,
-  /// even transitively. conda-forge patches dependency metadata after publication, so the
-  /// dependencies of every build of a package are followed.
+  /// Returns the pinned packages that nothing requires, directly or transitively.
+  ///
+  /// A dependency counts if any version of a needed package declares it. This is lenient on
+  /// purpose: conda-forge edits the dependencies of packages after publishing them.
   public List<CondaPackage> findUnneeded(
       PinnedToolchain toolchain,
       Collection<CondaRequirement> requirements,
@@ -392,7 +396,7 @@ public final class CondaToolchainProvider {
         List<String> arguments =
             Stream.concat(constraints.stream(), pinArguments(toolchain, platform)).toList();
         unsatisfiedRequirements.addAll(
-            query(RattlerClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
+            query(PyRattlerClient.Task.UNMET, arguments, "", CachePolicy.USE, lines -> lines));
       }
     }
     return unsatisfiedRequirements;
@@ -404,7 +408,7 @@ public final class CondaToolchainProvider {
     for (LinuxTargetPlatform platform : toolchain.spec().buildStrategy().platforms()) {
       List<String> recentBuilds =
           query(
-              RattlerClient.Task.TOO_RECENT,
+              PyRattlerClient.Task.TOO_RECENT,
               withPlatform(
                   platform, cutoffArguments(cutoffDate, toolchain.packagesFor(platform)).toList()),
               today(),
@@ -417,9 +421,8 @@ public final class CondaToolchainProvider {
     return List.copyOf(recentPackages);
   }
 
-  /// Checks the files of the toolchain's packages against `requirements`, and returns a message for
-  /// each violation. [LibraryVersionCheck] explains why matching the pins by name is not enough.
-  /// Downloads the packages unless the result is cached.
+  /// Runs [LibraryVersionCheck] on the toolchain for each requirement, and returns its error
+  /// messages. Downloads the packages unless the result is cached.
   public List<String> findViolations(
       PinnedToolchain toolchain, Collection<CondaRequirement> requirements) {
     Digest key =
@@ -451,7 +454,7 @@ public final class CondaToolchainProvider {
 
   private boolean satisfies(CondaPackage pin, String requirement) {
     return query(
-        RattlerClient.Task.UNMET,
+        PyRattlerClient.Task.UNMET,
         List.of("bound " + requirement, "pin " + pin.exactRequirement()),
         "",
         CachePolicy.USE,
@@ -488,7 +491,7 @@ public final class CondaToolchainProvider {
       CachePolicy cachePolicy) {
     Map<String, List<String>> dependencies =
         query(
-            RattlerClient.Task.DEPENDENCIES,
+            PyRattlerClient.Task.DEPENDENCIES,
             withPlatform(
                 platform,
                 toolchain.packagesFor(platform).stream().map(CondaPackage::name).toList()),
@@ -520,12 +523,12 @@ public final class CondaToolchainProvider {
     return LocalDate.now(ZoneOffset.UTC).toString();
   }
 
-  /// Downloads the toolchain's packages and the py-rattler wheel for an offline build, and returns
-  /// their file names by digest.
+  /// Downloads what an offline build needs: the toolchain's packages, and py-rattler to unpack
+  /// them. Returns a map from digest to file name.
   public Map<Digest, String> downloadOfflineFiles(PinnedToolchain toolchain) {
     downloader.download(toolchain);
     Map<Digest, String> files =
-        new HashMap<>(Map.of(client.fetchWheel(), RattlerClient.WHEEL_FILE_NAME));
+        new HashMap<>(Map.of(client.fetchWheel(), PyRattlerClient.WHEEL_FILE_NAME));
     toolchain.packages().forEach(pkg -> files.put(pkg.content(), pkg.fileName()));
     return files;
   }
@@ -538,22 +541,22 @@ public final class CondaToolchainProvider {
             new InstalledToolchain(
                 store,
                 fileLocator,
-                new ToolchainLayout(store)
+                new ToolchainFolderAssembler(store)
                     .buildTree(
                         List.copyOf(
                             downloader.unpack(toolchain.spec(), toolchain.packages()).values()))));
   }
 
-  /// Returns the digest of a hermetic toolchain's rootfs. Once cached, the digest is available even
-  /// without the packages.
+  /// Returns the digest of the root file system that is assembled from the toolchain's packages.
+  /// Downloads nothing if the digest is cached.
   public Digest rootfsDigest(PinnedToolchain toolchain) {
     return store
         .findDigest(rootfsKey(toolchain))
         .orElseGet(() -> materializeRootfs(toolchain).digest());
   }
 
-  /// Returns the rootfs directory of a hermetic toolchain, and creates it if it is missing or
-  /// corrupt.
+  /// Returns a folder with the root file system that is assembled from the toolchain's packages.
+  /// Creates the folder if it is missing or corrupt.
   public RootfsDirectory materializeRootfs(PinnedToolchain toolchain) {
     return rootfsDirectories.get(
         toolchain,
@@ -566,10 +569,10 @@ public final class CondaToolchainProvider {
                         .find(digest.hash())
                         .map(folder -> new RootfsDirectory(folder, digest)))
                 .orElseGet(() -> {
-                  HermeticRootLayout layout = new HermeticRootLayout(store, fileLocator);
+                  CondaRootfsAssembler assembler = new CondaRootfsAssembler(store, fileLocator);
                   RootfsDirectory rootfs =
-                      layout.materialize(
-                          layout.buildTree(
+                      assembler.materialize(
+                          assembler.buildTree(
                               downloader.unpack(toolchain.spec(), toolchain.packages()),
                               toolchain.spec()));
                   store.putValue(rootfsKey(toolchain), rootfs.digest());
@@ -580,7 +583,7 @@ public final class CondaToolchainProvider {
   private Digest rootfsKey(PinnedToolchain toolchain) {
     return Digest.ofLines(
         "pinned root 1",
-        HermeticRootLayout.addedFilesFingerprint(toolchain.spec()),
+        CondaRootfsAssembler.addedFilesFingerprint(toolchain.spec()),
         origin(),
         toolchain.toString());
   }
@@ -594,7 +597,7 @@ public final class CondaToolchainProvider {
   ///
   /// @param cacheDate today's date to make the cache entry expire daily, or empty for no expiry
   private <T> T query(
-      RattlerClient.Task task,
+      PyRattlerClient.Task task,
       List<String> arguments,
       String cacheDate,
       CachePolicy cachePolicy,
@@ -619,7 +622,7 @@ public final class CondaToolchainProvider {
 
   private <T> T queryAndCache(
       Digest key,
-      RattlerClient.Task task,
+      PyRattlerClient.Task task,
       List<String> arguments,
       Function<List<String>, T> parser) {
     downloader.requireNetwork("the toolchain");

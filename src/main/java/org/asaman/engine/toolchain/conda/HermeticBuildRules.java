@@ -11,16 +11,27 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageDefaults;
 import org.asaman.formats.resource.Resource;
 
-/// A revision of everything that asaman itself does to affect the bytes of a hermetic wheel. A
-/// build lock records its revision, so a released revision must never change.
+/// A numbered revision of the compiler flags, default settings and post-processing that asaman
+/// applies to hermetic builds.
+///
+/// Never change a released revision. Lock files refer to it by number, and must keep producing
+/// identical wheels.
 public enum HermeticBuildRules {
-  /// The revision used by build locks in format 1.0 and by non-hermetic builds.
+  /// Revision 1, used by lock files in format 1.0 and by non-hermetic builds.
   FIRST,
-  /// Adds per-package default settings, compiler hardening, a fixed target CPU, pinned Meson wraps,
-  /// normalized wheel names and the post-processing in `shipping.py`.
+  /// Revision 2 adds:
+  /// - default settings for well-known packages
+  /// - compiler hardening and a fixed target CPU
+  /// - pinned Meson subprojects
+  /// - normalized wheel names
+  /// - licences and extra files in wheels (see `shipping.py`)
   SECOND("defaults.toml"),
-  /// Adds more default settings, `-O3` in Python's compiler flags, aliases for zlib-ng and 64-bit
-  /// OpenBLAS, library variants without ICU, and [#environmentVariables].
+  /// Revision 3 adds:
+  /// - default settings for more packages
+  /// - `-O3` for extension modules
+  /// - zlib-ng and 64-bit OpenBLAS under their usual file names
+  /// - a preference for libraries that do not need the large ICU library
+  /// - the variables in [#environmentVariables]
   THIRD("defaults.toml", "defaults-3.toml");
 
   public static final HermeticBuildRules NEWEST = THIRD;
@@ -54,14 +65,14 @@ public enum HermeticBuildRules {
                     + "; upgrade asaman"));
   }
 
-  /// Returns true if a toolchain spec must state this revision as `rules=N`. A spec without `rules`
-  /// uses [#FIRST].
+  /// Returns true if toolchain specs spell out this revision, as in `python=3.13,rules=2`. Revision
+  /// 1 is the default and is omitted.
   public boolean isExplicitInSpec() {
     return this != FIRST;
   }
 
-  /// Returns true if the build lock uses format 2.0, which has a target for each Python.
-  public boolean hasLockTargets() {
+  /// Returns true if one lock file can cover several Python versions and platforms (format 2.0).
+  public boolean supportsMultiTargetLock() {
     return this != FIRST;
   }
 
@@ -70,8 +81,8 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if `shipping.py` adds licences and data files to a wheel and excludes system
-  /// libraries.
+  /// Returns true if the auditwheel step also runs `shipping.py`. That script adds licences to the
+  /// wheel, and applies the `include` and `system-libraries` settings.
   public boolean bundlesExtraFiles() {
     return this != FIRST;
   }
@@ -84,24 +95,26 @@ public enum HermeticBuildRules {
     return this != FIRST;
   }
 
-  /// Returns true if a wheel that fails to load fails the build, instead of causing a warning.
+  /// Returns true if the build fails when the built wheel cannot be imported. Otherwise asaman only
+  /// warns.
   public boolean requiresLoadTest() {
     return this != FIRST;
   }
 
-  /// Returns true if a build lock may pin a library under the name that the source declares, even
-  /// though `needs.tsv` maps that name to other packages.
+  /// Returns true if a lock file may pin a library under the name that the project declares. Later
+  /// revisions accept only the replacement packages listed in `needs.tsv`.
   public boolean allowsUnmappedLibraries() {
     return this == FIRST;
   }
 
-  /// Returns true if extension modules are compiled with `-O3`, as in the manylinux images, and can
-  /// find zlib-ng and 64-bit OpenBLAS under the names they expect.
+  /// Returns true if extension modules are compiled with `-O3`, as in the manylinux images. Such
+  /// revisions also provide zlib-ng and 64-bit OpenBLAS under their usual file names.
   boolean optimizesExtensions() {
     return compareTo(THIRD) >= 0;
   }
 
-  /// Returns true if the solver should prefer library variants that do not depend on ICU.
+  /// Returns true if the solver should prefer library builds that do not need ICU, a 35 MB Unicode
+  /// library.
   boolean avoidsIcu() {
     return compareTo(THIRD) >= 0;
   }
@@ -114,8 +127,8 @@ public enum HermeticBuildRules {
       variables.put("CARGO_TERM_PROGRESS_WHEN", "always");
       variables.put("CARGO_TERM_PROGRESS_WIDTH", "80");
       if (platform == LinuxTargetPlatform.LINUX_AARCH64) {
-        // jemalloc aborts if the page size exceeds the one it was built for. Arm pages can be 64
-        // KiB.
+        // Build jemalloc for 64 KiB (2^16) pages, the largest on Arm. It aborts on a machine with
+        // larger pages than it was built for.
         variables.put("JEMALLOC_SYS_WITH_LG_PAGE", "16");
       }
     }

@@ -30,10 +30,9 @@ public final class InstalledToolchain implements LazyInputDirectory {
     this.directory = directory;
   }
 
-  /// Returns the `PATH` entry for the toolchain's programs in an action with this working
-  /// directory.
+  /// Returns the folder of the compilers inside the sandbox, for use in a build's `PATH`.
   public static String pathEntry(String workingDirectory) {
-    return "/" + workingDirectory + FOLDER + "/" + ToolchainLayout.PROGRAMS_FOLDER;
+    return "/" + workingDirectory + FOLDER + "/" + ToolchainFolderAssembler.PROGRAMS_FOLDER;
   }
 
   @Override

@@ -26,17 +26,18 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Checks a version constraint such as `libsqlite>=3.50` against the files that end up in a build's
-/// rootfs.
+/// Checks that a build really gets the library version that a constraint such as `libsqlite>=3.50`
+/// asks for.
 ///
-/// A pin with a matching name and version is not enough. The library may be in another subpackage
-/// of the same project, and an unrelated package may overwrite it or shadow it in a search path.
+/// Checking the version of that one conda package is not enough. The library file may be in a
+/// sibling package, such as `libxml2-16` for `libxml2`. An unrelated package may also ship an older
+/// copy that overwrites or shadows it.
 final class LibraryVersionCheck {
   private static final Pattern LIBRARY_PATTERN =
       Pattern.compile("(lib/lib[^/]+?)\\.(?:a|so(?:\\.[0-9.]+)?)");
 
-  /// Matches the compiler and glibc packages, which legitimately ship their own `iconv.h` or
-  /// `libgomp.so` in separate folders.
+  /// Matches the names of compiler and glibc packages. They may ship their own copies of files such
+  /// as `iconv.h` or `libgomp.so`, which does not count as shadowing.
   private static final Pattern COMPILER_PACKAGE_PATTERN = Pattern.compile(".*_linux-.*");
 
   private final MerkleTreeStore treeStore;
@@ -52,8 +53,8 @@ final class LibraryVersionCheck {
   ///   `lib64/libz.a` and `lib/libz.so.1`
   private record PackageFile(String searchName, String path, Node node) {}
 
-  /// @param trees the file tree of each package of one platform
-  /// @param satisfies tests a package against a requirement in conda syntax
+  /// @param trees maps each conda package to the digest of its unpacked files
+  /// @param satisfies returns true if a package meets a requirement such as `zlib >=1.3`
   LibraryVersionCheck(
       MerkleTreeStore treeStore,
       CondaFileLocator fileLocator,
@@ -72,8 +73,8 @@ final class LibraryVersionCheck {
   Stream<String> findViolations(CondaRequirement requirement) {
     Set<CondaPackage> subpackages =
         findSubpackages(PackageConfig.libraryName(requirement.requirement()));
-    // Subpackages with the same version have different build strings, so test only the first one of
-    // each version against the constraint.
+    // Test only the first subpackage of each version. The constraint may include a conda build
+    // string, which the other subpackages would not match.
     Set<Optional<String>> versions = new HashSet<>();
     List<String> violations = new ArrayList<>();
     for (CondaPackage subpackage : subpackages) {
@@ -107,9 +108,10 @@ final class LibraryVersionCheck {
     return violations.stream();
   }
 
-  /// Returns true if `file` overwrites one of `originals` or could shadow it in a search path. A
-  /// library with a different ABI version is harmless, unless its package also has an unversioned
-  /// `.so` or `.a` that the linker would pick up.
+  /// Returns true if a build could pick up `file` instead of one of `originals`.
+  ///
+  /// For example, `libfoo.so.1` next to an original `libfoo.so.2` is harmless. It becomes a problem
+  /// if its package also ships `libfoo.so` or `libfoo.a`, which the linker would use.
   private static boolean overwritesOrShadows(
       CondaPackage owner,
       List<PackageFile> ownerFiles,
@@ -130,10 +132,11 @@ final class LibraryVersionCheck {
             .anyMatch(original -> canShadow || original.path().equals(file.path()));
   }
 
-  /// Returns the named package, followed by the other packages that conda-forge splits the same
-  /// project into, such as `libxml2-16` and `libxml2-devel`. The GCC constraint names `gxx_impl`,
-  /// which a build lock may omit, so `gcc_impl` is looked up too.
+  /// Returns the named package, followed by its sibling packages from the same project. For
+  /// `libxml2`, these are `libxml2-16` and `libxml2-devel`.
   private Set<CondaPackage> findSubpackages(String name) {
+    // A GCC version constraint names the C++ compiler, `gxx_impl`. A lock file may pin only the C
+    // compiler, so look for `gcc_impl` too.
     Deque<CondaPackage> queue =
         Stream.of(name, name.replaceFirst("^gxx_impl_", "gcc_impl_"))
             .flatMap(
@@ -153,8 +156,8 @@ final class LibraryVersionCheck {
     return subpackages;
   }
 
-  /// Returns the names of the dependencies that `pin` requires at exactly its own version. They are
-  /// read from the package's metadata, which, unlike the channel index, never changes.
+  /// Returns the dependencies that must have the same version as `pin`, such as `libxml2-16` for
+  /// `libxml2`. Reads them from the package archive, because the channel index can change.
   private Set<String> findSiblingNames(CondaPackage pin) {
     return siblingNamesCache.computeIfAbsent(
         pin,
@@ -182,8 +185,10 @@ final class LibraryVersionCheck {
     }
   }
 
-  /// Lists the files of a package that are in a build's search paths. For a compiler or Python only
-  /// `bin` is listed, because their runtime libraries are separate packages that may be newer.
+  /// Lists the libraries, headers and programs in a package.
+  ///
+  /// If the requirement is for a compiler or Python, lists only programs. Their runtime libraries,
+  /// such as libgcc, are separate packages and are allowed to be newer.
   private List<PackageFile> listFiles(CondaPackage pin, CondaRequirement requirement) {
     String sysroot = spec.platform().sysroot();
     List<PackageFile> files = new ArrayList<>();

@@ -6,15 +6,17 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The pins that one package's hermetic build adds to the shared toolchain. The record and
-/// component names reach stored data.
+/// The locked native build inputs of one Python package, on top of the base system that every build
+/// gets.
+///
+/// Do not rename this record or its fields: its `toString()` is part of the Cargo cache key.
 ///
 /// @param packages the conda packages with the build's compilers and libraries
 /// @param switches environment variables that are set to 1 to enable optional extension modules,
 ///   such as `WITH_CYTHON`
 /// @param wraps the subproject archives that Meson would otherwise download
 public record PackagePins(
-    List<CondaPackage> packages, List<String> switches, List<WrapFile> wraps) {
+    List<CondaPackage> packages, List<String> switches, List<MesonWrapArchive> wraps) {
   /// Matches the names of environment variables that enable extension modules, such as
   /// `FOO_USE_MYPYC`, but not `FOO_NO_EXTENSIONS`.
   public static final String SWITCH_REGEX =
@@ -34,7 +36,7 @@ public record PackagePins(
   }
 
   public List<String> wrapLines() {
-    return wraps.stream().map(WrapFile::toString).toList();
+    return wraps.stream().map(MesonWrapArchive::toString).toList();
   }
 
   public static String requireValidSwitch(String name) {
@@ -44,11 +46,11 @@ public record PackagePins(
     return name;
   }
 
-  /// Returns the extra build requirements that these variables imply, such as `cython` for
-  /// `WITH_CYTHON`.
+  /// Returns the build requirements that the environment variables in `switches` imply, such as
+  /// `cython` for `WITH_CYTHON`.
   public static List<String> impliedBuildTools(List<String> switches, ProjectName project) {
     return Stream.of("cython", "mypy")
-        // Cython and mypy compile themselves
+        // Building Cython or mypy needs no installed copy: each compiles itself.
         .filter(tool -> !tool.equals(project.value()))
         .filter(tool ->
             switches.stream().anyMatch(name -> name.contains(tool.toUpperCase(Locale.ROOT))))

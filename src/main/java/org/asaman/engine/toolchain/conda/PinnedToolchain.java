@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 
-/// A toolchain spec resolved to exact conda packages with their hashes. This record's `toString()`
-/// is part of cache keys.
+/// A toolchain spec resolved to exact conda packages with their hashes.
+///
+/// Do not rename this record or its fields: its `toString()` is part of cache keys.
 public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
   private static final int MAX_PACKAGES = 300;
   private static final long MAX_TOTAL_BYTES = 4L << 30;
@@ -40,7 +41,7 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
         throw new IllegalArgumentException(pkg.path() + " is for another platform");
       }
     }
-    for (ToolchainSpec.Component component : spec.sharedComponents()) {
+    for (ToolchainSpec.Component component : spec.baseComponents()) {
       String version = spec.versionPrefix(component);
       for (LinuxTargetPlatform platform : spec.buildStrategy().platforms()) {
         String name =
@@ -59,7 +60,8 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
     }
   }
 
-  /// Returns this toolchain plus the pins of one build, which replace packages of the same name.
+  /// Returns a copy with the conda packages in `pins` added. They replace packages of the same
+  /// name.
   public PinnedToolchain with(PackagePins pins) {
     Set<String> replacedNames =
         pins.packages().stream().map(CondaPackage::qualifiedName).collect(Collectors.toSet());
@@ -104,7 +106,7 @@ public record PinnedToolchain(ToolchainSpec spec, List<CondaPackage> packages) {
         .orElseThrow();
   }
 
-  /// Returns one line per package, in the format used in build locks and build records.
+  /// Returns one `SUBDIR/FILE SIZE sha256:HASH` line per package, as written to lock files.
   public List<String> packageLines() {
     return packages.stream().map(CondaPackage::toString).toList();
   }

@@ -33,13 +33,13 @@ public record ToolchainSpec(
 
   private static final String RULES_PREFIX = ",rules=";
 
-  /// Matches the spec of a cross-build. The spec also records the build platform, because a native
-  /// build for the same target would produce different bytes.
+  /// Matches the spec of a cross-build, which ends in `,platform=TARGET,builder=BUILD_MACHINE`.
+  /// Both are recorded, because a cross-build and a native build produce different bytes.
   private static final Pattern PLATFORMS_PATTERN =
       Pattern.compile("(.*),platform=([^,]*),builder=([^,]*)");
 
-  /// The tools in every hermetic rootfs. The sandbox and `asaman stress` need some of them, and
-  /// build scripts assume that the others exist.
+  /// The command-line tools that every hermetic build gets. Some are needed by the sandbox or by
+  /// `asaman stress`; build scripts take the rest for granted.
   private static final List<String> BASE_TOOLS =
       List.of("bash", "coreutils", "findutils", "grep", "libfaketime", "sed", "tar");
 
@@ -153,12 +153,12 @@ public record ToolchainSpec(
     return PlatformBuildStrategy.of(platform);
   }
 
-  /// Returns the default package settings for this spec's build rules and platform.
+  /// Returns asaman's built-in build settings for well-known packages, such as numpy and lxml.
   public PackageDefaults defaults() {
     return rules.defaults(platform);
   }
 
-  /// Returns the environment variables that this spec's build rules set in every build.
+  /// Returns the extra environment variables that every build with this toolchain gets.
   public Map<String, String> environmentVariables() {
     return rules.environmentVariables(platform);
   }
@@ -188,9 +188,9 @@ public record ToolchainSpec(
     return new ToolchainSpec(newVersions, LinuxTargetPlatform.BUILD_HOST, HermeticBuildRules.FIRST);
   }
 
-  /// Returns the components that every build gets. In a hermetic toolchain these exclude the
-  /// compilers, which are pinned only for the packages that need them.
-  List<Component> sharedComponents() {
+  /// Returns the parts of the toolchain that every build gets. For hermetic builds these are only
+  /// glibc and Python; compilers are added per package as needed.
+  List<Component> baseComponents() {
     return isHermetic()
         ? List.of(Component.SYSROOT, Component.PYTHON)
         : List.copyOf(versions.keySet());
@@ -199,29 +199,30 @@ public record ToolchainSpec(
   /// Returns the conda requirements that all builds with this toolchain share.
   List<String> sharedRequirements() {
     List<String> requirements =
-        new ArrayList<>(sharedComponents().stream().map(this::requirement).toList());
+        new ArrayList<>(baseComponents().stream().map(this::requirement).toList());
     if (isHermetic()) {
       requirements.add("python_abi * *_" + PythonName.of(python()).abi());
       requirements.addAll(BASE_TOOLS);
     }
     if (rules.requiresLoadTest()) {
-      // Every Linux system has libstdc++, so the wheel load test must have it too.
+      // Built wheels are test-imported, and may rely on libstdc++ because every Linux system has
+      // it.
       requirements.add("libstdcxx");
     }
     return requirements;
   }
 
   /// Returns true if `name` is a program that every build gets, such as `python` or `bash`.
-  public boolean isSharedProgram(ProjectName name) {
+  public boolean isBaseProgram(ProjectName name) {
     return Stream.concat(
-            sharedComponents().stream().map(component -> component.packageName),
+            baseComponents().stream().map(component -> component.packageName),
             BASE_TOOLS.stream())
         .map(ProjectName::normalize)
         .anyMatch(name.value()::equals);
   }
 
-  /// Returns the version prefix that a component's package must match; empty if any version is
-  /// allowed.
+  /// Returns the requested version prefix, such as `14.2` for GCC, or an empty string if any
+  /// version is allowed.
   String versionPrefix(Component component) {
     return component == Component.PYTHON
         ? PythonName.of(python()).version()

@@ -17,7 +17,7 @@ final class UnpackedSizeLimiter {
 
   private final AtomicLong completedBytes = new AtomicLong();
 
-  /// Checks a fully unpacked package, and adds its size to the total.
+  /// Adds the size of a fully unpacked package to the total. Throws if a limit is exceeded.
   void add(CondaPackage pkg, Path folder) {
     completedBytes.addAndGet(check(pkg, folder));
   }

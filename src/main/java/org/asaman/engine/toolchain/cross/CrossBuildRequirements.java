@@ -5,11 +5,11 @@ import java.util.Set;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.PackageConfig;
 
-/// The cross-build equivalent of one conda requirement: programs for the build machine, and
-/// libraries for the target platform.
-record CrossBuildRequirements(List<String> forBuilder, List<String> forTarget) {
-  /// Build tools that sources and settings often list as libraries, but that should run natively.
-  /// Any other program listed that way is installed for the target and runs in QEMU.
+/// The conda packages that a cross-build installs for one requirement, split by platform. Programs
+/// are installed for the build machine, and libraries for the target.
+record CrossBuildRequirements(List<String> forBuildHost, List<String> forTarget) {
+  /// Build tools that are installed for the build machine even if a project lists them as
+  /// libraries. Any other "library" is installed for the target, so its programs run in QEMU.
   private static final Set<String> PROGRAMS =
       Set.of(
           "autoconf automake bison cmake flex git go libtool m4 make meson nasm ninja nodejs perl pkg-config swig"
@@ -18,31 +18,33 @@ record CrossBuildRequirements(List<String> forBuilder, List<String> forTarget) {
   static CrossBuildRequirements of(LinuxTargetPlatform target, String requirement, boolean isTool) {
     String name = PackageConfig.libraryName(requirement);
     String constraint = requirement.substring(name.length());
-    String builderSuffix = LinuxTargetPlatform.BUILD_HOST.condaPackage("");
-    String crossName = name.replace(builderSuffix, target.condaPackage(""));
-    return switch (name.replace(builderSuffix, "_PLATFORM")) {
+    String buildHostSuffix = LinuxTargetPlatform.BUILD_HOST.condaPackage("");
+    String crossName = name.replace(buildHostSuffix, target.condaPackage(""));
+    return switch (name.replace(buildHostSuffix, "_PLATFORM")) {
       case "python", "python_abi", "libstdcxx", "__glibc" ->
           new CrossBuildRequirements(List.of(requirement), List.of(requirement));
       case "zlib" -> new CrossBuildRequirements(List.of(), List.of(requirement));
       case "sysroot_PLATFORM" ->
-          builderOnly(requirement, crossName + constraint, "qemu-execve-" + target.machine());
-      // A native GCC is also needed, to compile `disguise.c` and to link Rust build scripts.
+          buildHostOnly(requirement, crossName + constraint, "qemu-execve-" + target.machine());
+      // Add a native GCC to the cross-compiler. It links Rust build scripts and compiles
+      // `disguise.c`, which makes the machine report itself as Arm.
       case "gxx_impl_PLATFORM" ->
-          builderOnly(
-              crossName + widenToMajorVersion(constraint), "gcc_impl" + builderSuffix + constraint);
-      case "binutils_impl_PLATFORM" -> builderOnly(crossName + constraint);
+          buildHostOnly(
+              crossName + widenToMajorVersion(constraint), "gcc_impl" + buildHostSuffix + constraint);
+      case "binutils_impl_PLATFORM" -> buildHostOnly(crossName + constraint);
       case "gfortran_impl_PLATFORM" ->
           new CrossBuildRequirements(List.of(crossName), List.of("libgfortran5"));
-      // Older rust-std packages do not declare which Rust version they belong to.
-      case "rust" -> builderOnly(requirement, "rust-std-" + target.triple("unknown") + " >=1.71");
+      // rust-std before 1.71 does not declare its Rust version, so the solver could pair it with
+      // the wrong compiler.
+      case "rust" -> buildHostOnly(requirement, "rust-std-" + target.triple("unknown") + " >=1.71");
       default ->
           isTool || PROGRAMS.contains(name)
-              ? builderOnly(requirement)
+              ? buildHostOnly(requirement)
               : new CrossBuildRequirements(List.of(), List.of(requirement));
     };
   }
 
-  private static CrossBuildRequirements builderOnly(String... requirements) {
+  private static CrossBuildRequirements buildHostOnly(String... requirements) {
     return new CrossBuildRequirements(List.of(requirements), List.of());
   }
 

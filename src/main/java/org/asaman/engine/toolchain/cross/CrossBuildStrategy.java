@@ -14,11 +14,10 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 
-/// Builds Arm wheels on x86-64 in a rootfs that pretends to be an Arm machine, so packages need no
-/// cross-compilation support. Build tools run natively, and only the programs that a build compiles
-/// run in QEMU.
+/// Builds Arm wheels on x86-64. The sandbox pretends to be an Arm machine, so packages need no
+/// cross-compilation support. Build tools run natively; only Arm programs run in QEMU.
 ///
-/// A change here can change the bytes of hermetic wheels.
+/// Edit with care: any change can alter the bytes of cross-built wheels.
 record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuildStrategy {
   @Override
   public List<LinuxTargetPlatform> platforms() {
@@ -29,21 +28,21 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
   public Stream<String> translateRequirement(
       LinuxTargetPlatform packagePlatform, String requirement, boolean isTool) {
     CrossBuildRequirements requirements = CrossBuildRequirements.of(platform, requirement, isTool);
-    return (packagePlatform == platform ? requirements.forTarget() : requirements.forBuilder())
+    return (packagePlatform == platform ? requirements.forTarget() : requirements.forBuildHost())
         .stream();
   }
 
   @Override
   public Digest buildUsrTree(
       MerkleTreeStore treeStore, List<UnpackedPackage> packages, String python) {
-    return new CrossBuildLayout(treeStore, platform).buildTree(packages, python);
+    return new CrossBuildRootfsAssembler(treeStore, platform).buildTree(packages, python);
   }
 
   @Override
   public String adaptRootfsFile(String name, String text) {
     return switch (name) {
-      case "sitecustomize.py" -> text + "\n\n" + CrossBuildLayout.readResource("disguise.py");
-      case "hardening.specs" -> text + CrossBuildLayout.readResource("processor.specs");
+      case "sitecustomize.py" -> text + "\n\n" + CrossBuildRootfsAssembler.readResource("disguise.py");
+      case "hardening.specs" -> text + CrossBuildRootfsAssembler.readResource("processor.specs");
       case "rustc.sh" -> text.replace("x86-64-v2", "generic");
       default -> text;
     };
@@ -51,8 +50,8 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
 
   @Override
   public String addedFilesFingerprint() {
-    return CrossBuildLayout.HELPER_FILES.stream()
-        .map(CrossBuildLayout::readResource)
+    return CrossBuildRootfsAssembler.HELPER_FILES.stream()
+        .map(CrossBuildRootfsAssembler::readResource)
         .collect(Collectors.joining());
   }
 
@@ -63,22 +62,22 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
 
   @Override
   public List<String> wrapCommand(List<String> command) {
-    return Stream.concat(Stream.of("/usr/" + CrossBuildLayout.DISGUISE_SCRIPT), command.stream())
+    return Stream.concat(Stream.of("/usr/" + CrossBuildRootfsAssembler.DISGUISE_SCRIPT), command.stream())
         .toList();
   }
 
   @Override
   public List<String> emulatorCommand() {
-    return List.of("/usr/" + CrossBuildLayout.EMULATOR_SCRIPT);
+    return List.of("/usr/" + CrossBuildRootfsAssembler.EMULATOR_SCRIPT);
   }
 
   @Override
   public Optional<String> loadTestPython() {
-    return Optional.of("/usr/" + CrossBuildLayout.TARGET_PYTHON);
+    return Optional.of("/usr/" + CrossBuildRootfsAssembler.TARGET_PYTHON);
   }
 
-  /// Renames soundfile's library, the only path in asaman's default settings that contains an
-  /// architecture name.
+  /// Gives the `soundfile` package's bundled library its Arm file name. No other path in asaman's
+  /// default settings depends on the architecture.
   @Override
   public String adaptIncludedPath(String path) {
     return path.replace("/libsndfile_x86_64.so", "/libsndfile_arm64.so");

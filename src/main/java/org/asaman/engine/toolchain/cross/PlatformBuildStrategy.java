@@ -28,13 +28,14 @@ public interface PlatformBuildStrategy {
   /// @param subdir the package's channel subdirectory, such as `linux-64` or `noarch`
   record UnpackedPackage(String subdir, Digest tree) {}
 
-  /// Returns the platforms whose conda packages go into the rootfs, with the target platform first.
+  /// Returns the platforms to install conda packages for: the target, followed in a cross-build by
+  /// the build machine's platform.
   default List<LinuxTargetPlatform> platforms() {
     return List.of(LinuxTargetPlatform.BUILD_HOST);
   }
 
-  /// Translates a conda requirement of a native build into the requirements to solve on one of
-  /// [#platforms].
+  /// Returns the conda requirements that replace `requirement` on `packagePlatform`. For example, a
+  /// cross-build replaces GCC with a cross-compiler.
   ///
   /// @param isTool true for a program that runs during the build; false for a library, or if
   ///   unknown
@@ -56,14 +57,13 @@ public interface PlatformBuildStrategy {
     return packages.stream().map(UnpackedPackage::tree).reduce(treeStore::merge).orElseThrow();
   }
 
-  /// Adapts the text of a file that asaman adds to the rootfs, such as `rustc.sh`, to the target
-  /// platform.
+  /// Adapts the text of a sandbox helper file, such as `rustc.sh`, to the target platform.
   default String adaptRootfsFile(String name, String text) {
     return text;
   }
 
-  /// Returns the concatenated contents of the files that [#buildUsrTree] adds, for use in a cache
-  /// key.
+  /// Returns text for a cache key that changes whenever a helper file added by [#buildUsrTree]
+  /// changes.
   default String addedFilesFingerprint() {
     return "";
   }
@@ -73,7 +73,8 @@ public interface PlatformBuildStrategy {
     return buildInterpreter;
   }
 
-  /// Prepends any launcher that a build command needs inside the rootfs.
+  /// Returns the command to run in the sandbox. A cross-build prepends a script that makes the
+  /// machine look like Arm.
   default List<String> wrapCommand(List<String> command) {
     return command;
   }
@@ -84,13 +85,14 @@ public interface PlatformBuildStrategy {
     return List.of();
   }
 
-  /// Returns the path of the Python that test-loads built wheels, if it differs from the one that
-  /// builds them.
+  /// Returns the path of the Python that test-imports cross-built wheels. Empty for a native build,
+  /// which uses the build's Python.
   default Optional<String> loadTestPython() {
     return Optional.empty();
   }
 
-  /// Adapts a destination path from the `include` setting to the target platform.
+  /// Adapts a file path inside the wheel to the target architecture. The path comes from the
+  /// `include` setting, which adds files to a wheel.
   default String adaptIncludedPath(String path) {
     return path;
   }
@@ -100,7 +102,7 @@ public interface PlatformBuildStrategy {
     return OnlyBinary.of(project);
   }
 
-  /// Returns the hint to use the published wheel of a project whose build failed.
+  /// Returns the hint shown after a failed build: use the published wheel with `--only-binary`.
   default String onlyBinaryHint(ProjectName project) {
     return SdistFinder.onlyBinaryHint(onlyBinary(project).toString());
   }
@@ -110,7 +112,7 @@ public interface PlatformBuildStrategy {
     return message;
   }
 
-  /// Returns the reason, if any, why a successfully built wheel does not fit the target platform.
+  /// Returns an error message if a built wheel has a tag or native code for the wrong platform.
   ///
   /// @param sdistBinaries the native files in the wheel that came prebuilt in the sdist
   default Optional<String> findPlatformMismatch(
@@ -118,8 +120,8 @@ public interface PlatformBuildStrategy {
     return Optional.empty();
   }
 
-  /// Returns the reason, if any, why a wheel built with this strategy cannot be a build requirement
-  /// of another package.
+  /// Returns an error message if this wheel cannot serve as a build requirement. For example, an
+  /// Arm wheel cannot run on the x86-64 build machine.
   default Optional<String> findBuildToolProblem(WheelName name) {
     return Optional.empty();
   }

@@ -30,9 +30,10 @@ final class X86CodeDetector {
 
   private X86CodeDetector() {}
 
-  /// Returns an error message for the first unexpected x86 file in the wheel. An sdist may ship
-  /// prebuilt binaries for several architectures, so those are an error only in a platform wheel
-  /// without any Arm code.
+  /// Returns an error message for the first unexpected x86 file in the wheel.
+  ///
+  /// An sdist may ship prebuilt binaries for several architectures. Its x86 binaries are therefore
+  /// allowed if the wheel also has Arm code, or has the platform tag `any`.
   ///
   /// @param sdistBinaries the native files in the wheel that came prebuilt in the sdist
   static Optional<String> detect(

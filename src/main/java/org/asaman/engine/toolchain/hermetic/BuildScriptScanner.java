@@ -19,9 +19,8 @@ record BuildScriptScanner(String text) {
   private static final String NAME_REGEX = "([A-Za-z][\\w.+-]{0,60}+)";
   private static final String QUOTED_NAME_REGEX = "['\"]" + NAME_REGEX + "(?:['\"]| ?[<>=])";
 
-  /// Matches library names for which no conda package is guessed: parts of libc, of compilers and
-  /// of other operating systems, and toolkits such as CUDA that are too large to download on a
-  /// guess.
+  /// Matches library names that should not be tried as conda package names. They belong to libc, a
+  /// compiler or another operating system, or are too large to download on a guess, like CUDA.
   private static final Pattern NEVER_GUESSED =
       Pattern.compile(
           "(lib)?(.|dl|rt|util|p?threads?|gcc.*|iconv|intl|python.*|pkg.*|cu(da|blas|dnn|fft|rand|solver|sparse).*|nv.*|nccl|mkl.*|torch.*|tensorflow.*|\\w+32|socket|iphlpapi|shlwapi|winmm|bcrypt|psapi|ntdll|pdh|powrprof|userenv|version|msvcrt|kvm|devstat|kstat|perfstat|execinfo)");
@@ -58,7 +57,8 @@ record BuildScriptScanner(String text) {
     Stream<String> candidateNames =
         Stream.of(
                 findAll("(?i)find_package ?\\(" + NAME_REGEX + "[^)]{0,200}REQUIRED", text),
-                // CMake downloads a FetchContent dependency unless it is already installed.
+                // Count FetchContent dependencies too. If one is not installed, CMake tries to
+                // download it.
                 findAll("(?i)FetchContent_Declare ?\\(\\s*+" + NAME_REGEX, text),
                 findAll("(?i)(pkg[-_]?config)", text)
                     .limit(1)
@@ -89,8 +89,10 @@ record BuildScriptScanner(String text) {
                 .filter(_ -> !NEVER_GUESSED.matcher(baseName).matches()));
   }
 
-  /// Looks up the conda package for `name`. Skips git and pkg-config, which are added separately,
-  /// and libiconv, which scripts need only on other systems and whose header would shadow glibc's.
+  /// Looks up the conda package that provides a library or program.
+  ///
+  /// Never returns git or pkg-config, which builds get separately. Never returns libiconv: Linux
+  /// does not need it, and its header would shadow glibc's.
   private static Optional<CondaRequirement> findKnownPackage(Kind kind, String name) {
     return DistroPackageNames.findCondaPackage(kind, name)
         .filter(packageName -> !List.of("git", "pkg-config", "libiconv").contains(packageName))

@@ -15,7 +15,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
-import org.asaman.engine.toolchain.conda.CondaSolution;
+import org.asaman.engine.toolchain.conda.CondaSolverResult;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -28,10 +28,10 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Version;
 
-/// Resolves the compilers and native libraries for one package's hermetic build, independently of
-/// all other packages.
+/// Chooses the conda compilers and native libraries for building one Python package. Each Python
+/// package is resolved independently of the others.
 ///
-/// @param sharedToolchain the conda packages that all builds get
+/// @param sharedToolchain the conda packages that every build gets, such as Python and bash
 /// @param index the package index with the sdists and their published wheels
 /// @param cachePolicy whether to reuse cached conda-forge query results
 public record CondaPinResolver(
@@ -77,8 +77,9 @@ public record CondaPinResolver(
         needsCompiler ? scanner.findSpeedupFlags() : List.of());
   }
 
-  /// Returns true if the release has a platform-specific wheel on the index. The result is empty if
-  /// the index has no wheels for it, or is not the origin of this source.
+  /// Returns true if the index has a platform-specific wheel for this release, and false if it has
+  /// only pure Python wheels. Returns empty if it has no wheels, or if the source came from
+  /// elsewhere.
   private Optional<Boolean> hasPublishedPlatformWheel(SourcePackage source) {
     if (source.kind() != SourcePackage.Kind.ARCHIVE) {
       return Optional.empty();
@@ -94,16 +95,17 @@ public record CondaPinResolver(
         : Optional.of(wheels.stream().anyMatch(name -> !name.endsWith("-any.whl")));
   }
 
-  /// Runs the solver repeatedly, adding requirements until no two packages contain the same shared
-  /// library and no more missing pkg-config modules can be provided.
+  /// Runs the solver until its result is usable, adding requirements after each round:
+  /// - If two packages ship the same shared library, requires a newer version of the older one.
+  /// - If a pkg-config module is missing, requires the package that provides it.
   private PinnedToolchain solveUntilConsistent(
       CondaRequirementCollector collector, List<String> tools, List<CondaRequirement> libraries) {
     SourcePackage source = collector.source();
     Set<CondaRequirement> requirements =
-        new LinkedHashSet<>(CondaPinCheck.toToolRequirements(tools));
+        new LinkedHashSet<>(CondaPinValidator.toToolRequirements(tools));
     requirements.addAll(libraries);
     for (int round = 0; round < MAX_SOLVE_ROUNDS; round++) {
-      CondaSolution solution = solve(source, requirements);
+      CondaSolverResult solution = solve(source, requirements);
       if (libraries.isEmpty()) {
         return new PinnedToolchain(sharedToolchain.spec(), solution.packages());
       }
@@ -137,8 +139,8 @@ public record CondaPinResolver(
         source.subject(), "its libraries keep asking for others", librariesSettingHint(source));
   }
 
-  /// Removes a transitive dependency whose shared library has moved to a newer package, such as an
-  /// old `sqlite` that conflicts with `libsqlite`.
+  /// Removes an old package such as `sqlite` if it conflicts with its successor, `libsqlite`. Keeps
+  /// the old package if it was requested directly.
   private PinnedToolchain removeSuperseded(
       PinnedToolchain toolchain, Set<CondaRequirement> requirements) {
     List<String> requestedNames =
@@ -157,7 +159,7 @@ public record CondaPinResolver(
         .orElse(toolchain);
   }
 
-  private CondaSolution solve(SourcePackage source, Set<CondaRequirement> requirements) {
+  private CondaSolverResult solve(SourcePackage source, Set<CondaRequirement> requirements) {
     try {
       return toolchainProvider.resolve(sharedToolchain, requirements, cachePolicy);
     } catch (AsamanException e) {
@@ -180,8 +182,8 @@ public record CondaPinResolver(
     }
   }
 
-  /// Returns a specific error if the package needs a library at exactly its own version and
-  /// conda-forge lacks that version. For example, libarrow may be published later than pyarrow.
+  /// Returns a specific error if conda-forge lacks a library whose version must match the Python
+  /// package. For example, pyarrow 25.0 needs libarrow 25.0, which may be published later.
   private Optional<Problem> diagnoseMissingLibraryVersion(
       SourcePackage source, Set<CondaRequirement> requirements) {
     Version version = source.release().version().withoutLocal();
@@ -216,8 +218,8 @@ public record CondaPinResolver(
     return Optional.empty();
   }
 
-  /// Reports the default settings that this package misses because the build lock uses older build
-  /// rules.
+  /// Tells the user if `asaman lock --upgrade` would give this package newer default build
+  /// settings.
   private void reportNewerDefaults(SourcePackage source) {
     ToolchainSpec spec = sharedToolchain.spec();
     if (spec.rules() != HermeticBuildRules.FIRST && !source.isOwnProject()) {
@@ -238,7 +240,7 @@ public record CondaPinResolver(
 
   private void reportSolution(
       SourcePackage source,
-      CondaSolution solution,
+      CondaSolverResult solution,
       LibraryCompatibilityCheck libraryCheck,
       List<CondaRequirement> libraries) {
     String hint = "; if the build fails, set 'libraries' in " + source.settingsLocation();
@@ -284,7 +286,7 @@ public record CondaPinResolver(
                   + ", which its libraries require"
                   + hint));
     }
-    for (CondaSolution.HeldBackPackage heldBack : solution.heldBack()) {
+    for (CondaSolverResult.HeldBackPackage heldBack : solution.heldBack()) {
       String cause = heldBack.describeCause(libraries);
       libraryCheck.packages().keySet().stream()
           .filter(pkg ->

@@ -12,18 +12,18 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
-import org.asaman.engine.toolchain.conda.CondaSolution;
+import org.asaman.engine.toolchain.conda.CondaSolverResult;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.ProjectName;
 
-/// Upgrades selected conda packages of one hermetic build, changing as few other pins as possible,
-/// and reports why a library is held back.
+/// Upgrades selected conda packages for one Python package's build, changing as few other pins as
+/// possible. If a library cannot reach its newest version, tells the user why.
 ///
-/// @param lockedPackage the build lock entry with the current pins
-/// @param source the package's source, which may constrain library versions
+/// @param lockedPackage the lock file entry with the current pins
+/// @param source the package's source code, which may constrain library versions
 public record CondaPinUpgrader(
     CacheStore store,
     CondaToolchainProvider toolchainProvider,
@@ -32,7 +32,7 @@ public record CondaPinUpgrader(
     LockedPackage lockedPackage,
     SourcePackage source,
     ProgressListener listener) {
-  /// Returns the pins after `--upgrade NAME`.
+  /// Upgrades the conda packages named with `--upgrade NAME`, and returns the build's new pins.
   public PackagePins upgrade() {
     List<CondaRequirement> requirements = collectRequirements();
     Optional<Set<String>> linkedLibraries =
@@ -45,7 +45,7 @@ public record CondaPinUpgrader(
         scope.names().stream()
             .map(name -> scope.packagesToUpgrade(name, lockedPackage, linkedLibraries))
             .toList();
-    CondaSolution solution =
+    CondaSolverResult solution =
         toolchainProvider.upgrade(currentToolchain(), requirements, flatten(libraries));
     PinnedToolchain upgradedToolchain =
         currentToolchain().with(new PackagePins(solution.packages(), List.of()));
@@ -58,8 +58,8 @@ public record CondaPinUpgrader(
         lockedPackage.pins().wraps());
   }
 
-  /// Reports each bundled library that is not at its newest version. Meant for pins that an upgrade
-  /// has just resolved.
+  /// Tells the user which libraries in the wheel are still not at their newest version. Call this
+  /// after an upgrade.
   public void reportHeldBack() {
     List<List<CondaPackage>> libraries =
         scope.librariesBundledBy(lockedPackage).orElse(Set.of()).stream()
@@ -95,10 +95,12 @@ public record CondaPinUpgrader(
         .toList();
   }
 
-  /// Reports one cause for each held-back library. Prefers a constraint from outside the library,
-  /// because its own subpackages always constrain each other.
+  /// Prints why each library could not reach its newest version.
+  ///
+  /// Prefers to blame an unrelated package. Siblings such as `libxml2` and `libxml2-devel` always
+  /// constrain each other, which explains nothing.
   private void report(
-      List<CondaSolution.HeldBackPackage> heldBack,
+      List<CondaSolverResult.HeldBackPackage> heldBack,
       PinnedToolchain toolchain,
       List<List<CondaPackage>> libraries,
       List<CondaRequirement> requirements) {
@@ -108,7 +110,7 @@ public record CondaPinUpgrader(
           .filter(pkg -> names.contains(pkg.name()))
           .min(
               Comparator.comparing(
-                  (CondaSolution.HeldBackPackage pkg) -> names.contains(pkg.requiredBy())))
+                  (CondaSolverResult.HeldBackPackage pkg) -> names.contains(pkg.requiredBy())))
           .ifPresent(pkg ->
               listener.note(
                   "%s: %s cannot move to %s, as %s; it is pinned at %s"

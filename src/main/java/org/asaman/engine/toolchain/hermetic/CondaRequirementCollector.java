@@ -72,15 +72,19 @@ record CondaRequirementCollector(
             .anyMatch("rust"::equals);
   }
 
-  /// Returns the libraries that the source declares in `[external]`, or else those that
-  /// conda-forge's build of the project uses, plus any found by scanning the source files.
+  /// Returns the native libraries that the project seems to need.
+  ///
+  /// Starts with the `[external]` table of `pyproject.toml`. Without that table, starts with the
+  /// project's dependencies on conda-forge. Then adds libraries found by scanning the source files.
   List<CondaRequirement> detectLibraries(Function<Release, List<String>> condaForgeLibraries) {
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ false);
   }
 
-  /// Like [#detectLibraries(Function)], but keeps all scan results even if conda-forge lists
-  /// libraries for the project. Validating a build lock needs this superset, because conda-forge's
-  /// data changes over time.
+  /// Returns every library that [#detectLibraries(Function)] could have chosen, including all scan
+  /// results.
+  ///
+  /// Lock validation needs this wider list, because conda-forge's data may have changed since the
+  /// lock was written.
   List<CondaRequirement> detectAllCandidates(Function<Release, List<String>> condaForgeLibraries) {
     return detectLibraries(condaForgeLibraries, /* includeAllScanned= */ true);
   }
@@ -117,8 +121,8 @@ record CondaRequirementCollector(
                         .noneMatch(declaredBaseNames::contains));
     Stream<CondaRequirement> impliedLibraries =
         Stream.of(
-                // Revision 1 of the build rules has no default settings, but its locks may pin the
-                // default libraries of revision 2.
+                // Always include the libraries that `defaults.toml` lists for this project. Locks
+                // with build rules 1 do not apply that file, but may still pin them.
                 release.flatMap(sourceRelease ->
                     HermeticBuildRules.SECOND
                         .defaults(LinuxTargetPlatform.BUILD_HOST)
@@ -144,8 +148,8 @@ record CondaRequirementCollector(
             .flatMap(CondaRequirementCollector::applyLibraryMapping));
   }
 
-  /// Returns the libraries as the source or conda-forge names them, without the mapping in
-  /// `needs.tsv`. Locks that use revision 1 of the build rules may pin these names.
+  /// Returns the project's declared libraries without applying the replacements in `needs.tsv`.
+  /// Older lock files (build rules 1) may pin these original names.
   List<CondaRequirement> detectUnmappedLibraries(
       Function<Release, List<String>> condaForgeLibraries) {
     return removeOverridden(
@@ -185,9 +189,10 @@ record CondaRequirementCollector(
         .orElseGet(() -> Stream.of(requirement));
   }
 
-  /// Removes the requirements that the `libraries` setting replaces or excludes; an empty list
-  /// removes all. An entry for `libxml2` also covers its header and ABI packages, `libxml2-devel`
-  /// and `libxml2-16`.
+  /// Drops detected libraries that the user has overridden in the `libraries` setting.
+  ///
+  /// For example, an entry for `libxml2` drops `libxml2`, `libxml2-devel` and `libxml2-16`. Setting
+  /// `libraries = []` drops everything.
   private List<CondaRequirement> removeOverridden(Stream<CondaRequirement> requirements) {
     Set<String> configuredNames =
         librariesSetting().map(PackageConfig::libraryName).collect(Collectors.toSet());

@@ -11,22 +11,26 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.sbom.UpstreamProject;
 
-/// Decides which builds `--upgrade NAME` affects when NAME is a conda-forge package. A library is
-/// upgraded only in builds whose wheel bundles it, and a tool in every build that pins it.
+/// Decides which builds `--upgrade NAME` affects when NAME is a conda-forge package.
 ///
-/// @param sharedToolchain the packages that all builds get. They are not upgraded; a build
-///   overrides one with its own newer pin
+/// A library is upgraded only for wheels that bundle it. A tool is upgraded for every build that
+/// pins it.
+///
+/// @param sharedToolchain the conda packages that every build gets. These stay unchanged; an
+///   affected build gets its own newer copy
 public record CondaUpgradeScope(
     Set<ProjectName> names, BundledLibraries bundledLibraries, PinnedToolchain sharedToolchain) {
-  /// Returns true if the upgrade may change this package's pins. If the package has no wheel yet,
-  /// any pinned library is assumed to be bundled, since only its source could rule that out.
+  /// Returns true if the upgrade may change this package's conda pins. If its wheel is not built
+  /// yet, assumes that the wheel bundles every pinned library.
   public boolean mayChange(LockedPackage lockedPackage) {
     return names.stream()
         .anyMatch(name -> !packagesToUpgrade(name, lockedPackage, Optional.empty()).isEmpty());
   }
 
-  /// Returns the libraries bundled in the package's current wheel, or no value if there is no wheel
-  /// yet. A build tool's wheel is not shipped, so it is treated as bundling nothing.
+  /// Returns the libraries bundled in the package's wheel, or no value if it is not built yet.
+  ///
+  /// Returns an empty set for a package that is only a build requirement, because its wheel is
+  /// never shipped.
   Optional<Set<String>> librariesBundledBy(LockedPackage lockedPackage) {
     return lockedPackage.requested()
         ? bundledLibraries.find(
@@ -35,11 +39,10 @@ public record CondaUpgradeScope(
         : Optional.of(Set.of());
   }
 
-  /// Returns the conda packages of this build that `--upgrade name` applies to. A library is
-  /// upgraded together with its header package.
+  /// Returns the conda packages that `--upgrade NAME` changes in this build, such as `libxml2` and
+  /// `libxml2-devel`.
   ///
-  /// @param linkedLibraries the libraries that the source requires, assumed to be bundled if there
-  ///   is no wheel to inspect
+  /// @param linkedLibraries the libraries to treat as bundled if the wheel is not built yet
   List<CondaPackage> packagesToUpgrade(
       ProjectName name, LockedPackage lockedPackage, Optional<Set<String>> linkedLibraries) {
     if (lockedPackage.pins().packages().isEmpty()) {
@@ -60,7 +63,8 @@ public record CondaUpgradeScope(
     return isBundled ? libraryPackages : List.of();
   }
 
-  /// Returns the build's conda packages that belong to `library`, for the target platform.
+  /// Returns the pinned conda packages that make up `library`, such as `libxml2` and
+  /// `libxml2-devel`.
   List<CondaPackage> packagesOf(ProjectName library, LockedPackage lockedPackage) {
     return sharedToolchain
         .with(lockedPackage.pins())

@@ -7,8 +7,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.resource.Resource;
 
-/// Looks up native dependencies that conda-forge's index does not record. Each constant is a kind
-/// of row in the resource `needs.tsv`, whose header explains the kinds.
+/// Looks up native dependencies in `needs.tsv`, a hand-written table that fills gaps in
+/// conda-forge's metadata. Each constant is a value of the table's first column. The file's header
+/// explains them.
 enum KnownNativeDependencies {
   LIBRARY,
   PROJECT,
@@ -21,7 +22,7 @@ enum KnownNativeDependencies {
           .map(line -> List.of(line.split("\t", -1)))
           .toList();
 
-  /// Returns the conda packages from all rows of this kind whose name matches, or no value if no
+  /// Returns the conda packages that `needs.tsv` lists for the matching names, or no value if no
   /// row matches.
   Optional<List<String>> findPackages(Predicate<String> nameFilter) {
     return ROWS.stream()

@@ -56,8 +56,8 @@ record LibraryCompatibilityCheck(SequencedMap<CondaPackage, CondaPackageContents
         .toList();
   }
 
-  /// Returns the name shared by the packages that conda-forge splits a project into: `xml2` for
-  /// `libxml2`, `libxml2-16` and `libxml2-devel`.
+  /// Strips conda's package name prefixes and suffixes: `libxml2`, `libxml2-16` and `libxml2-devel`
+  /// all become `xml2`.
   static String baseName(String name) {
     return name.replaceAll("^lib|-(devel|core|base|global|\\d+)$", "");
   }

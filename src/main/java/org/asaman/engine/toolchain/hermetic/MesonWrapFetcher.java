@@ -19,7 +19,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.sdist.SourceTextReader;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.config.PackageConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -34,7 +34,7 @@ public record MesonWrapFetcher(
   /// The hosts from which the archives of `.wrap` files may be downloaded.
   public enum AllowedHosts {
     ANY,
-    /// Only Meson's WrapDB and public code hosts, for an untrusted release.
+    /// Allows only Meson's WrapDB and public code hosting sites. Used for untrusted sources.
     PUBLIC
   }
 
@@ -46,10 +46,12 @@ public record MesonWrapFetcher(
   /// An archive to download, with its URLs in the order in which Meson tries them.
   private record Download(String name, String sha256, List<String> urls) {}
 
-  /// Returns the source with a pin for each archive that could be downloaded. A wrap is often just
-  /// a fallback, so a failed download is only a warning. A hash mismatch is an error.
+  /// Downloads the Meson subproject archives, and returns the source with their hashes pinned.
+  ///
+  /// A failed download is only a warning, because Meson often needs a subproject only as a
+  /// fallback. A hash mismatch is an error.
   public SourcePackage fetchAndPin(ProgressListener listener) {
-    List<WrapFile> wraps = new ArrayList<>();
+    List<MesonWrapArchive> wraps = new ArrayList<>();
     for (Download download : findDownloads(/* includeVendored= */ false)) {
       try {
         wraps.add(fetch(download));
@@ -71,12 +73,12 @@ public record MesonWrapFetcher(
     return withWraps(wraps);
   }
 
-  /// Downloads the archives pinned in a build lock or build record. Rejects a pin unless a `.wrap`
-  /// file in the source declares the same name and hash.
-  public SourcePackage fetchPinned(PinFile pinFile, List<WrapFile> pinnedWraps) {
+  /// Downloads the Meson subproject archives that `pinFile` lists. Throws unless a `.wrap` file in
+  /// the source declares the same name and hash.
+  public SourcePackage fetchPinned(PinFile pinFile, List<MesonWrapArchive> pinnedWraps) {
     List<Download> downloads =
         pinnedWraps.isEmpty() ? List.of() : findDownloads(/* includeVendored= */ true);
-    for (WrapFile wrap : pinnedWraps) {
+    for (MesonWrapArchive wrap : pinnedWraps) {
       if (downloads.stream()
           .filter(download -> download.name().equals(wrap.name()))
           .map(this::fetch)
@@ -87,16 +89,16 @@ public record MesonWrapFetcher(
     return withWraps(pinnedWraps);
   }
 
-  private SourcePackage withWraps(List<WrapFile> wraps) {
+  private SourcePackage withWraps(List<MesonWrapArchive> wraps) {
     if (!wraps.isEmpty()) {
-      // Store the source files as blobs, because the build action merges the archives into that
-      // tree.
+      // The build will add the archives to the source tree. That requires the individual source
+      // files to be in the cache.
       sourceFetcher.inputDirectory(source).storeFiles();
     }
     return source.with(new PackagePins(source.pins().packages(), source.pins().switches(), wraps));
   }
 
-  private WrapFile fetch(Download download) {
+  private MesonWrapArchive fetch(Download download) {
     AsamanException failure =
         AsamanException.badFile(
             download.name(),
@@ -106,7 +108,7 @@ public record MesonWrapFetcher(
             "");
     for (String url : download.urls()) {
       try {
-        return new WrapFile(
+        return new MesonWrapArchive(
             download.name(),
             sourceFetcher.fetchExtraSource(
                 new PackageConfig.ExtraSource(
@@ -125,8 +127,8 @@ public record MesonWrapFetcher(
 
   /// Returns the archives that the source's `.wrap` files declare.
   ///
-  /// @param includeVendored true to include subprojects that the source already contains. A
-  ///   project's sdist may vendor subprojects that its folder lacks
+  /// @param includeVendored true to also list subprojects that the source already contains. A
+  ///   subproject can be pinned for a checkout, and then be vendored in the sdist
   private List<Download> findDownloads(boolean includeVendored) {
     if (new MerkleTreeStore(sourceFetcher.store())
             .findFile(source.tree(), source.resolveProjectPath("meson.build"))
@@ -187,7 +189,7 @@ public record MesonWrapFetcher(
             .toList();
     return readValue(wrapText, keyPrefix + "_filename")
         .filter(name ->
-            name.matches(WrapFile.NAME_REGEX)
+            name.matches(MesonWrapArchive.NAME_REGEX)
                 && readValue(wrapText, keyPrefix + "_url").isPresent())
         .flatMap(name ->
             readValue(wrapText, keyPrefix + "_hash")

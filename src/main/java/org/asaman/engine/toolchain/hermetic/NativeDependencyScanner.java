@@ -46,12 +46,12 @@ public final class NativeDependencyScanner {
 
   private final SourcePackage source;
   private final CacheStore store;
-  private final Lazy<NativeDependencyScan> scan;
+  private final Lazy<NativeDependencyScanResult> scan;
 
   public NativeDependencyScanner(SourcePackage source, CacheStore store) {
     this.source = source;
     this.store = store;
-    this.scan = new Lazy<>(() -> NativeDependencyScan.of(source, store));
+    this.scan = new Lazy<>(() -> NativeDependencyScanResult.of(source, store));
   }
 
   /// Returns the environment variables with which the build script enables extension modules, such
@@ -70,9 +70,11 @@ public final class NativeDependencyScanner {
         .toList();
   }
 
-  /// Returns the build lock included in the source, if there is a valid one. An invalid hermetic
-  /// lock is an error instead of being ignored, because native code would pass verification more
-  /// easily without its pins.
+  /// Reads `pyproject.build.toml`, the lock file for the project's build tools. Returns empty if
+  /// the file is missing or invalid.
+  ///
+  /// Throws instead if the invalid file pins a hermetic toolchain. Ignoring those pins would make
+  /// the verification of native code less strict.
   public Optional<MultiTargetLock> readProjectLock() {
     if (findFile(source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)
@@ -109,7 +111,7 @@ public final class NativeDependencyScanner {
     return scan().fortran();
   }
 
-  NativeDependencyScan scan() {
+  NativeDependencyScanResult scan() {
     return scan.get();
   }
 
@@ -131,8 +133,8 @@ public final class NativeDependencyScanner {
     return readSetupPy().contains(program) && !hasBuildRequirement(program);
   }
 
-  /// Returns the `[external]` requirements of `pyproject.toml` whose markers apply, in conda
-  /// syntax, or no value if the table is absent.
+  /// Returns the `[external]` requirements of `pyproject.toml` (PEP 725) in conda syntax. Skips
+  /// those with a false marker. Returns no value if the table is absent.
   Optional<List<String>> readExternalRequirements(Map<String, String> markers) {
     return readPyproject()
         .optionalTable("external")
@@ -156,8 +158,8 @@ public final class NativeDependencyScanner {
                 + toCondaConstraint(Objects.toString(matcher.group(2), "")));
   }
 
-  /// Converts a PEP 725 version range to conda syntax, treating a bare version as a prefix. Any
-  /// other text is dropped, because conda could interpret it as a URL.
+  /// Converts a PEP 725 version range to conda syntax. A bare `3.1` becomes `=3.1`, which allows
+  /// any 3.1.x. Returns an empty string for invalid text, which conda might interpret as a URL.
   private static String toCondaConstraint(String versions) {
     String text = versions.replaceAll("\\s", "").replaceFirst("^v?(?=\\d)", "=");
     return text.length() <= 100 && (text + ",").matches("(([<>]=?|[=!~]?=)\\d[\\w.*]*+,)+")
@@ -165,8 +167,7 @@ public final class NativeDependencyScanner {
         : "";
   }
 
-  /// Returns `project.name` from `pyproject.toml`, for a project folder whose build backend has not
-  /// reported a name yet.
+  /// Returns `project.name` from `pyproject.toml`, without running the build backend.
   Optional<ProjectName> declaredName() {
     return readPyproject().tableOrEmpty("project").parseOptional("name", ProjectName::of);
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.conda.WrapFile;
+import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerSettings;
 import org.asaman.testing.LockField;
@@ -81,7 +81,7 @@ final class LockFieldsTest {
         "packages.crates",
         componentNames(Crate.class),
         "packages.wraps",
-        componentNames(WrapFile.class),
+        componentNames(MesonWrapArchive.class),
         "packages.installer-settings",
         Stream.of(InstallerSettings.Kind.values()));
   }

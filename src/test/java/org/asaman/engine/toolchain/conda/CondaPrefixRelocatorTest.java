@@ -26,7 +26,7 @@ class CondaPrefixRelocatorTest {
   }
 
   @Test
-  void writesSystemPathsIntoBinaryAndPreservesLength() throws IOException {
+  void replacesPrefixInBinaryWithoutChangingFileSize() throws IOException {
     String library = "a\0@/ssl/certs\0@/etc/krb5.conf:@/lib\0@/lib/ossl-modules\0z";
     String result = relocate(library, /* binary= */ true);
     assertThat(result).hasSameSizeAs(library.replace("@", PLACEHOLDER));

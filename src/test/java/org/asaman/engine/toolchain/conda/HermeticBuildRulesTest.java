@@ -67,7 +67,7 @@ final class HermeticBuildRulesTest {
   }
 
   @Test
-  void revision3ExtendsDefaultsOfRevision2() throws IOException {
+  void revision3AddsDefaultLibrariesToRevision2() throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.THIRD, "pillow==13", "").libraries().orElseThrow())
         .contains("libavif", "zlib-ng");
@@ -84,7 +84,7 @@ final class HermeticBuildRulesTest {
   }
 
   @Test
-  void numpyUsesIlp64BlasOnlyWithDefaultOptionsOnX86() throws IOException {
+  void numpyDefaultsTo64BitOpenBlasOnlyOnX86() throws IOException {
     assertThat(effectiveSettings(HermeticBuildRules.THIRD, "numpy==2.6", "").libraries())
         .contains(List.of("openblas-ilp64", "!openblas"));
     assertThat(
@@ -110,7 +110,7 @@ final class HermeticBuildRulesTest {
           pillow==13 | ["!zlib-ng"]
           pillow==13 | []
           """)
-  void dropsDefaultOptionsOfOverriddenLibrary(String release, String libraries) throws IOException {
+  void overridingLibraryDropsItsDefaultBuildOptions(String release, String libraries) throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.THIRD, release, "libraries = " + libraries)
                 .lockLines())
@@ -120,14 +120,14 @@ final class HermeticBuildRulesTest {
   }
 
   @Test
-  void setsEnvironmentVariablesOnlyFromRevision3() {
+  void setsNoEnvironmentVariablesBeforeRevision3() {
     assertThat(HermeticBuildRules.SECOND.environmentVariables(LinuxTargetPlatform.LINUX_AARCH64)).isEmpty();
     assertThat(HermeticBuildRules.THIRD.environmentVariables(LinuxTargetPlatform.LINUX_X86_64))
         .containsOnlyKeys("CARGO_TERM_PROGRESS_WHEN", "CARGO_TERM_PROGRESS_WIDTH");
   }
 
   @Test
-  void hintPointsToUserSettingsFile() throws IOException {
+  void settingsHintTellsUserToEditAsamanToml() throws IOException {
     assertThat(
             effectiveSettings(HermeticBuildRules.SECOND, "lxml==6", "")
                 .file()
@@ -146,7 +146,7 @@ final class HermeticBuildRulesTest {
         "imports = ['a; b']",
         "system-libraries = ['/lib']"
       })
-  void rejectsInvalidSettingWithFileAndLine(String line) {
+  void reportsFileAndLineOfInvalidSetting(String line) {
     assertThatThrownBy(() -> effectiveSettings(HermeticBuildRules.SECOND, "a==1", line))
         .hasMessageContaining("asaman.toml:2");
   }

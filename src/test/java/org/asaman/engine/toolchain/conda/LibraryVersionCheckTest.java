@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LibraryVersionCheckTest {
   @TempDir Path folder;
 
-  /// Each case checks `libdb=2` against two packages: libdb 2, which depends on libdb-core 2, and
-  /// the package in the row.
+  /// Each row adds one package next to libdb 2, and checks the constraint `libdb=2`. The columns
+  /// are the added package, its file, its dependency and the expected error.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -37,7 +37,7 @@ final class LibraryVersionCheckTest {
           user-1        | lib/libuser.so     | libdb >=1 | ''
           sysroot_linux-64-1 | x86_64-conda-linux-gnu/sysroot/usr/include/db/db.h | '' | ''
           """)
-  void detectsShadowedFilesAndOutdatedSubpackages(
+  void detectsPackageThatShipsWrongLibraryVersion(
       String release, String file, String dependency, String expectedViolation) throws IOException {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       SequencedMap<CondaPackage, Digest> trees = new LinkedHashMap<>();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ToolchainSpecTest {
   @Test
-  void appliesDefaultsAndIgnoresComponentOrder() {
+  void parsesSpecIntoCanonicalFormWithDefaultVersions() {
     assertThat(ToolchainSpec.parse("rust=1.89")).hasToString("gcc=14.2,sysroot=2.28,rust=1.89");
     assertThat(ToolchainSpec.parse("sysroot=2.17, gcc=10"))
         .isEqualTo(ToolchainSpec.parse("gcc=10,sysroot=2.17"));

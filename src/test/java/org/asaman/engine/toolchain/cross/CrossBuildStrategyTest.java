@@ -54,7 +54,7 @@ class CrossBuildStrategyTest {
     "any, x86, x86 is x86 code",
     "manylinux_2_17_x86_64, arm, its wheel has the tag manylinux_2_17_x86_64"
   })
-  void detectsX86CodeOrTagInArmWheel(String platform, String files, String expectedError)
+  void rejectsArmWheelWithX86CodeOrPlatformTag(String platform, String files, String expectedError)
       throws IOException {
     String name = "a-1-py3-none-" + platform + ".whl";
     List<String> sdistBinaries = new ArrayList<>();
@@ -95,9 +95,9 @@ class CrossBuildStrategyTest {
           libffi >=3.5             | false | []              | [libffi >=3.5]
           """)
   void splitsRequirementsBetweenBuildAndTargetPlatform(
-      String requirement, boolean isTool, String expectedForBuilder, String expectedForTarget) {
+      String requirement, boolean isTool, String expectedForBuildHost, String expectedForTarget) {
     assertThat(ARM.translateRequirement(LinuxTargetPlatform.BUILD_HOST, requirement, isTool).toList())
-        .hasToString(expectedForBuilder);
+        .hasToString(expectedForBuildHost);
     assertThat(ARM.translateRequirement(LinuxTargetPlatform.LINUX_AARCH64, requirement, isTool).toList())
         .hasToString(expectedForTarget);
   }

@@ -35,11 +35,11 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
-import org.asaman.engine.toolchain.conda.CondaSolution;
+import org.asaman.engine.toolchain.conda.CondaSolverResult;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.conda.RattlerClient;
+import org.asaman.engine.toolchain.conda.PyRattlerClient;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -69,8 +69,9 @@ final class CondaPinResolverTest {
   private String version = "1.0";
   private Optional<Instant> cutoff = Optional.empty();
 
-  /// The packages of the test channel, as `name|version|dependencies|path=content`. An optional
-  /// fifth column is a `constrains` entry, and makes the row a second build of that version, named
+  /// The packages of the test channel, one per row: `name|version|dependencies|path=content`.
+  ///
+  /// An optional fifth column sets conda's `constrains` field. Such a package gets the build string
   /// `lean`.
   private static final String CHANNEL_PACKAGES =
       """
@@ -156,8 +157,8 @@ final class CondaPinResolverTest {
         "{}");
   }
 
-  /// Resolves the pins for an sdist that contains `file`, asserts that [CondaPinCheck] accepts
-  /// them, and returns the conda package names.
+  /// Creates an sdist that contains `file`, and returns the names of the conda packages pinned for
+  /// it. Fails if [CondaPinValidator] rejects those pins.
   ///
   /// @param platform the platform tag of the release's published wheel; empty for no wheel
   private List<String> resolvePins(String name, String file, String platform, String settings)
@@ -191,7 +192,7 @@ final class CondaPinResolverTest {
                   CachePolicy.USE,
                   event -> messages.add(event.toString()))
               .resolve(source);
-      new CondaPinCheck(store, toolchainProvider, PYTHON.markers())
+      new CondaPinValidator(store, toolchainProvider, PYTHON.markers())
           .validate(
               PinFile.strict(sdist, PinFile.Kind.REQUIREMENTS_LOCK),
               source.with(pins),
@@ -204,15 +205,15 @@ final class CondaPinResolverTest {
   private CondaToolchainProvider createProvider(CacheStore store) throws IOException {
     return new CondaToolchainProvider(
         store,
-        new RattlerClient(
+        new PyRattlerClient(
             store,
             createIndex(store, ""),
             PYTHON,
             TreeMap::new,
             Optional.of(scratch.resolve("channel").toString()),
-            address ->
+            url ->
                 new CondaChannelClient(
-                    address,
+                    url,
                     /* isMirror= */ true,
                     IndexConfiguration.of(),
                     Map.of(),
@@ -236,8 +237,8 @@ final class CondaPinResolverTest {
             .packages());
   }
 
-  /// Simulates a new run that materializes a rootfs with libxml and `otherLibrary`. Returns the
-  /// path of `libxml.so` in the rootfs.
+  /// Reopens the cache and creates a root file system with libxml and `otherLibrary`. Returns the
+  /// path of `libxml.so` in it.
   private Path materializeLibxml(String otherLibrary) throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
@@ -258,7 +259,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void hardLinksPackageFilesAndRestoresCorruptOnes() throws IOException {
+  void restoresCorruptLibraryHardLinkedIntoRootfs() throws IOException {
     Path library = materializeLibxml("libone");
     assertThat(Files.isSameFile(library, materializeLibxml("libstore"))).isTrue();
 
@@ -275,7 +276,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void reportsDefaultsAvailableInNewerBuildRules() throws IOException {
+  void tellsUserWhenNewerDefaultSettingsExist() throws IOException {
     var _ = resolvePins("numpy", "a.c", "", "libraries = []");
     assertThat(messages).noneMatch(line -> line.contains("newer build rules"));
     version = "2.0";
@@ -300,7 +301,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void findsPinsViolatingCutoffOrVersionConstraint() throws IOException {
+  void findsPinnedPackagesThatAreTooNewOrWrongVersion() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PinnedToolchain sharedToolchain =
@@ -330,7 +331,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void upgradeReportsVersionExcludedOnlyByCutoffDate() throws IOException {
+  void reportsUpgradeBlockedByExcludeNewer() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PinnedToolchain toolchain = resolveWithOldLibxml(toolchainProvider);
@@ -344,31 +345,31 @@ final class CondaPinResolverTest {
       cutoff = Optional.of(Instant.ofEpochSecond(1_650_000_000));
       assertThat(toolchainProvider.upgrade(toolchain, constraints, library).heldBack())
           .containsExactly(
-              new CondaSolution.HeldBackPackage(
+              new CondaSolverResult.HeldBackPackage(
                   "libxml", "1.1", "", "", /* isAfterCutoff= */ true));
     }
   }
 
-  private static List<String> fileNames(CondaSolution solution) {
+  private static List<String> fileNames(CondaSolverResult solution) {
     return solution.packages().stream().map(CondaPackage::fileName).toList();
   }
 
   @Test
-  void prefersVariantWithoutIcuAcrossUpgrades() throws IOException {
+  void prefersLibraryBuildWithoutIcuDependency() throws IOException {
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
       PinnedToolchain sharedToolchain =
           toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=3"));
-      Function<String, CondaSolution> resolve =
+      Function<String, CondaSolverResult> resolve =
           names ->
               toolchainProvider.resolve(
                   sharedToolchain,
                   Stream.of(names.split(" ")).map(CondaRequirement.Kind.NAMED::of).toList(),
                   CachePolicy.USE);
-      CondaSolution oldSolution = resolve.apply("libtext=1.0 libone=1.0");
+      CondaSolverResult oldSolution = resolve.apply("libtext=1.0 libone=1.0");
       PinnedToolchain toolchain =
           new PinnedToolchain(sharedToolchain.spec(), oldSolution.packages());
-      Function<String, CondaSolution> upgrade =
+      Function<String, CondaSolverResult> upgrade =
           name ->
               toolchainProvider.upgrade(
                   toolchain,
@@ -395,7 +396,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void suggestsNewestVersionIfMatchingLibraryIsMissing() {
+  void missingLibraryVersionErrorSuggestsNewestAvailable() {
     assertThatThrownBy(() -> resolvePins("plain", "a.c", "", "libraries = ['libarrow==1.0']"))
         .hasMessageContaining("needs libarrow 1.0, which conda-forge lacks")
         .hasMessageContaining("its newest is 0.9, so lock that version of plain, or")
@@ -451,7 +452,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void relaxesOnlyUnsatisfiableConstraintAndReportsIt() throws IOException {
+  void dropsUnsatisfiableVersionConstraintWithWarning() throws IOException {
     assertThat(resolvePins("dated", "a.c", "", "libraries = ['!bash']"))
         .contains("libone", "libxml")
         .doesNotContain("libxml-devel");
@@ -472,7 +473,7 @@ final class CondaPinResolverTest {
   }
 
   @Test
-  void appliesCutoffDateToLibrariesButNotLockedPython() throws IOException {
+  void appliesExcludeNewerToLibrariesButNotPinnedPython() throws IOException {
     cutoff = Optional.of(Instant.ofEpochSecond(1_650_000_000));
     assertThat(resolvePins("plain", "a.c", "", "libraries = ['libxml']"))
         .contains("libxml")

@@ -55,7 +55,7 @@ class NativeDependencyScannerTest {
   }
 
   @Test
-  void rejectsInvalidLockOnlyIfHermeticOrOversized() {
+  void ignoresInvalidLockUnlessItPinsPythonOrIsTooLarge() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       assertThat(createScanner(store, Map.of("pyproject.build.toml", "wrong")).readProjectLock())
           .isEmpty();
@@ -78,7 +78,7 @@ class NativeDependencyScannerTest {
   }
 
   @Test
-  void selectsOnlyFlagsThatEnableSpeedups() {
+  void findsEnvironmentVariablesThatEnableCythonOrMypyc() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       String script = "'A_USE_MYPYC', 'A_NO_EXTENSIONS', 'A_CYTHON_TRACE', 'WITH_CYTHON'";
       assertThat(createScanner(store, Map.of("setup.py", script)).findSpeedupFlags())
@@ -87,7 +87,7 @@ class NativeDependencyScannerTest {
   }
 
   @Test
-  void readsExternalDependenciesMatchingMarkers() {
+  void readsPep725DependenciesForCurrentPlatform() {
     String table =
         """
         [external]
@@ -126,7 +126,7 @@ class NativeDependencyScannerTest {
           """)
   void detectsRequiredLibrariesUnlessVendored(String path, String lines, String expectedPackages) {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
-      NativeDependencyScan scan =
+      NativeDependencyScanResult scan =
           createScanner(
                   store,
                   Map.of(

@@ -11,7 +11,7 @@ import org.asaman.formats.resource.Resource;
 
 /// Merges unpacked conda packages into one toolchain folder, and exposes their programs under
 /// standard names, such as `gcc` for `x86_64-conda-linux-gnu-gcc`.
-record ToolchainLayout(CacheStore store) {
+record ToolchainFolderAssembler(CacheStore store) {
   /// The toolchain subfolder that is put on a build's `PATH`.
   static final String PROGRAMS_FOLDER = "path";
 
@@ -45,8 +45,8 @@ record ToolchainLayout(CacheStore store) {
     PROGRAM_PREFIXES.forEach(prefix ->
         COMPILERS.forEach(
             name -> overlay.addExecutable(PROGRAMS_FOLDER + "/" + prefix + name, compilerWrapper)));
-    // Debian puts pyconfig.h in the system's multiarch include folder, which conda's compiler does
-    // not search. Add forwarding headers to the sysroot.
+    // Debian keeps pyconfig.h in /usr/include/x86_64-linux-gnu, which conda's GCC does not search.
+    // Add stub headers to GCC's sysroot that include Debian's file.
     for (int minor = 8; minor < 30; minor++) {
       String header =
           "/usr/include/" + LinuxTargetPlatform.BUILD_HOST.multiarch() + "/python3." + minor + "/pyconfig.h";

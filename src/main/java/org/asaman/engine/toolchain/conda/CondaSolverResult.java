@@ -7,17 +7,18 @@ import java.util.function.Function;
 ///
 /// @param relaxedRequirements the requirements whose version constraints the solver had to ignore
 /// @param droppedNames the requested packages that the solver had to omit
-public record CondaSolution(
+public record CondaSolverResult(
     List<CondaPackage> packages,
     List<String> relaxedRequirements,
     List<String> droppedNames,
     List<HeldBackPackage> heldBack) {
   /// A library that was resolved to an older version than the newest in the channel.
   ///
-  /// @param requiredBy the package that declares `requirement`; empty for a direct requirement
-  /// @param requirement the requirement that excludes the newest version; empty if no single one
-  ///   does
-  /// @param isAfterCutoff true if the newest version was published after the user's cutoff date
+  /// @param requiredBy the conda package that declares `requirement`; empty for a direct
+  ///   requirement
+  /// @param requirement the constraint that rules out the newest version, such as `libxml2 <2.14`;
+  ///   empty if no single constraint is to blame
+  /// @param isAfterCutoff true if `--exclude-newer` or a cooldown rules out the newest version
   public record HeldBackPackage(
       String name,
       String newestVersion,
@@ -43,15 +44,16 @@ public record CondaSolution(
     }
   }
 
-  /// Parses the output of `client.py`, in which each line starts with a type such as `package`.
-  static CondaSolution parse(List<String> lines) {
+  /// Parses the output of the solver script, `client.py`. Each line starts with a keyword such as
+  /// `package` or `dropped`.
+  static CondaSolverResult parse(List<String> lines) {
     Function<String, List<String>> linesWithPrefix =
         prefix ->
             lines.stream()
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> line.substring(prefix.length()))
                 .toList();
-    return new CondaSolution(
+    return new CondaSolverResult(
         CondaPackage.parseAll(linesWithPrefix.apply("package ")),
         linesWithPrefix.apply("relaxed "),
         linesWithPrefix.apply("dropped "),

@@ -22,29 +22,32 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 
-/// Validates the pins of one build. Rejects conda packages and environment variables that neither
-/// the source nor the user's settings require, and pins that violate the `libraries` setting.
-public final class CondaPinCheck {
+/// Validates the conda packages and environment variables that a lock file lists for one build.
+///
+/// Each must be needed by the source code or by the user's settings. Library versions must also
+/// satisfy the `libraries` setting.
+public final class CondaPinValidator {
   private final CacheStore store;
   private final CondaToolchainProvider toolchainProvider;
   private final Map<String, String> markers;
 
-  /// Set after the first failure to reach the channel, so that later checks do not wait for it
-  /// again.
+  /// True once a request to the conda channel has failed. Later checks then skip the channel
+  /// instead of waiting for another timeout.
   private boolean channelUnreachable;
 
-  public CondaPinCheck(
+  public CondaPinValidator(
       CacheStore store, CondaToolchainProvider toolchainProvider, Map<String, String> markers) {
     this.store = store;
     this.toolchainProvider = toolchainProvider;
     this.markers = markers;
   }
 
-  /// Throws if the pins of `source` are not justified. Calls are serialized, because most sources
-  /// pin the same packages. Conda packages from a bundle are skipped, since `asaman bundle` has
-  /// already checked them.
+  /// Throws if `pinFile` gives this build a conda package or environment variable that it does not
+  /// need.
   ///
-  /// @param toolchain all conda packages of the build, including the shared ones
+  /// Synchronized because most builds pin the same packages, so later calls can use cached results.
+  ///
+  /// @param toolchain all conda packages of the build, including Python and the base tools
   public synchronized void validate(
       PinFile pinFile, SourcePackage source, PinnedToolchain toolchain, ProgressListener listener) {
     NativeDependencyScanner scanner = new NativeDependencyScanner(source, store);
@@ -53,6 +56,7 @@ public final class CondaPinCheck {
         throw pinFile.invalidPin(source.subject() + ": its source has no switch " + name);
       }
     }
+    // `asaman bundle` checked the conda packages when it created the offline bundle.
     if (pinFile.kind() == PinFile.Kind.BUNDLE) {
       return;
     }
@@ -101,17 +105,18 @@ public final class CondaPinCheck {
     }
   }
 
-  /// Checks the files of the build's rootfs against the version constraints in the `libraries`
-  /// setting. Python and the compilers are checked only in strict mode (verification), because
-  /// every build would otherwise wait here for their download.
+  /// Throws if the pinned packages violate a version constraint in the `libraries` setting.
+  ///
+  /// When verifying wheels, also checks the Python and compiler versions. Ordinary builds skip
+  /// that, to avoid waiting here for those downloads.
   private void checkVersionConstraints(
       PinFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain) {
     ToolchainSpec spec = toolchain.spec();
     List<CondaRequirement> constraints =
         new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
     if (pinFile.strict()) {
-      // Skip the sysroot: the glibc version is checked when the pins are parsed, and another
-      // package may legitimately replace glibc's `iconv`.
+      // Skip glibc (the sysroot), whose version was checked when the lock was parsed. Checking its
+      // files would wrongly reject packages that ship their own `iconv`.
       spec.versions().keySet().stream()
           .filter(component -> component != ToolchainSpec.Component.SYSROOT)
           .filter(component -> component != ToolchainSpec.Component.RUST || collector.needsRust())
@@ -132,16 +137,17 @@ public final class CondaPinCheck {
     }
   }
 
-  /// Returns the pinned packages that no requirement accounts for. The expensive steps, scanning
-  /// the source and querying conda-forge for the project's libraries, run only while such packages
-  /// remain.
+  /// Returns the pinned conda packages that the build has no reason to install.
+  ///
+  /// Tries the cheap explanations first. Scans the source and looks up the project on conda-forge
+  /// only if some packages are still unexplained.
   private List<CondaPackage> findUnneeded(
       PinFile pinFile,
       CondaRequirementCollector collector,
       PinnedToolchain toolchain,
       CachePolicy cachePolicy) {
-    // Always allow git for a build record, which does not say whether its sdist came from a project
-    // folder.
+    // Builds from a project folder get git. The record of a past build does not say whether it used
+    // a folder, so always allow git there.
     Set<CondaRequirement> requirements =
         new HashSet<>(
             toToolRequirements(
@@ -165,8 +171,8 @@ public final class CondaPinCheck {
         requirements.addAll(collector.detectUnmappedLibraries(condaForgeLibraries));
       }
     }
-    // Follow only the pkg-config files of packages already known to be needed. Otherwise a package
-    // could justify its own pin.
+    // A package is also needed if a pkg-config file requires it. Read those files only from
+    // packages known to be needed, or an unneeded package could vouch for itself.
     do {
       unneededPackages = toolchainProvider.findUnneeded(toolchain, requirements, CachePolicy.USE);
     } while (!unneededPackages.isEmpty()

@@ -21,14 +21,14 @@ import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Requirement;
 
-/// The compiled languages and system libraries found by scanning a source tree. The component names
-/// are stored as JSON keys in the cache.
+/// The compiled languages and system libraries found by scanning a source tree.
+///
+/// Do not rename these fields: they are the JSON keys in the cache.
 ///
 /// @param nativeCode true if the source has C, C++, Cython or Rust files
-/// @param byHeaders the packages that provide headers which the source includes unconditionally and
-///   does not contain
-/// @param byScripts the packages mentioned in build scripts, possibly only for an optional feature
-record NativeDependencyScan(
+/// @param byHeaders the conda packages inferred from unconditional `#include` lines
+/// @param byScripts the conda packages inferred from build scripts; some may be optional
+record NativeDependencyScanResult(
     boolean nativeCode,
     boolean fortran,
     List<CondaRequirement> byHeaders,
@@ -46,8 +46,8 @@ record NativeDependencyScan(
       Pattern.compile(
           "(?:^|/)(?:\\.[^/]*|tests?|testing|test cases|docs?|examples?|bench(?:marks?)?)/");
 
-  /// Matches folders of vendored projects or optional components, of which a build uses only some
-  /// files.
+  /// Matches folders such as `vendor` and `contrib`. Their files are not scanned for dependencies,
+  /// because a build compiles only some of them.
   private static final Pattern OPTIONAL_FOLDER_PATTERN =
       Pattern.compile(
           "(?i)(?:^|/)_?(?:(?:third|3rd)[_-]?party|vendor[\\w-]*|bundled|subprojects|submodules|deps|extern(?:als?)?|contrib|plugins|tools|demos?|fuzz\\w*)/(\\w*)");
@@ -56,14 +56,15 @@ record NativeDependencyScan(
       Pattern.compile(
           "(?m)(?:^|['\"])[ \\t]*+(?:#[ \\t]*+(ifndef|if|el|endif)|(?:#[ \\t]*+include|cdef extern from)[ \\t]*+[<\"']{1,2}([\\w./+-]{1,100}))");
 
-  static NativeDependencyScan of(SourcePackage source, CacheStore store) {
-    // Increment the version in this key whenever the scan or its lookup table changes.
+  static NativeDependencyScanResult of(SourcePackage source, CacheStore store) {
+    // Increment the number in this key whenever the scan or the data of `DistroPackageNames`
+    // changes.
     Digest key = Digest.ofUtf8("source scan 4\n" + source.tree() + source.config().directory());
     return JsonCache.getOrCompute(
-        store, key, NativeDependencyScan.class, () -> scan(source, store));
+        store, key, NativeDependencyScanResult.class, () -> scan(source, store));
   }
 
-  private static NativeDependencyScan scan(SourcePackage source, CacheStore store) {
+  private static NativeDependencyScanResult scan(SourcePackage source, CacheStore store) {
     List<String> paths = new ArrayList<>();
     NavigableSet<String> headers = new TreeSet<>();
     NavigableSet<CondaRequirement> scriptRequirements =
@@ -91,7 +92,7 @@ record NativeDependencyScan(
             }),
         store);
     Set<String> sourceFileNames =
-        paths.stream().map(NativeDependencyScan::fileName).collect(Collectors.toSet());
+        paths.stream().map(NativeDependencyScanResult::fileName).collect(Collectors.toSet());
     // Skip vendored libraries, recognized by their main header or by a folder with their name.
     findHeaderProviders(sourceFileNames.stream()).forEach(scriptRequirements::remove);
     Set<String> vendoredProjects =
@@ -114,7 +115,7 @@ record NativeDependencyScan(
                     .names()
                     .map(LibraryCompatibilityCheck::baseName)
                     .anyMatch(tool::equals)));
-    return new NativeDependencyScan(
+    return new NativeDependencyScanResult(
         paths.stream().anyMatch(NATIVE_SOURCE_PATTERN.asMatchPredicate()),
         paths.stream().anyMatch(FORTRAN_SOURCE_PATTERN.asMatchPredicate()),
         findHeaderProviders(

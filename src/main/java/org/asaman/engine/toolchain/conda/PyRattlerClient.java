@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Runs py-rattler, the conda project's client library, in subprocesses to resolve and unpack conda
 /// packages. The py-rattler wheel is pinned by hash and downloaded from the user's package index.
-public final class RattlerClient {
+public final class PyRattlerClient {
   static final String WHEEL_FILE_NAME =
       "py_rattler-0.30.0-cp310-abi3-manylinux2014_x86_64.manylinux_2_17_x86_64.whl";
   private static final Digest WHEEL_DIGEST =
@@ -77,7 +77,8 @@ public final class RattlerClient {
     FAILED
   }
 
-  /// The operations of `client.py`. A request contains the constant's name in lower case.
+  /// The operations of `client.py`, the script that calls py-rattler. Do not rename the constants:
+  /// the script receives their names in lower case.
   enum Task {
     VERSIONS,
     SOLVE,
@@ -91,10 +92,10 @@ public final class RattlerClient {
     UNPACK
   }
 
-  /// @param networkVariables the proxy and certificate environment variables, needed if index
-  ///   shards are on a different host than the channel
+  /// @param networkVariables the proxy and certificate environment variables. py-rattler needs them
+  ///   if parts of the channel index are on another host
   /// @param channelFactory creates the client for a channel URL
-  public RattlerClient(
+  public PyRattlerClient(
       CacheStore store,
       IndexClient index,
       Interpreter interpreter,
@@ -221,7 +222,8 @@ public final class RattlerClient {
   }
 
   private LineProtocolProcessPool.WorkerSpec prepareSolver() {
-    var _ = command.get(); // This can throw, so do it before opening the relay server.
+    // Preparing the command can throw. Do it first, so that the server below is not left running.
+    var _ = command.get();
     Map<String, String> variables = new HashMap<>(networkVariables.get());
     LoopbackServer relay = channel().startRelay();
     variables.put("CHANNEL", relay.indexUrl().url().toString());
@@ -275,8 +277,10 @@ public final class RattlerClient {
         LinuxTargetPlatform.BUILD_HOST.condaSubdir());
   }
 
-  /// Returns true for a host interpreter that supports the py-rattler wheel. An interpreter from a
-  /// rootfs is never trusted with the client, because other builds reuse the packages it unpacks.
+  /// Returns true if the interpreter is installed on the host and is compatible with py-rattler.
+  ///
+  /// A Python from a sandbox's root file system is not trusted. It could tamper with the unpacked
+  /// packages, which other builds reuse.
   private static boolean canRunClient(Interpreter interpreter) {
     return interpreter.context().fingerprint().isEmpty()
         && interpreter.tags().stream()

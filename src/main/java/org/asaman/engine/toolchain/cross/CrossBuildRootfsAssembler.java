@@ -14,13 +14,15 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.Resource;
 
-/// Assembles the `/usr` of a cross-build from packages for two architectures. `bin` holds programs
-/// for the build machine, while `include` and `lib` hold the target's headers and libraries, so a
-/// build finds the right files in the standard locations.
+/// Assembles the `/usr` folder of a cross-build from x86-64 and Arm conda packages.
 ///
-/// The build machine's libraries are moved next to its glibc. Each dynamic loader skips libraries
-/// of the other architecture. Both Pythons have the same version and share one standard library.
-record CrossBuildLayout(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
+/// `bin` holds x86-64 programs, which run natively. `include` and `lib` hold Arm headers and
+/// libraries, so compilers find them in the standard locations.
+///
+/// The x86-64 libraries move to the folder of the x86-64 glibc. The two sets do not clash, because
+/// a dynamic loader skips libraries of another architecture. The x86-64 and Arm Pythons have the
+/// same version and share one standard library.
+record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
   private static final String HELPER_FOLDER = "libexec/asaman/";
   static final List<String> HELPER_FILES = List.of("disguise.sh", "disguise.c", "emulator.sh");
   static final String DISGUISE_SCRIPT = HELPER_FOLDER + "disguise.sh";
@@ -37,8 +39,8 @@ record CrossBuildLayout(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
     return Resource.text("engine/cross/" + name);
   }
 
-  /// Reads a helper file and adapts it to `python`. A free-threaded Python has a `t` in the names
-  /// of its library folder and its sysconfig module.
+  /// Reads a helper script. For a free-threaded Python, adds the `t` to the paths in the script, as
+  /// in `python3.14t`.
   private static String readResource(String name, PythonName python) {
     return python.freeThreaded()
         ? readResource(name)
@@ -48,17 +50,18 @@ record CrossBuildLayout(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
   }
 
   Digest buildTree(List<PlatformBuildStrategy.UnpackedPackage> packages, String python) {
-    Digest builderTree = mergePackages(packages, LinuxTargetPlatform.BUILD_HOST.condaSubdir());
+    Digest buildHostTree = mergePackages(packages, LinuxTargetPlatform.BUILD_HOST.condaSubdir());
     Digest targetTree = mergePackages(packages, target.condaSubdir());
     Digest noarchTree = mergePackages(packages, "noarch");
     MerkleTreeBuilder programs = new MerkleTreeBuilder();
-    // Scripts such as xml2-config describe a library, so they must come from the target's packages.
+    // Take programs from the build machine's packages, except scripts such as xml2-config. Those
+    // print a library's compiler flags, so the target's copy is needed.
     programs.addDirectory(
         "bin",
-        storeDirectory(listEntries(builderTree, "bin", name -> !name.matches(".*[-_]config"))));
+        storeDirectory(listEntries(buildHostTree, "bin", name -> !name.matches(".*[-_]config"))));
     MerkleTreeBuilder overlay = new MerkleTreeBuilder();
     overlay.addExecutable(TARGET_PYTHON, requireProgram(targetTree, "python" + python));
-    Digest _ = requireProgram(builderTree, "qemu-execve-" + target.machine());
+    Digest _ = requireProgram(buildHostTree, "qemu-execve-" + target.machine());
     for (String name : HELPER_FILES) {
       overlay.addExecutable(
           HELPER_FOLDER + name,
@@ -67,7 +70,7 @@ record CrossBuildLayout(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
     return List.of(
             linkTargetGlibc(noarchTree),
             noarchTree,
-            hideLibraries(builderTree),
+            hideLibraries(buildHostTree),
             targetTree,
             programs.store(treeStore.store()),
             overlay.store(treeStore.store()))
@@ -94,24 +97,24 @@ record CrossBuildLayout(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
                 "renew it with asaman lock --upgrade"));
   }
 
-  /// Removes the build machine's headers and libraries from the locations that compilers search.
-  /// Shared libraries move to its sysroot, where its programs can still load them.
-  private Digest hideLibraries(Digest builderTree) {
-    SortedMap<String, Node> topLevelEntries = treeStore.readEntries(builderTree);
+  /// Hides the x86-64 headers and libraries from the cross-compiler. Shared libraries move to the
+  /// x86-64 sysroot, where the build tools can still load them.
+  private Digest hideLibraries(Digest buildHostTree) {
+    SortedMap<String, Node> topLevelEntries = treeStore.readEntries(buildHostTree);
     topLevelEntries.remove("include");
     topLevelEntries.put(
         "lib",
         new Node.Folder(
             storeDirectory(
                 listEntries(
-                    builderTree,
+                    buildHostTree,
                     "lib",
                     name ->
                         name.matches(RUST_LIBRARY_REGEX)
                             || !name.matches(SHARED_LIBRARY_REGEX + "|.*\\.a|pkgconfig|cmake")))));
     SortedMap<String, Node> libraries =
         listEntries(
-            builderTree,
+            buildHostTree,
             "lib",
             name -> name.matches(SHARED_LIBRARY_REGEX) && !name.matches(RUST_LIBRARY_REGEX));
     // Drop unversioned symlinks such as libz.so, which only a linker uses.
@@ -125,8 +128,8 @@ record CrossBuildLayout(MerkleTreeStore treeStore, LinuxTargetPlatform target) {
         storeDirectory(topLevelEntries), movedLibraries.store(treeStore.store()));
   }
 
-  /// Returns a tree of symlinks from `lib` to the target's glibc, for the target's dynamic loader
-  /// and for builds that search `lib`.
+  /// Returns a tree that symlinks the Arm glibc libraries into `lib`. The Arm dynamic loader and
+  /// some build scripts look for them there.
   private Digest linkTargetGlibc(Digest sysroots) {
     MerkleTreeBuilder links = new MerkleTreeBuilder();
     for (String folder : List.of(target.sysroot() + "/usr/lib64", target.sysroot() + "/lib64")) {

@@ -19,8 +19,10 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 
 /// Assembles a Linux root file system from conda packages. The packages are merged into `/usr`, and
-/// glibc comes from the sysroot package. A change here can change the bytes of hermetic wheels.
-record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
+/// glibc comes from the sysroot package.
+///
+/// Edit with care: any change to the layout can change the bytes of the wheels built in it.
+record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
   private static final String SYSROOT = LinuxTargetPlatform.BUILD_HOST.sysroot();
 
   /// Maps each symlink's path to its target. The targets are relative, so they also resolve when
@@ -39,8 +41,8 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
           Map.entry("usr/lib/gconv", "../" + SYSROOT + "/usr/lib64/gconv"),
           Map.entry("usr/lib/locale", "../" + SYSROOT + "/usr/lib64/locale"));
 
-  /// Returns the concatenated contents of the files that asaman adds to a rootfs, for use in a
-  /// cache key.
+  /// Returns text for a cache key that changes whenever one of asaman's helper files in the root
+  /// file system changes, such as `rustc.sh`.
   static String addedFilesFingerprint(ToolchainSpec spec) {
     return siteCustomize(spec)
         + (spec.rules().configuresCompilers()
@@ -111,8 +113,8 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
     return treeStore.merge(rootfs.store(store), overlay.store(store));
   }
 
-  /// Puts the hardening flags and the fixed target CPU into GCC's specs and a rustc wrapper,
-  /// because builds often ignore CFLAGS.
+  /// Makes GCC and rustc always use hardening flags and a fixed target CPU. Build scripts often
+  /// ignore CFLAGS, so the flags go into GCC's specs file and a rustc wrapper.
   private void configureCompilers(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     for (String path : treeStore.listFiles(usr, "lib/gcc")) {
@@ -134,8 +136,8 @@ record HermeticRootLayout(CacheStore store, CondaFileLocator fileLocator) {
         });
   }
 
-  /// Replaces `-O2` with `-O3` in Python's sysconfig data, from which setuptools takes its compiler
-  /// flags. conda-forge uses `-O2`, but the Pythons that build published wheels use `-O3`.
+  /// Makes setuptools compile with `-O3`, like the wheels on PyPI. setuptools takes its flags from
+  /// Python's sysconfig data, where conda-forge sets `-O2`.
   private void optimizeExtensions(Digest usr, ToolchainSpec spec, MerkleTreeBuilder overlay) {
     MerkleTreeStore treeStore = new MerkleTreeStore(store);
     String stdlibPath = "lib/python" + spec.python();
