@@ -33,9 +33,9 @@ import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Result;
 import org.asaman.proof.model.VerificationResult;
@@ -182,7 +182,7 @@ class ArchitectureTest {
 
   @Test
   void onlyTheReaderAsksWhetherTheSettingsHaveSyncsTable() {
-    assertThat(CLASSES.get(Config.class).getMethod("findSyncTable", Path.class).getAccessesToSelf())
+    assertThat(CLASSES.get(ProjectConfig.class).getMethod("findSyncTable", Path.class).getAccessesToSelf())
         .extracting(use -> use.getOriginOwner().getPackageName())
         .filteredOn(name -> name.startsWith(ROOT + ".sync"))
         .containsOnly(ROOT + ".sync.read");
@@ -273,7 +273,7 @@ class ArchitectureTest {
         .callMethod(Result.class, "compareTo", Enum.class)
         .orShould()
         .callMethod(
-            VerifyConfig.class, "findAllowEntry", Release.class, ResultLabel.class, String.class)
+            VerificationConfig.class, "findAllowEntry", Release.class, VerificationResultLabel.class, String.class)
         .orShould()
         .callMethod(Result.class, "isAsGoodAs", Result.class)
         .check(CLASSES);

@@ -4,7 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -58,7 +58,7 @@ record Advice(Optional<String> rebuild, Set<String> hints, Set<String> rules, bo
   }
 
   private static boolean rebuildMayHelp(WheelGroup group) {
-    return group.word() == ResultLabel.UNEXPLAINED
+    return group.word() == VerificationResultLabel.UNEXPLAINED
         || (group.repository().isPresent()
             && group.first().outcome() instanceof Screening
             && !group.files().stream().allMatch(Finding::expected));

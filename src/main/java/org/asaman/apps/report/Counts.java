@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Result;
@@ -25,11 +25,11 @@ public record Counts(
     long wheels,
     long failing,
     long screened,
-    Map<ResultLabel, Long> results,
+    Map<VerificationResultLabel, Long> results,
     @JsonIgnore Map<String, Long> byRelease) {
   static Counts of(Verification run) {
     List<DecidedWheel> wheels = run.entries().stream().filter(Counts::isWheel).toList();
-    Map<ResultLabel, Long> results = new EnumMap<>(ResultLabel.class);
+    Map<VerificationResultLabel, Long> results = new EnumMap<>(VerificationResultLabel.class);
     wheels.forEach(wheel -> results.merge(wheel.result().outcome().word(), 1L, Long::sum));
     return new Counts(
         wheels.size(),
@@ -40,7 +40,7 @@ public record Counts(
             .collect(Collectors.groupingBy(VerificationResult::subject, Collectors.counting())));
   }
 
-  long with(ResultLabel result) {
+  long with(VerificationResultLabel result) {
     return results.getOrDefault(result, 0L);
   }
 

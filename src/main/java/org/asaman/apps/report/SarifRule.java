@@ -1,7 +1,7 @@
 package org.asaman.apps.report;
 
 import java.util.List;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.ResultText;
@@ -42,7 +42,7 @@ record SarifRule(String id, String title, String description, String help) {
   /// For a wheel as a whole.
   ///
   /// @param word its result, such as `unknown`
-  static SarifRule ofResult(ResultLabel word) {
+  static SarifRule ofResult(VerificationResultLabel word) {
     return of(word.toString(), "The result is " + word + ", which your settings do not accept.");
   }
 

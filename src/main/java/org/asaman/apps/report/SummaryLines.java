@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
@@ -113,7 +113,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
         .filter(wheel -> wheel.isAltered() && !Counts.isStray(wheel))
         .forEach(wheel -> lines.add("not the published file: " + wheel.subject()));
     for (DecidedWheel entry : run.entries()) {
-      ResultLabel word = entry.result().outcome().word();
+      VerificationResultLabel word = entry.result().outcome().word();
       entry.wheel().exceptions().forEach(one -> allowed(entry.result(), word, one));
     }
     all().forEach(this::yanked);
@@ -215,8 +215,8 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
 
   private String total() {
     boolean one = counts.wheels() == 1;
-    ResultLabel best =
-        counts.screened() > 0 || run.coverage().quick() ? ResultLabel.TRACED : ResultLabel.MATCH;
+    VerificationResultLabel best =
+        counts.screened() > 0 || run.coverage().quick() ? VerificationResultLabel.TRACED : VerificationResultLabel.MATCH;
     long good = counts.with(best);
     long copied = all().filter(wheel -> wheel.outcome().timesCopied()).count();
     String times = copied == 0 ? "" : " (" + copied + " except for timestamps)";
@@ -224,11 +224,11 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
     String others =
         counts.results().keySet().stream()
             .filter(word -> word != best)
-            .sorted(Comparator.comparing(word -> word != ResultLabel.UNEXPLAINED))
+            .sorted(Comparator.comparing(word -> word != VerificationResultLabel.UNEXPLAINED))
             .map(word -> counted(word, counts.with(word)))
             .collect(Collectors.joining(", "));
     String rest = (others.isEmpty() ? "" : "; " + others) + strays();
-    if (best == ResultLabel.TRACED) {
+    if (best == VerificationResultLabel.TRACED) {
       return "%s%s traced to %s source distribution, without a build%s"
           .formatted(good, ofAll, one ? "its" : "their", rest);
     }
@@ -250,7 +250,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
         + rest;
   }
 
-  private static String counted(ResultLabel word, long count) {
+  private static String counted(VerificationResultLabel word, long count) {
     return switch (word) {
       case DIFFERS -> count + (count == 1 ? " differs" : " differ");
       case MATCH -> count + (count == 1 ? " matches a rebuild" : " match a rebuild");
@@ -323,8 +323,8 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
                   releases.size() - differing - unknown,
                   pluralize(releases.size(), "release"),
                   releases.size() == 1 ? "its" : "their",
-                  differing == 0 ? "" : "; " + counted(ResultLabel.DIFFERS, differing),
-                  unknown == 0 ? "" : "; " + counted(ResultLabel.UNKNOWN, unknown)));
+                  differing == 0 ? "" : "; " + counted(VerificationResultLabel.DIFFERS, differing),
+                  unknown == 0 ? "" : "; " + counted(VerificationResultLabel.UNKNOWN, unknown)));
     }
     for (WheelGroup group : groups) {
       if (group.first().isComparedWithCommit() && group.decision().ruling() == Ruling.PASSES) {
@@ -335,7 +335,7 @@ record SummaryLines(Verification run, Counts counts, List<String> lines) {
   }
 
   private void allowed(
-      VerificationResult wheel, ResultLabel word, VerifyConfig.AllowEntry exception) {
+      VerificationResult wheel, VerificationResultLabel word, VerificationConfig.AllowEntry exception) {
     once("allowed: %s: %s (%s)".formatted(wheel.subject(), word, exception.reason()));
   }
 

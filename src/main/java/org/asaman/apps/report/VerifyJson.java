@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
-import org.asaman.formats.config.PathPattern;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.PathGlob;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.LinkOutcome;
@@ -74,7 +74,7 @@ public final class VerifyJson {
 
   /// @param wheels their places in the list of wheels
   record GroupJson(
-      List<Integer> wheels, ResultLabel outcome, String summary, List<Preview.Line> preview) {
+      List<Integer> wheels, VerificationResultLabel outcome, String summary, List<Preview.Line> preview) {
     static GroupJson of(WheelGroup group, Map<DecidedWheel, Integer> places) {
       return new GroupJson(
           group.wheels().stream().map(wheel -> places.getOrDefault(wheel, 0)).toList(),
@@ -121,7 +121,7 @@ public final class VerifyJson {
 
   record DecidedJson(
       @JsonUnwrapped ResultJson wheel,
-      ResultLabel outcome,
+      VerificationResultLabel outcome,
       List<NoteJson> notes,
       List<NoteJson> news,
       List<AcceptedJson> accepted,
@@ -155,17 +155,17 @@ public final class VerifyJson {
 
   record ExceptionJson(
       @JsonProperty("package") String subject,
-      ResultLabel result,
+      VerificationResultLabel result,
       Optional<String> sha256,
       String reason,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> paths) {
-    static ExceptionJson of(VerifyConfig.AllowEntry exception) {
+    static ExceptionJson of(VerificationConfig.AllowEntry exception) {
       return new ExceptionJson(
           exception.requirement(),
           exception.result(),
           exception.sha256(),
           exception.reason(),
-          exception.paths().stream().map(PathPattern::text).toList());
+          exception.paths().stream().map(PathGlob::text).toList());
     }
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.model.Difference;
 import org.asaman.proof.model.FileRole;
 import org.asaman.proof.model.Finding;
@@ -57,7 +57,7 @@ public record VerifyText(Consumer<String> out, boolean quiet, boolean verbose) {
     report
         .withoutSdist()
         .ifPresent(
-            line -> out.accept(("%-" + wordWidth + "s %s").formatted(ResultLabel.UNKNOWN, line)));
+            line -> out.accept(("%-" + wordWidth + "s %s").formatted(VerificationResultLabel.UNKNOWN, line)));
     if (!quiet) {
       advise(Advice.on(report.failures()));
     }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.proof.model.Artifact;
@@ -35,7 +35,7 @@ import org.asaman.proof.policy.Ruling;
 public record WheelGroup(
     List<DecidedWheel> wheels,
     Decision<?> decision,
-    ResultLabel word,
+    VerificationResultLabel word,
     String summary,
     List<Finding> files) {
   static final Comparator<WheelGroup> WORST_FIRST =
@@ -155,9 +155,9 @@ public record WheelGroup(
   }
 
   private boolean differs() {
-    return Set.of(ResultLabel.DIFFERS, ResultLabel.UNEXPLAINED, ResultLabel.REPOSITORY_DIFFERS)
+    return Set.of(VerificationResultLabel.DIFFERS, VerificationResultLabel.UNEXPLAINED, VerificationResultLabel.REPOSITORY_DIFFERS)
             .contains(word)
-        || (word == ResultLabel.UNKNOWN && !first().deepestCheck().withoutNotes().isEmpty());
+        || (word == VerificationResultLabel.UNKNOWN && !first().deepestCheck().withoutNotes().isEmpty());
   }
 
   VerificationResult first() {
@@ -181,7 +181,7 @@ public record WheelGroup(
     return repository().isEmpty()
         && first().has(Cause.NO_SDIST)
         && files.isEmpty()
-        && word == ResultLabel.UNKNOWN
+        && word == VerificationResultLabel.UNKNOWN
         && !isUnconfirmed();
   }
 

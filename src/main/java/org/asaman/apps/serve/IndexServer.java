@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -64,7 +64,7 @@ public final class IndexServer implements AutoCloseable {
   public record Place(String host, int port, Optional<Path> certificate, Optional<Path> key) {}
 
   /// What is good enough, and what becomes of the rest.
-  public record Rules(ServePolicy policy, Result require, VerifyConfig config) {}
+  public record Rules(ServePolicy policy, Result require, VerificationConfig config) {}
 
   /// What it works with.
   ///

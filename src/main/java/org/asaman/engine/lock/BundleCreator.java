@@ -31,8 +31,8 @@ import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.PackageConfig.ExtraSource;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -148,7 +148,7 @@ public final class BundleCreator {
   /// Queues the downloads of a package's sdist and of the extra sources in its settings.
   private void queueSourceFetches(
       PackagePlan packagePlan, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
-    Config config = packagePlan.installer().config();
+    ProjectConfig config = packagePlan.installer().config();
     LockedPackage entry = lockEntry(packagePlan);
     fetches.add(() ->
         fetchWithProgress(

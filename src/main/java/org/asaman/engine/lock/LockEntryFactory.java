@@ -20,7 +20,7 @@ import org.asaman.engine.lock.file.LockedRequirement;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -58,7 +58,7 @@ public record LockEntryFactory(
   /// Returns the lock entry for a build tool of `dependent`. A tool built from source lists only
   /// its sdist. Any other tool lists the index files that the build constraints allow.
   LockedRequirement toolEntry(SourcePackage dependent, PinnedBuildRequirement pin) {
-    List<InstallerSettings.Constraint> constraints =
+    List<InstallerBuildSettings.Constraint> constraints =
         dependent.installer().constraints(interpreter.markers());
     return new LockedRequirement(
         pin.release(),

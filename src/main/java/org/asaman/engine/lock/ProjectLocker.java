@@ -50,7 +50,7 @@ public record ProjectLocker(
     Optional<BuildLock> oldLock = plan.lock();
     ProjectSdistBuilder.ProjectSnapshot folder = sdistBuilder.readProject(plan.folder());
     ExcludeNewerCutoff cutoff =
-        sdistBuilder.settings().asOf().orElse(ExcludeNewerCutoff.today(Instant.now()));
+        sdistBuilder.settings().cutoff().orElse(ExcludeNewerCutoff.today(Instant.now()));
     if (oldLock.isPresent() && isLockValid(plan, folder, cutoff)) {
       return oldLock.get().withToolchain(target.toolchain());
     }

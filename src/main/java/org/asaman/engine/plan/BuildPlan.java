@@ -12,8 +12,8 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -52,7 +52,7 @@ public record BuildPlan(
   /// Returns true if the request has no sdists, no projects and no requirements that apply to this
   /// Python.
   public boolean isEmpty() {
-    return request.sources().isEmpty()
+    return request.sdists().isEmpty()
         && request.projects().isEmpty()
         && inputs.stream().allMatch(input -> input.lines().isEmpty());
   }
@@ -83,9 +83,9 @@ public record BuildPlan(
                 Stream.of(LockedInterpreter.hermetic(python().target()).version()),
                 lockOptions.pythons().stream()
                     .filter(name -> !name.equals(minor))
-                    .map(PythonName::of)
+                    .map(PythonVersionName::of)
                     .filter(name -> name.minor().equals(minor))
-                    .map(PythonName::version)))
+                    .map(PythonVersionName::version)))
         .toList();
   }
 
@@ -98,7 +98,7 @@ public record BuildPlan(
   }
 
   /// Returns the asaman settings of each requirements file.
-  public List<Config> configs() {
+  public List<ProjectConfig> configs() {
     return inputs.stream().map(RequirementsInput::config).toList();
   }
 

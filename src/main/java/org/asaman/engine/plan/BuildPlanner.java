@@ -36,7 +36,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
@@ -85,12 +85,12 @@ public record BuildPlanner(
   }
 
   private BuildPlan withSdists(BuildPlan plan) {
-    if (plan.request().sources().isEmpty()) {
+    if (plan.request().sdists().isEmpty()) {
       return plan;
     }
     InstallerConfig installer = readInstallerConfig(plan, Path.of(""));
     return plan.withPackages(
-        plan.request().sources().stream()
+        plan.request().sdists().stream()
             .map(file ->
                 new PackagePlan(
                     new SdistRequest.LocalFile(file, installer.config()),
@@ -129,7 +129,7 @@ public record BuildPlanner(
             request.projects().stream()
                 .map(folder ->
                     new ProjectPlanner(plan, inputFiles, listener)
-                        .planBuild(folder, readInstallerConfig(plan, folder), request.lockedBy()))
+                        .planBuild(folder, readInstallerConfig(plan, folder), request.lockRequiredBy()))
                 .toList());
     return withToolchain(
         completePlan, ToolchainPlanner.selectForPlan(completePlan), CachePolicy.USE);
@@ -222,7 +222,7 @@ public record BuildPlanner(
             ? ToolchainPlanner.selectForPlan(basePlan.withPackages(packages, List.of(), List.of()))
             : projectLock.flatMap(BuildLock::toolchain).map(ToolchainRequest::exactly);
     TargetSystemFactory.rejectInHermeticBuild(
-        request.root().isPresent()
+        request.rootfs().isPresent()
             && toolchain.filter(candidate -> candidate.spec().isHermetic()).isPresent(),
         "--root");
     BuildPlan plan = withToolchain(basePlan, toolchain, CachePolicy.USE);
@@ -273,7 +273,7 @@ public record BuildPlanner(
   /// Returns the build locks that a hermetic build must create first, each with the request to
   /// lock. Other people need these locks to reproduce the wheels.
   public Map<Path, BuildRequest> findMissingLocks(BuildRequest request) {
-    if (!request.settings().toolchain().hermetic() || request.lockedBy().isPresent()) {
+    if (!request.settings().toolchain().hermetic() || request.lockRequiredBy().isPresent()) {
       return Map.of();
     }
     Map<Path, BuildRequest> locks = new LinkedHashMap<>();
@@ -289,7 +289,7 @@ public record BuildPlanner(
                 BuildLockFile.pathForProject(folder),
                 request.withOnlyInputs(List.of(), List.of(folder))));
     if (locks.size()
-        < request.requirements().size() + request.projects().size() + request.sources().size()) {
+        < request.requirements().size() + request.projects().size() + request.sdists().size()) {
       listener.warn(
           "an sdist or a pipe gets no lock, so others may build other wheels; list it in a requirements file");
     }
@@ -310,7 +310,7 @@ public record BuildPlanner(
   /// has since been upgraded.
   public void warnAboutUnusedSettings(BuildRequest request, MultiTargetLock lock) {
     for (Path file : request.requirements()) {
-      Config config = inputFiles.readConfig(file);
+      ProjectConfig config = inputFiles.readConfig(file);
       Set<Release> lockedReleases = new HashSet<>();
       lock.locks().forEach(target -> lockedReleases.addAll(target.packages().keySet()));
       lock.locks().forEach(target -> lockedReleases.addAll(target.releases()));
@@ -325,7 +325,7 @@ public record BuildPlanner(
               .filter(name -> !lockedNames.contains(name))
               .collect(Collectors.toSet());
       Stream.concat(
-              config.entries().stream()
+              config.packageEntries().stream()
                   .filter(entry ->
                       !unlockedNames.contains(entry.name())
                           && lockedReleases.stream()

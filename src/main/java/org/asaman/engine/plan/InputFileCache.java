@@ -27,7 +27,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
@@ -44,7 +44,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// however many plans use it.
 public final class InputFileCache {
   private final OnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles = new OnceMap<>();
-  private final OnceMap<Path, Config> configs = new OnceMap<>();
+  private final OnceMap<Path, ProjectConfig> configs = new OnceMap<>();
   private final OnceMap<Path, BuildLock> bundleLocks = new OnceMap<>();
   private final Map<Path, LazyLock> locks = new ConcurrentHashMap<>();
   private final Map<String, String> environment;
@@ -160,8 +160,8 @@ public final class InputFileCache {
   /// Parses a file as part of the project at `root`, and associates it with `config`. Must be
   /// called before any other use of the file. Relative paths are resolved against `root` or, if
   /// that fails, against the current folder, as pip does.
-  public void preload(Path file, Path root, Config config) {
-    Config _ = configs.get(file, () -> config);
+  public void preload(Path file, Path root, ProjectConfig config) {
+    ProjectConfig _ = configs.get(file, () -> config);
     DependencyFileReader reader = new DependencyFileReader(environment, Map::of, selection);
     DependencyFileReader.ParsedFile _ =
         parsedFiles.get(
@@ -179,7 +179,7 @@ public final class InputFileCache {
             });
   }
 
-  Config readConfig(Path file) {
+  ProjectConfig readConfig(Path file) {
     return configs.get(file, () -> FileOwnership.readConfigBeside(file));
   }
 
@@ -218,7 +218,7 @@ public final class InputFileCache {
             FileAccessTracker.track(archive.path());
           }
         });
-        Config config = readConfig(path);
+        ProjectConfig config = readConfig(path);
         InstallerConfig installer =
             selection.forInstall()
                 ? InstallerConfig.NONE

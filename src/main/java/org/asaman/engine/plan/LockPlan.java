@@ -21,7 +21,7 @@ import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -42,7 +42,7 @@ public record LockPlan(
     BuildPlan unlockedPlan,
     PinFile file,
     boolean fromSource,
-    Config config,
+    ProjectConfig config,
     List<PackagePlan> lockedPackages,
     SortedMap<Release, LockedPackage> retainedEntries,
     SortedMap<Release, LockedRequirement> oldBuildRequirements,
@@ -98,7 +98,7 @@ public record LockPlan(
         plan.withPackages(List.of(), List.of(), List.of(project)),
         lockFile.file(),
         /* fromSource= */ false,
-        Config.NONE,
+        ProjectConfig.NONE,
         /* lockedPackages= */ List.of(),
         /* retainedEntries= */ new TreeMap<>(),
         /* oldBuildRequirements= */ new TreeMap<>(),
@@ -123,7 +123,7 @@ public record LockPlan(
         status.filter(lockStatus ->
             !lockStatus.has(LockStatus.Reason.PYTHON)
                 && lockStatus.lock().isValidWith(plan.system().toolchain()));
-    Config config =
+    ProjectConfig config =
         oldLock
             .map(input::configWithBinariesOf)
             .orElse(input.config())

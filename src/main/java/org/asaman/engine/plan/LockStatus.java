@@ -29,9 +29,9 @@ import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.LockOrderSorter;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.SettingsOrderRestorer;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
@@ -186,7 +186,7 @@ public record LockStatus(
 
   /// Checks the lock against the `toolchain` setting, for commands without a `--toolchain` option,
   /// such as `verify wheels`.
-  private void compareConfiguredToolchain(Config config) {
+  private void compareConfiguredToolchain(ProjectConfig config) {
     Optional<ToolchainSpec> configuredSpec =
         ExceptionTranslator.parse(
             () -> config.option("--toolchain").map(ToolchainSpec::parse),
@@ -264,7 +264,7 @@ public record LockStatus(
     Release release = entry.release();
 
     List<String> currentSettings =
-        new LockOrderSorter(entry.settings())
+        new SettingsOrderRestorer(entry.settings())
             .applyTo(
                 lock.defaults()
                     .mergeWithUserConfig(
@@ -288,7 +288,7 @@ public record LockStatus(
 
   /// Adds a difference unless the settings allow the published wheel of this build tool. With
   /// `build-deps = "source"`, the lock alone cannot allow it.
-  private void checkBinaryAllowed(LockedPackage entry, LockedRequirement tool, Config config) {
+  private void checkBinaryAllowed(LockedPackage entry, LockedRequirement tool, ProjectConfig config) {
     boolean isSeed = tool.binaryOrigin().equals(Optional.of(BuildToolWheel.Origin.SEED));
     if (!(isSeed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
       addDifference(
@@ -302,7 +302,7 @@ public record LockStatus(
   private void compareBuildTools(
       LockedPackage entry,
       InstallerConfig installer,
-      InstallerSettings currentSettings,
+      InstallerBuildSettings currentSettings,
       BuildSettings settings) {
     if (!entry.installer().isEquivalentTo(currentSettings)) {
       addDifference(
@@ -313,9 +313,9 @@ public record LockStatus(
                   entry.installer().lockLines(), currentSettings.lockLines())
               + ")");
     }
-    if (settings.asOf().isPresent()
+    if (settings.cutoff().isPresent()
         && entry.cutoff().isPresent()
-        && !settings.asOf().equals(entry.cutoff())) {
+        && !settings.cutoff().equals(entry.cutoff())) {
       addDifference(Reason.DATE, entry, "its build tools are of another date");
     }
     entry.buildRequirements().stream()
@@ -345,7 +345,7 @@ public record LockStatus(
   /// archive too, which is the case if it has an upload time.
   private boolean hasSourceChanged(LockedRequirement tool, InstallerConfig installer) {
     ProjectName name = tool.release().name();
-    InstallerConfig.Place location = installer.nonIndexSources().get(name);
+    InstallerConfig.NonIndexSource location = installer.nonIndexSources().get(name);
     if (location == null || location.folder().isPresent()) {
       return tool.isFromProject() != (location != null);
     }

@@ -7,8 +7,8 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -26,7 +26,7 @@ public record PackagePlan(SdistRequest sdistRequest, PinSource pins, InstallerCo
   /// Creates the plan for a requirement, with its entry in the build lock if it has one.
   public static PackagePlan of(
       RequirementLine line,
-      Config config,
+      ProjectConfig config,
       Optional<PinSource.Locked> lockedPins,
       InstallerConfig installer) {
     SdistRequest sdistRequest =
@@ -58,7 +58,7 @@ public record PackagePlan(SdistRequest sdistRequest, PinSource pins, InstallerCo
 
   /// Returns the pip or uv settings for this package. Locked settings take precedence over the
   /// current ones.
-  public InstallerSettings installerSettings(ProjectName name) {
+  public InstallerBuildSettings installerSettings(ProjectName name) {
     return switch (pins) {
       case PinSource.Locked lockedPins -> lockedPins.entry().installer();
       case PinSource.Project project -> project.plan().installerSettings();

@@ -22,7 +22,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.ProjectName;
@@ -71,10 +71,10 @@ record PackagePlanner(
       }
     }
     if (lock.isEmpty()) {
-      if (request.lockedBy().isPresent()) {
+      if (request.lockRequiredBy().isPresent()) {
         throw AsamanException.badFile(
             file,
-            "not found, and " + request.lockedBy().get() + " needs it",
+            "not found, and " + request.lockRequiredBy().get() + " needs it",
             "make it with " + lockCommand());
       }
       linesToBuild.forEach(line ->
@@ -94,7 +94,7 @@ record PackagePlanner(
     throwUsageIf(
         request
             .settings()
-            .asOf()
+            .cutoff()
             .filter(cutoff -> !wasLockedWithCutoff(lock.get(), cutoff))
             .isPresent(),
         "--exclude-newer has no effect with the lock file " + lockPath,
@@ -170,8 +170,8 @@ record PackagePlanner(
     input.file().lines().forEach(line -> line.target().name().ifPresent(knownNames::add));
     lock.ifPresent(buildLock ->
         buildLock.packages().keySet().forEach(release -> knownNames.add(release.name())));
-    input.config().entries().stream()
-        .map(Config.PackageEntry::name)
+    input.config().packageEntries().stream()
+        .map(ProjectConfig.PackageEntry::name)
         .filter(name -> !knownNames.contains(name))
         .distinct()
         .map(name -> ": no package here is " + name + ", so its settings change nothing")

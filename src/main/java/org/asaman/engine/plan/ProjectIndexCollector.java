@@ -47,7 +47,7 @@ final class ProjectIndexCollector {
                     file, context.environment(), markers, defaultIndex)
                     .stream())
             .map(configuredIndex ->
-                isThisServer(configuredIndex, request.index().ownPort())
+                isThisServer(configuredIndex, request.index().servePort())
                     ? configuredIndex.withoutUrl()
                     : configuredIndex)
             .distinct()

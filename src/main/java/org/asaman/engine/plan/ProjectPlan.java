@@ -7,7 +7,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 
@@ -38,12 +38,12 @@ public record ProjectPlan(
 
   /// Returns the pip or uv settings for the project. Locked settings take precedence over the
   /// current ones.
-  public InstallerSettings installerSettings() {
+  public InstallerBuildSettings installerSettings() {
     return lock.map(buildLock -> buildLock.projectEntry().installer())
         .orElseGet(this::currentInstallerSettings);
   }
 
-  public InstallerSettings currentInstallerSettings() {
+  public InstallerBuildSettings currentInstallerSettings() {
     return installer.forPackage(
         FirstPartyProjectDetector.readName(folder).orElse(SourcePackage.PLACEHOLDER_RELEASE.name()));
   }

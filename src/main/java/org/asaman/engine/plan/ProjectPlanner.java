@@ -47,7 +47,7 @@ record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressLi
     throwUsageIf(
         lockedCutoff.isPresent()
             && settings
-                .asOf()
+                .cutoff()
                 .filter(cutoff -> !cutoff.instant().equals(lockedCutoff.get().instant()))
                 .isPresent(),
         "--exclude-newer has no effect with the lock file " + file,

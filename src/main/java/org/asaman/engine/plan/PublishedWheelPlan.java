@@ -3,7 +3,7 @@ package org.asaman.engine.plan;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.fetch.SdistRequest;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.RequirementLine;
 
@@ -13,7 +13,7 @@ import org.asaman.formats.requirements.RequirementLine;
 public record PublishedWheelPlan(
     RequirementLine line, Optional<DistributionFile> lockedWheel, Optional<PinFile> lockFile) {
   public SdistRequest toSdistRequest() {
-    return new SdistRequest.FromRequirement(line, Config.NONE, Optional.empty());
+    return new SdistRequest.FromRequirement(line, ProjectConfig.NONE, Optional.empty());
   }
 
   public String subject() {

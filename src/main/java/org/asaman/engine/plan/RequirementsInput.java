@@ -9,7 +9,7 @@ import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.UnselectedPackages;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -25,15 +25,15 @@ public record RequirementsInput(
     Path path,
     RequirementsFile file,
     List<RequirementLine> lines,
-    Config config,
+    ProjectConfig config,
     UnselectedPackages omissions,
     InstallerConfig installer) {
 
   /// Returns the settings, including all build tools that may be used as published wheels. A
   /// project without `[tool.asaman.sync]` stores its `--seed` and `--allow-binary` names in the
   /// build lock.
-  Config configWithBinariesOf(BuildLock lock) {
-    return config.findSyncTable(path).isPresent()
+  ProjectConfig configWithBinariesOf(BuildLock lock) {
+    return config.findSyncConfig(path).isPresent()
         ? config
         : config.withSeedsAndAllowBinary(
             lock.binaryTools(BuildToolWheel.Origin.SEED),
@@ -62,7 +62,7 @@ public record RequirementsInput(
         line.target() instanceof RequirementTarget.Named(Requirement requirement)
             ? requirement.specifier().pinnedVersion()
             : Optional.empty();
-    return config.entries().stream()
+    return config.packageEntries().stream()
         .anyMatch(entry ->
             line.project().equals(Optional.of(entry.name()))
                 && !entry.settings().patches().isEmpty()

@@ -35,7 +35,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.PyRattlerClient;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
@@ -72,7 +72,7 @@ public final class TargetSystemFactory {
 
   /// Like [#openHost], but throws if this machine cannot run a hermetic build.
   TargetSystem openForCondaClient(BuildRequest request) {
-    rejectInHermeticBuild(request.root().isPresent(), "--root");
+    rejectInHermeticBuild(request.rootfs().isPresent(), "--root");
     throwUsageIf(
         !LinuxTargetPlatform.BUILD_HOST.isCurrent(),
         LinuxTargetPlatform.UNSUPPORTED_HOST_MESSAGE,
@@ -206,7 +206,7 @@ public final class TargetSystemFactory {
     Map<String, String> markers = plan.python().markers();
     return request
         .settings()
-        .asOf()
+        .cutoff()
         .filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED)
         .map(ExcludeNewerCutoff::instant)
         .or(() ->
@@ -222,8 +222,8 @@ public final class TargetSystemFactory {
                             InstallerConfigReader.readForProject(
                                 folder, context.environment(), markers)))
                 .map(installer ->
-                    new InstallerSettings(installer.globalSettings())
-                        .cooldown()
+                    new InstallerBuildSettings(installer.globalSettings())
+                        .excludeNewer()
                         .cutoff(ExcludeNewerCutoff.today(Instant.now()).instant()))
                 .filter(Instant.MAX::isAfter)
                 .min(Comparator.naturalOrder()));
@@ -246,15 +246,15 @@ public final class TargetSystemFactory {
   }
 
   private void requireSandbox(BuildRequest request) {
-    context.sandboxCheck().requireAvailable(request.sandbox(), request.root().isPresent());
+    context.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
   }
 
   private Optional<RootfsExecutionContext> openRootfs(BuildRequest request) {
-    if (request.root().isPresent()) {
+    if (request.rootfs().isPresent()) {
       requireSandbox(request); // Fail before downloading an image.
     }
     return request
-        .root()
+        .rootfs()
         .map(location ->
             RootfsExecutionContext.create(
                 context.store(),

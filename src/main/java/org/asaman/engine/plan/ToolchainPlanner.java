@@ -25,7 +25,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 
 /// Decides which conda-forge toolchain a run uses: the one in its build locks, or else the one that
@@ -90,7 +90,7 @@ record ToolchainPlanner(
     throwUsageIf(
         !options.hermetic()
             && bundleLock.isEmpty()
-            && hermeticLocks.size() < locks.size() + request.sources().size(),
+            && hermeticLocks.size() < locks.size() + request.sdists().size(),
         "only some of what is named has a hermetic lock",
         "add --hermetic, or build the rest in another run");
     List<String> lockedPythons =
@@ -246,7 +246,7 @@ record ToolchainPlanner(
     List<LinuxTargetPlatform> requestedPlatforms = request.settings().toolchain().platforms();
     LockOptions lockOptions =
         new LockOptions(
-            baseOptions.pythons().stream().filter(PythonName::isValid).toList(),
+            baseOptions.pythons().stream().filter(PythonVersionName::isValid).toList(),
             requestedPlatforms.isEmpty() ? baseOptions.platforms() : requestedPlatforms,
             hermetic,
             hermetic && (!baseOptions.hermetic() || updateOptions.upgradeAll())
@@ -265,7 +265,7 @@ record ToolchainPlanner(
   private List<String> requestedMinorVersions() {
     return request.pythonsOrDefault().stream()
         .map(python ->
-            PythonName.parseMinorVersion(python).orElseGet(() -> probeMinorVersion(python)))
+            PythonVersionName.parseMinorVersion(python).orElseGet(() -> probeMinorVersion(python)))
         .distinct()
         .toList();
   }
@@ -284,9 +284,9 @@ record ToolchainPlanner(
     String python = target.python();
     ToolchainSpec compilers = requestedSpec.orElse(ToolchainSpec.DEFAULT);
     String minVersion =
-        PythonName.of(python).freeThreaded() ? MIN_FREE_THREADED_PYTHON : MIN_PYTHON;
+        PythonVersionName.of(python).freeThreaded() ? MIN_FREE_THREADED_PYTHON : MIN_PYTHON;
     throwUsageIf(
-        PythonName.OLDEST_FIRST.compare(python, minVersion) < 0,
+        PythonVersionName.OLDEST_FIRST.compare(python, minVersion) < 0,
         "hermetic builds need Python " + minVersion + " or newer, not " + python,
         "name one with --python");
     throwUsageIf(

@@ -79,8 +79,8 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 
-/// Creates and wires the components that execute one [BuildPlan]. Each component receives only its
-/// own dependencies, never this factory.
+/// Creates and wires the objects that execute one [BuildPlan], such as the source fetcher and the
+/// wheel builder. Pass each object its dependencies directly, never this factory.
 final class BuildComponentFactory {
   private final ProcessWideBuildContext context;
   private final BuildPlan plan;
@@ -245,8 +245,9 @@ final class BuildComponentFactory {
     sdistBuilder = new BackendSdistBuilder(store, system, settings, frontend, logs);
   }
 
-  /// Breaks the only dependency cycle among the components: building a wheel needs build tools, and
-  /// a build tool may itself have to be built.
+  /// Lets [SourceToolBuilder] call [WheelBuilder], which is constructed later. The two depend on
+  /// each other: building a wheel needs build tools, and a build tool may have to be built as a
+  /// wheel.
   private final class DelegatingToolBuilder implements SourceToolBuilder.BuildCallback {
     @Override
     public BuiltWheel build(PackagePlan tool) throws InterruptedException {
@@ -302,8 +303,7 @@ final class BuildComponentFactory {
         Stream.concat(plan.packages().stream(), projects.stream().map(ProjectSdist::wheelPlan))
             .toList();
     if (settings.isolation() && !plan.isLocked()) {
-      // Start reading pip's configuration early, because that takes as long as the rest of a fully
-      // cached run.
+      // Reading pip's configuration is slow, so start it in the background now.
       indexes.configuration().prefetch();
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
@@ -317,13 +317,13 @@ final class BuildComponentFactory {
         toolSelector, frontend, cluster.isEmpty() && settings.isolation() && jobs > 1);
   }
 
-  /// Builds the wheels of a target and passes them to its destination. Also creates a new build
-  /// lock if the target requests one.
-  TargetBuildResult build(TargetPlan target, int jobs) throws InterruptedException {
+  /// Builds the wheels for one Python version and platform, and delivers them to
+  /// `target.destination()`. Also creates a build lock if `target.lock()` is present.
+  TargetBuildResult build(TargetBuildPlan target, int jobs) throws InterruptedException {
     List<ProjectSdist> projects = List.of();
     WheelOutputHandler outputHandler;
     switch (target.destination()) {
-      case TargetPlan.ToVerifier verifier -> {
+      case TargetBuildPlan.ToVerifier verifier -> {
         return new TargetBuildResult(
             Optional.empty(),
             buildAll(
@@ -331,13 +331,13 @@ final class BuildComponentFactory {
                 jobs,
                 verifier.handlerFactory().apply(newVariantRebuilder(projects, CachePolicy.USE))));
       }
-      case TargetPlan.ToOutput destination -> {
+      case TargetBuildPlan.ToOutput destination -> {
         projects = destination.projects();
         outputHandler = newOutputHandler(destination.reusableWheels());
       }
-      case TargetPlan.ToCache cache ->
+      case TargetBuildPlan.ToCache cache ->
           outputHandler = newCacheOutputHandler(cache.existingWheels());
-      case TargetPlan.ToLoadTest loadTest -> {
+      case TargetBuildPlan.ToLoadTest loadTest -> {
         return new TargetBuildResult(
             Optional.empty(),
             newCacheOutputHandler(loadTest.existingWheels())

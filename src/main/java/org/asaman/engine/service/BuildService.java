@@ -53,7 +53,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
@@ -67,8 +67,8 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// The entry point of the build engine, which builds wheels from source.
 ///
-/// Several threads may run builds on one service concurrently. Interrupting a thread stops the
-/// builds of its run.
+/// Several threads may call one service concurrently. Interrupting a thread stops only the builds
+/// that this thread requested.
 public final class BuildService implements AutoCloseable {
   private final ProcessWideBuildContext context;
   private final AtomicBoolean cacheChecked = new AtomicBoolean();
@@ -82,8 +82,8 @@ public final class BuildService implements AutoCloseable {
     return context.store();
   }
 
-  /// Opens the cache that lets a run with this request finish immediately if none of its inputs
-  /// have changed.
+  /// Opens the saved result of the previous run with the same arguments. If no input has changed
+  /// since then, the command can reuse that result and finish at once.
   public LastRunCache openLastRunCache(List<?> request, ProgressListener listener) {
     return new LastRunCache(context, request, listener);
   }
@@ -102,22 +102,23 @@ public final class BuildService implements AutoCloseable {
     context.store().close();
   }
 
-  /// Throws if the sandbox that the request needs is unavailable on this machine.
+  /// Throws if the requested sandbox is unavailable on this machine.
   ///
-  /// A run that may not have to build anything skips this check, and gets the same error at its
-  /// first build.
+  /// This check only makes the run fail early. Callers that may have nothing to build can skip it,
+  /// because the first build throws the same error.
   public void requireSandbox(BuildRequest request) {
-    context.sandboxCheck().requireAvailable(request.sandbox(), request.root().isPresent());
+    context.sandboxCheck().requireAvailable(request.sandbox(), request.rootfs().isPresent());
   }
 
-  /// Pins and builds the planned packages for one Python on one platform. The commands `sync`,
-  /// `lock`, `build` and `verify wheels` all use this method.
-  public TargetBuildResult build(TargetPlan target, BuildPlanner planner)
+  /// Builds the planned packages for one Python version and platform. Also locks their build tools
+  /// if `target` asks for it. The commands `sync`, `lock`, `build` and `verify wheels` all use this
+  /// method.
+  public TargetBuildResult build(TargetBuildPlan target, BuildPlanner planner)
       throws InterruptedException {
     ProgressListener listener = planner.listener();
     BuildPlan plan = target.lock().map(LockPlan::unlockedPlan).orElse(target.buildPlan());
     boolean mustBuildLocally =
-        target.destination() instanceof TargetPlan.ToVerifier
+        target.destination() instanceof TargetBuildPlan.ToVerifier
             || (target.lock().isPresent() && !plan.projects().isEmpty());
     Optional<RemoteServerOptions.Server> server =
         mustBuildLocally ? Optional.empty() : selectServer(plan);
@@ -130,8 +131,8 @@ public final class BuildService implements AutoCloseable {
             .map(RemoteServerOptions.Server::jobs)
             .orElse(plan.request().settings().jobs());
     CachePolicy cachePolicy = target.lock().map(LockPlan::cachePolicy).orElse(CachePolicy.USE);
-    try (RemoteConnections connections =
-        RemoteConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
+    try (BuildServerConnections connections =
+        BuildServerConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
       TargetBuildResult result =
           new BuildComponentFactory(
                   context,
@@ -182,8 +183,8 @@ public final class BuildService implements AutoCloseable {
                   draftPlans.getFirst().python(), cachedOutcomes.get())),
           inputs);
     }
-    // From here on, the last-run cache records notes and warnings, so that a cache hit can replay
-    // them.
+    // Record all further notes and warnings. A later run that reuses this run's result prints them
+    // again.
     ProgressListener listener =
         lastBuildCache.<ProgressListener>map(LastBuildCache::runCache).orElse(planner.listener());
     BuildPlanner recordingPlanner =
@@ -209,10 +210,10 @@ public final class BuildService implements AutoCloseable {
     ProgressListener listener = planner.listener();
     List<List<ProjectSdist>> sdists = new ArrayList<>();
     for (BuildPlan plan : plans) {
-      // The output folder holds only one sdist per project, so the wheels for all targets must be
-      // built from that sdist.
+      // The output folder holds only one sdist per project. If sdists are written there, build the
+      // wheels for every Python version from that same sdist.
       boolean reuseSdists =
-          !sdists.isEmpty() && plan.request().settings().layout() != OutputLayout.WHEELS;
+          !sdists.isEmpty() && plan.request().settings().layout() != OutputFolderLayout.WHEELS;
       sdists.add(buildSdists(plan, reuseSdists ? sdists.getFirst() : List.of(), listener));
     }
     List<BuildResult.InterpreterResult> results = new ArrayList<>();
@@ -221,11 +222,11 @@ public final class BuildService implements AutoCloseable {
       if (plans.size() > 1) {
         listener.note("for " + plan.pythonDisplayName() + ":");
       }
-      TargetPlan target =
-          new TargetPlan(
+      TargetBuildPlan target =
+          new TargetBuildPlan(
               plan,
               Optional.empty(),
-              new TargetPlan.ToOutput(sdists.get(results.size()), reusableWheels));
+              new TargetBuildPlan.ToOutput(sdists.get(results.size()), reusableWheels));
       results.add(
           new BuildResult.InterpreterResult(
               plan.python(), build(target, newPlanner(planner.inputFiles(), listener)).outcomes()));
@@ -247,12 +248,10 @@ public final class BuildService implements AutoCloseable {
     return sdists;
   }
 
-  /// Implements `asaman stress` and `asaman build --check`: builds each wheel, and passes it to a
-  /// handler that rebuilds it.
+  /// Implements the reproducibility checks `asaman stress` and `asaman build --check`. Builds each
+  /// wheel once, then lets a handler rebuild it for comparison.
   ///
   /// @param writeOutput whether to also write the wheels to the output folder
-  /// @param handlerFactory creates the handler from a rebuilder and the remote servers to rebuild
-  ///   on
   /// @return the handler's result for each package
   public <T> List<T> rebuild(
       BuildRequest request,
@@ -279,8 +278,8 @@ public final class BuildService implements AutoCloseable {
     if (servers.size() < 2) {
       requireSandbox(request);
     }
-    try (RemoteConnections connections =
-        RemoteConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
+    try (BuildServerConnections connections =
+        BuildServerConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
       List<ProjectSdist> sdists = buildSdists(plan, List.of(), listener);
       for (PublishedWheelPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
@@ -310,8 +309,10 @@ public final class BuildService implements AutoCloseable {
     }
   }
 
-  /// Rebuilds the wheels of one [RecordedWheelRebuild.BatchKey] from their build records. The
-  /// returned list starts with their results, in the order of `batch`.
+  /// Rebuilds existing wheels with the inputs listed in their build records.
+  ///
+  /// @param batch wheels that share the same build options and toolchain
+  /// @return a list that starts with one result per wheel, in the order of `batch`
   public <T> List<T> rebuild(
       List<RecordedWheelRebuild> batch,
       Function<VariantRebuilder, WheelHandler<T>> handlerFactory,
@@ -354,7 +355,7 @@ public final class BuildService implements AutoCloseable {
     InputFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
     for (LockPlan plan : planner.planLock(request, updateOptions)) {
-      targets.add(build(TargetPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
+      targets.add(build(TargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
     MultiTargetLock lock = new MultiTargetLock(targets);
     planner.warnAboutUnusedNames(request, updateOptions, lock);
@@ -399,18 +400,19 @@ public final class BuildService implements AutoCloseable {
         .sdistIndex();
   }
 
-  /// The rebuilders, index client and server connections that are needed to rebuild published
-  /// wheels.
+  /// The resources needed to rebuild published wheels. Closing the session disconnects from remote
+  /// build servers.
   ///
-  /// @param inputs the requirements files, filtered for the first interpreter
-  /// @param rebuilders one rebuilder per interpreter, starting with the default interpreter
+  /// @param inputs the requirements files, with markers evaluated for the default Python
+  /// @param rebuilders one rebuilder per Python interpreter, starting with the default
   public record RebuildSession(
       List<RequirementsInput> inputs,
       List<RecipeRebuilder> rebuilders,
       IndexClient index,
-      RemoteConnections connections)
+      BuildServerConnections connections)
       implements AutoCloseable {
-    /// Returns the default interpreter, for which the wheels are selected.
+    /// Returns the default interpreter, which determines which published wheel of each package is
+    /// verified.
     public Interpreter python() {
       return rebuilders.getFirst().interpreter();
     }
@@ -451,8 +453,8 @@ public final class BuildService implements AutoCloseable {
     BuildPlan firstPlan = plans.getFirst();
     BuildRequest request = firstPlan.request();
     ProgressListener listener = planner.listener();
-    RemoteConnections connections =
-        RemoteConnections.open(
+    BuildServerConnections connections =
+        BuildServerConnections.open(
             request.servers().equals(RemoteServerOptions.NONE)
                 ? List.of()
                 : selectServer(firstPlan).stream().toList(),
@@ -485,8 +487,7 @@ public final class BuildService implements AutoCloseable {
 
   /// Warns if other users can replace the cache folder, or if builds run without a sandbox.
   private void warnAboutUnsafeSetup(BuildRequest request, ProgressListener listener) {
-    // Skip the check in CI, where a job has the machine to itself and folder permissions do not
-    // matter.
+    // Skip the cache permission warning in CI, where no other users share the machine.
     if (!cacheChecked.getAndSet(true) && !context.environment().containsKey("CI")) {
       context
           .store()
@@ -558,7 +559,8 @@ public final class BuildService implements AutoCloseable {
         if (!isPackageFailure(e.problem())) {
           throw e;
         }
-        // The build will report the same failures, and continue with the other packages.
+        // Locking failed for some packages. Go on without a lock: the build reports those packages
+        // and still builds the rest.
         listener.warn(
             lock.getKey() + " is not written, as a package failed; others may build other wheels");
         continue;
@@ -573,7 +575,8 @@ public final class BuildService implements AutoCloseable {
             && group.problems().stream().allMatch(BuildService::isPackageFailure));
   }
 
-  /// Returns a finder for the build locks that the user's own wheels must have been built from.
+  /// Returns a finder for the user's build lock files. Verification checks that wheels built by the
+  /// user match those locks.
   public UserLockFinder newUserLockFinder(BuildRequest request, ProgressListener listener) {
     return new UserLockFinder(
         request,

@@ -3,9 +3,10 @@ package org.asaman.formats.config;
 import java.util.Locale;
 import org.asaman.formats.requirements.ProjectName;
 
-/// A verification finding that the project has accepted: one entry of `asaman-accepted.toml`.
+/// A problem that `asaman verify` reported and the user chose to accept. Each one is an entry in
+/// `asaman-accepted.toml`.
 ///
-/// @param seenIn the release file in which the finding was first accepted; may be empty
+/// @param seenIn the wheel or sdist in which the problem was first accepted; may be empty
 public record AcceptedFinding(
     ProjectName name, Check check, Subject subject, String seenIn, String reason) {
   /// The verification check that reported the finding.
@@ -13,11 +14,11 @@ public record AcceptedFinding(
     QUICK,
     REBUILD,
     REPOSITORY,
-    /// The comparison with the previous release, which `--since` enables.
+    /// Compares a release with the previous release of the package (`asaman verify --since`).
     UPDATE;
 
-    /// Returns true if a finding accepted for this check is also accepted for `other`. `QUICK` and
-    /// `REBUILD` both examine the wheel, so they are interchangeable.
+    /// Returns true if accepting a finding of this check also accepts it for `other`. `QUICK` and
+    /// `REBUILD` count as the same check, because both examine the wheel.
     public boolean appliesTo(Check other) {
       return this == other || (compareTo(REBUILD) <= 0 && other.compareTo(REBUILD) <= 0);
     }
@@ -28,24 +29,25 @@ public record AcceptedFinding(
     }
   }
 
-  /// The thing that an entry accepts: a single file, a path pattern, or a cause of failure.
+  /// Identifies what the user accepted: a single file, a path pattern, or a cause of failure.
   public sealed interface Subject {}
 
-  /// A single file, accepted only with these exact hashes. The component names are stored, so do
-  /// not rename them.
+  /// A file in a wheel or sdist that the user accepts only while it has these hashes. Do not rename
+  /// this record or its fields: the names are written to disk.
   ///
-  /// @param sha256 the hash of the file in the release, or empty if the release lacks the file
-  /// @param source the SHA-256 of the file in the source, or empty if the source lacks the file
+  /// @param sha256 the hash of the published file; empty if the file was not published
+  /// @param source the hash of the same file in the source code; empty if it is missing there
   public record File(String path, String sha256, String source) implements Subject {}
 
   /// All files that match a path pattern, accepted regardless of their content.
-  public record Paths(PathPattern pattern) implements Subject {}
+  public record Paths(PathGlob pattern) implements Subject {}
 
-  /// A failure that does not concern a file inside the release, such as `no-sdist`.
+  /// An accepted failure of a release as a whole. For example, `no-sdist` means that no sdist was
+  /// published.
   ///
   /// @param detail additional information such as a URL; may be empty
-  /// @param sha256 limits the entry to the file with this hash; if empty, the entry covers the
-  ///   whole package
+  /// @param sha256 accepts the failure only for the wheel or sdist with this hash; if empty,
+  ///   accepts it for the whole package
   public record Cause(String id, String detail, String sha256) implements Subject {
     public static final String NO_SDIST = "no-sdist";
 
@@ -59,7 +61,7 @@ public record AcceptedFinding(
   public String describeSubject() {
     return switch (subject) {
       case File file -> file.path();
-      case Paths(PathPattern pattern) -> "any content in " + pattern;
+      case Paths(PathGlob pattern) -> "any content in " + pattern;
       case Cause cause -> cause.toString();
     };
   }

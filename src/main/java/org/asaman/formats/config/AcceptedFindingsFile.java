@@ -25,14 +25,14 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlLiterals;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads and edits `asaman-accepted.toml`, which lists the verification findings that a project
-/// accepts.
+/// Reads and edits `asaman-accepted.toml`, which lists the verification findings that the user has
+/// accepted.
 ///
-/// Each finding is one TOML table. An edit only adds and removes whole tables, so all others keep
-/// the user's formatting and comments.
+/// Each finding is one TOML table. Edits only add or remove whole tables, which preserves the
+/// user's formatting and comments.
 ///
-/// A new file has a comment heading for each letter of the alphabet, so that git can merge two
-/// branches that add findings under different headings.
+/// Findings are grouped by package name under the headings `# -- a` to `# -- z`. The headings keep
+/// unrelated additions apart, which avoids git merge conflicts.
 public final class AcceptedFindingsFile {
   public static final String FILE_NAME = "asaman-accepted.toml";
 
@@ -71,7 +71,7 @@ public final class AcceptedFindingsFile {
     return input.resolveSibling(FILE_NAME);
   }
 
-  /// Reads and parses the file. A missing file is treated as a new one without findings.
+  /// Reads `asaman-accepted.toml`. If the file does not exist, the result has no findings.
   public static AcceptedFindingsFile read(Path file) {
     return new AcceptedFindingsFile(
         file.toString(),
@@ -172,8 +172,8 @@ public final class AcceptedFindingsFile {
         () -> ProjectName.of(key), reason -> acceptedTable.error(key, reason, ""));
   }
 
-  /// Returns the index just past the last line before `nextTableLine` that is neither blank nor a
-  /// comment.
+  /// Returns the index of the line after a table's last key. Searches backward from the next table,
+  /// skipping blank lines and comments.
   private static int findContentEnd(List<String> lines, int nextTableLine) {
     int end = nextTableLine;
     while (end > 0 && lines.get(end - 1).matches("\\s*(#.*)?")) {
@@ -197,7 +197,7 @@ public final class AcceptedFindingsFile {
               table.parseOptional("sha256", text -> parseHash(text, "")).orElse(""));
     } else if (table.has("paths")) {
       table.rejectUnknownKeys("paths check seen-in reason", "");
-      subject = new AcceptedFinding.Paths(table.parseRequired("paths", PathPattern::new));
+      subject = new AcceptedFinding.Paths(table.parseRequired("paths", PathGlob::new));
     } else {
       table.rejectUnknownKeys("path sha256 source check seen-in reason", "");
       subject =
@@ -214,11 +214,14 @@ public final class AcceptedFindingsFile {
             text -> ConfigReader.parseChoice(text, List.of(AcceptedFinding.Check.values()))),
         subject,
         table.optionalString("seen-in").orElse(""),
-        table.parseRequired("reason", VerifyConfigReader::validateReason));
+        table.parseRequired("reason", VerificationConfigReader::validateReason));
   }
 
-  /// Validates a hash, and returns an empty string for `absentKeyword`. A 40-digit git object ID is
-  /// valid too, because a commit provides no SHA-256 for files above 4 MiB.
+  /// Validates a file hash. Returns an empty string if `text` is `absentKeyword`, which marks a
+  /// missing file.
+  ///
+  /// Accepts a 40-digit git object ID as well as a SHA-256. For files in git that exceed 4 MiB,
+  /// asaman knows only the object ID.
   private static String parseHash(String text, String absentKeyword) {
     if (!text.equals(absentKeyword) && !text.matches("[0-9a-f]{64}|[0-9a-f]{40}")) {
       throw new IllegalArgumentException(
@@ -231,8 +234,8 @@ public final class AcceptedFindingsFile {
     return blocks.stream().map(FindingBlock::finding).toList();
   }
 
-  /// Returns the text of the file after adding and removing the given findings, sorted by package
-  /// and subject.
+  /// Returns the new content of `asaman-accepted.toml` after adding and removing these findings.
+  /// Findings are sorted by package, then by path or cause.
   public String renderWithChanges(
       Collection<AcceptedFinding> additions, Set<AcceptedFinding> removals) {
     List<FindingBlock> sortedBlocks = new ArrayList<>(blocks);
@@ -282,8 +285,8 @@ public final class AcceptedFindingsFile {
   }
 
   private static List<String> renderTable(AcceptedFinding finding) {
-    // Each table must end with a distinctive line. git moves identical trailing lines out of a
-    // merge conflict, which would leave one table incomplete.
+    // Write `reason` and `check` first, because they are often equal across tables. If two tables
+    // in a merge conflict ended with the same line, git would keep that line only once.
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("reason", finding.reason());
     fields.put("check", finding.check().toString());
@@ -293,7 +296,7 @@ public final class AcceptedFindingsFile {
         fields.put("sha256", sha256.isEmpty() ? ABSENT_FROM_RELEASE : sha256);
         fields.put("source", source.isEmpty() ? ABSENT_FROM_SOURCE : source);
       }
-      case AcceptedFinding.Paths(PathPattern pattern) -> fields.put("paths", pattern.text());
+      case AcceptedFinding.Paths(PathGlob pattern) -> fields.put("paths", pattern.text());
       case AcceptedFinding.Cause(String id, String detail, String sha256) -> {
         fields.put("cause", id);
         fields.put("detail", detail);

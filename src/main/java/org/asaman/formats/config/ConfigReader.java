@@ -38,8 +38,10 @@ public record ConfigReader(Path folder) {
   private static final long MAX_FILE_BYTES = 4L << 20;
   private static final long MAX_TIMEOUT_SECONDS = 31_536_000;
 
-  /// This list and the next two name the command-line options that a settings file may set. The
-  /// file may be untrusted, so none of them may weaken the sandbox or the verification of servers.
+  /// The string-valued command-line options that a settings file may set.
+  ///
+  /// A settings file may be untrusted. Never let it set an option that weakens the sandbox or TLS
+  /// verification. The same applies to [#PATH_OPTIONS] and [#BOOLEAN_OPTIONS].
   private static final String STRING_OPTIONS =
       "index-url exclude-newer source-date-epoch build-deps plat toolchain build-tag";
 
@@ -69,46 +71,50 @@ public record ConfigReader(Path folder) {
 
   private static final Pattern VARIABLE_NAME_PATTERN = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-  /// Reads the settings for a lock or requirements file. They come from the inline metadata of the
-  /// lock's script, or else from the enclosing project if it has a sync table for the file, or else
-  /// from the file's own folder.
+  /// Reads the asaman settings for a lock or requirements file. Uses the first of these that
+  /// applies:
   ///
-  /// @param ownershipCheck is called before a settings file is parsed, and throws if another user
-  ///   may have planted the file
-  public static Config readForInput(Path requirements, Consumer<Path> ownershipCheck) {
+  /// 1. For the lock of a PEP 723 script, `[tool.asaman]` inside the script.
+  /// 2. The enclosing project's settings, if they list the file under `[tool.asaman.sync]`.
+  /// 3. The settings in the same folder as the file.
+  ///
+  /// @param ownershipCheck throws if another user may have planted a settings file; runs before
+  ///   parsing
+  public static ProjectConfig readForInput(Path requirements, Consumer<Path> ownershipCheck) {
     Path folder = Optional.ofNullable(requirements.getParent()).orElse(Path.of(""));
     Optional<InlineScriptMetadata> script =
         InlineScriptMetadata.readForLock(requirements)
             .filter(candidate -> candidate.metadata().tableAt("tool").has("asaman"));
     if (script.isPresent()) {
       ownershipCheck.accept(script.get().file());
-      Config inlineConfig =
+      ProjectConfig inlineConfig =
           new ConfigReader(folder)
               .read(script.get().metadata().tableAt("tool.asaman"), TOP_LEVEL_KEYS);
-      return inlineConfig.withOptionsAndSyncTables(
+      return inlineConfig.withOptionsAndSyncConfigs(
           inlineConfig.options(),
-          readSyncProject(requirements, ownershipCheck).map(Config::syncTables).orElse(List.of()));
+          readEnclosingProjectConfig(requirements, ownershipCheck).map(ProjectConfig::syncConfigs).orElse(List.of()));
     }
     return ProjectRootFinder.settingsFolder(requirements).equals(folder)
         ? readFromFolder(folder, ownershipCheck)
-        : readSyncProject(requirements, ownershipCheck)
+        : readEnclosingProjectConfig(requirements, ownershipCheck)
             .orElseGet(() -> readFromFolder(folder, ownershipCheck));
   }
 
-  /// Returns the settings of the enclosing project if they have a sync table for `input`.
-  private static Optional<Config> readSyncProject(Path input, Consumer<Path> ownershipCheck) {
+  /// Returns the settings of the project that contains `input`. Returns empty unless they list
+  /// `input` under `[tool.asaman.sync]`.
+  private static Optional<ProjectConfig> readEnclosingProjectConfig(Path input, Consumer<Path> ownershipCheck) {
     try {
       return Optional.of(readFromFolder(ProjectRootFinder.settingsFolder(input), ownershipCheck))
-          .filter(rootConfig -> rootConfig.findSyncTable(input).isPresent());
+          .filter(rootConfig -> rootConfig.findSyncConfig(input).isPresent());
     } catch (AsamanException _) {
-      // Only `asaman sync` and its verification need the enclosing project's settings, and they
-      // report this error themselves.
+      // Ignore invalid settings in the enclosing project. The commands that need them, such as
+      // `asaman sync`, report the error themselves.
       return Optional.empty();
     }
   }
 
   /// Reads the settings file in `folder`. Returns empty settings if there is none.
-  public static Config readFromFolder(Path folder, Consumer<Path> ownershipCheck) {
+  public static ProjectConfig readFromFolder(Path folder, Consumer<Path> ownershipCheck) {
     Path asamanToml = folder.resolve(ASAMAN_TOML);
     Path pyproject = folder.resolve(PYPROJECT_TOML);
     Optional<TomlTableReader> pyprojectTable =
@@ -121,7 +127,7 @@ public record ConfigReader(Path folder) {
     if (!Files.exists(FileAccessTracker.track(asamanToml), LinkOption.NOFOLLOW_LINKS)) {
       return pyprojectTable
           .map(table -> new ConfigReader(folder).read(table, PYPROJECT_KEYS))
-          .orElseGet(() -> Config.empty(pyproject.toString()));
+          .orElseGet(() -> ProjectConfig.empty(pyproject.toString()));
     }
     if (pyprojectTable.isPresent()) {
       throw new AsamanException(
@@ -138,7 +144,7 @@ public record ConfigReader(Path folder) {
   }
 
   /// Parses `text` as if it were the content of the settings file `file`.
-  public static Config parse(Path file, String text) {
+  public static ProjectConfig parse(Path file, String text) {
     ConfigReader reader =
         new ConfigReader(Optional.ofNullable(file.getParent()).orElse(Path.of("")));
     TomlTableReader root = TomlTableReader.parse(file.toString(), text, "");
@@ -147,9 +153,9 @@ public record ConfigReader(Path folder) {
         : reader.read(root.tableAt("tool.asaman"), PYPROJECT_KEYS);
   }
 
-  /// Returns true if a `pyproject.toml` must be parsed for settings. A file that never mentions
-  /// asaman is ignored, whoever owns it. Any other file must pass the ownership check before it is
-  /// parsed.
+  /// Returns true if a `pyproject.toml` may contain asaman settings, judging by a text search for
+  /// "asaman". Only then is the file's owner checked, so another user's unrelated project causes no
+  /// error.
   private static boolean mayContainSettings(Path pyproject, Consumer<Path> ownershipCheck) {
     if (!Files.isRegularFile(FileAccessTracker.track(pyproject))) {
       return Files.isSymbolicLink(pyproject);
@@ -166,11 +172,11 @@ public record ConfigReader(Path folder) {
     return true;
   }
 
-  private Config read(TomlTableReader table, String allowedKeys) {
+  private ProjectConfig read(TomlTableReader table, String allowedKeys) {
     table.rejectUnknownKeys(allowedKeys, "");
     TomlTableReader packages = table.tableOrEmpty("packages");
     TomlTableReader sync = table.tableOrEmpty("sync");
-    return new Config(
+    return new ProjectConfig(
         table.file(),
         packages.keys().stream()
             .map(key -> parsePackageEntry(packages, key, PackageSettings.keys(_ -> true)))
@@ -180,13 +186,13 @@ public record ConfigReader(Path folder) {
         new TreeSet<>(table.parseEach("only-binary", ProjectName::of)),
         table
             .optionalTable("verify")
-            .map(new VerifyConfigReader(folder)::read)
-            .orElse(VerifyConfig.NONE),
+            .map(new VerificationConfigReader(folder)::read)
+            .orElse(VerificationConfig.NONE),
         table.optionalTable("trust").map(this::parseTrust),
         Stream.concat(parseOptions(table).stream(), parsePythonOption(table).stream()).toList(),
         table.optionalTable("remote").map(this::parseRemote),
         sync.keys().stream()
-            .map(name -> SyncTable.read(folder, sync, name, this::parseOptions))
+            .map(name -> SyncCommandConfig.read(folder, sync, name, this::parseOptions))
             .toList());
   }
 
@@ -233,13 +239,13 @@ public record ConfigReader(Path folder) {
     return text.contains("://") ? text : folder.resolve(text).toString();
   }
 
-  private TrustConfig parseTrust(TomlTableReader table) {
+  private TrustedBuildersConfig parseTrust(TomlTableReader table) {
     table.rejectUnknownKeys("quorum builder", "");
-    List<TrustConfig.TrustedBuilder> builders = new ArrayList<>();
+    List<TrustedBuildersConfig.TrustedBuilder> builders = new ArrayList<>();
     Set<String> seenNamesAndKeys = new HashSet<>();
     for (TomlTableReader builderTable : table.tables("builder")) {
       boolean revoked = builderTable.isTrue("revoked");
-      TrustConfig.TrustedBuilder builder = parseBuilder(builderTable, revoked);
+      TrustedBuildersConfig.TrustedBuilder builder = parseBuilder(builderTable, revoked);
       if (!revoked && !seenNamesAndKeys.add(builder.name())) {
         throw builderTable.error(
             "name",
@@ -256,7 +262,8 @@ public record ConfigReader(Path folder) {
         builders.add(builder);
       }
     }
-    int maxQuorum = builders.size() + 1; // A local rebuild also counts toward the quorum.
+    // Add one because this machine can also rebuild a wheel, and counts as a builder.
+    int maxQuorum = builders.size() + 1;
     long quorum =
         table
             .optionalNumber("quorum")
@@ -269,10 +276,10 @@ public record ConfigReader(Path folder) {
           "'quorum' must be a number from 1 to " + maxQuorum,
           "it says how many builders must agree");
     }
-    return new TrustConfig((int) quorum, builders);
+    return new TrustedBuildersConfig((int) quorum, builders);
   }
 
-  private TrustConfig.TrustedBuilder parseBuilder(TomlTableReader table, boolean revoked) {
+  private TrustedBuildersConfig.TrustedBuilder parseBuilder(TomlTableReader table, boolean revoked) {
     table.rejectUnknownKeys("name key evidence format from until projects revoked", "");
     List<VerifyingKey> keys = new ArrayList<>();
     for (String line : table.stringOrStrings("key")) {
@@ -285,7 +292,7 @@ public record ConfigReader(Path folder) {
     if (keys.isEmpty()) {
       throw table.error("key", "has no 'key'", "ask the builder for what asaman key show prints");
     }
-    return new TrustConfig.TrustedBuilder(
+    return new TrustedBuildersConfig.TrustedBuilder(
         table.parseRequired("name", ConfigReader::validateBuilderName),
         keys,
         revoked ? "" : parseEvidenceLocation(table),
@@ -307,7 +314,7 @@ public record ConfigReader(Path folder) {
     if (!text.matches("[\\w. -]{1,60}")) {
       throw new IllegalArgumentException("use letters, digits, dots, spaces and dashes");
     }
-    if (text.equalsIgnoreCase(TrustConfig.LOCAL_BUILDER_NAME)) {
+    if (text.equalsIgnoreCase(TrustedBuildersConfig.LOCAL_BUILDER_NAME)) {
       throw new IllegalArgumentException("a rebuild here counts anyway");
     }
     return text;
@@ -322,12 +329,12 @@ public record ConfigReader(Path folder) {
     return choices.get(names.indexOf(text));
   }
 
-  private RemoteConfig parseRemote(TomlTableReader table) {
+  private RemoteExecutionConfig parseRemote(TomlTableReader table) {
     table.rejectUnknownKeys("address cache headers properties ca cert key jobs", "");
     if (table.has("address") == table.has("cache")) {
       throw table.error("address", "a server has either an 'address' or a 'cache'", "");
     }
-    return new RemoteConfig(
+    return new RemoteExecutionConfig(
         table.file() + ":" + table.line(),
         table.optionalString("address"),
         table.optionalString("cache"),
@@ -346,7 +353,7 @@ public record ConfigReader(Path folder) {
   /// Parses one `[packages.NAME]` table.
   ///
   /// @param allowedKeys the keys that the table may contain, separated by spaces
-  Config.PackageEntry parsePackageEntry(TomlTableReader packages, String key, String allowedKeys) {
+  ProjectConfig.PackageEntry parsePackageEntry(TomlTableReader packages, String key, String allowedKeys) {
     Requirement requirement;
     try {
       requirement = Requirement.parse(key);
@@ -362,8 +369,8 @@ public record ConfigReader(Path folder) {
     }
     TomlTableReader table = packages.table(key);
     table.rejectUnknownKeys(allowedKeys, "");
-    return new Config.PackageEntry(
-        requirement.name(), requirement.specifier(), new PackageTable(table, this).parse());
+    return new ProjectConfig.PackageEntry(
+        requirement.name(), requirement.specifier(), new PackageSettingsParser(table, this).parse());
   }
 
   /// Throws IllegalArgumentException if an environment variable for a build is malformed or

@@ -12,68 +12,69 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.config.PackageConfig.ExtraSource;
-import org.asaman.formats.config.PackageConfig.Patch;
-import org.asaman.formats.config.PackageSetting.Locked;
-import org.asaman.formats.config.PackageSetting.NotLocked;
-import org.asaman.formats.config.PackageSetting.Stage;
+import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
+import org.asaman.formats.config.PackageBuildConfig.Patch;
+import org.asaman.formats.config.PackageSettingDefinition.Locked;
+import org.asaman.formats.config.PackageSettingDefinition.NotLocked;
+import org.asaman.formats.config.PackageSettingDefinition.Stage;
 import org.asaman.formats.toml.TomlLiterals;
 import org.asaman.formats.wheel.BuildTag;
 
-/// Declares every per-package setting. Parsing, merging and locking follow from these declarations.
+/// Defines every key that a `[packages.NAME]` table accepts.
 ///
-/// Do not reorder them: within a [Stage], locks and cache keys list settings in this order.
+/// Do not reorder the constants. Settings are written in declaration order, so reordering them
+/// would invalidate build locks and cache keys.
 public final class PackageSettings {
-  private static final List<PackageSetting<?>> DECLARATIONS = new ArrayList<>();
+  private static final List<PackageSettingDefinition<?>> DECLARATIONS = new ArrayList<>();
 
   /// Replaces all build requirements that the source declares or its backend requests.
-  public static final PackageSetting<Optional<List<String>>> BUILD_REQUIRES =
+  public static final PackageSettingDefinition<Optional<List<String>>> BUILD_REQUIRES =
       declare(
           "build-requires",
           Stage.BUILD,
           Optional.empty(),
-          optional(PackageTable::parseRequirements),
+          optional(PackageSettingsParser::parseRequirements),
           PackageSettings::lastWins,
           new Locked<>(
               value ->
                   value.stream()
                       .map(requirements -> "build-requires " + String.join(", ", requirements)),
-              (sorter, value) ->
+              (restorer, value) ->
                   value.map(
-                      requirements -> sorter.sortCommaSeparated("build-requires", requirements))));
+                      requirements -> restorer.sortCommaSeparated("build-requires", requirements))));
 
   /// Adds build requirements to those that the source declares.
-  public static final PackageSetting<List<String>> EXTRA_BUILD_REQUIRES =
+  public static final PackageSettingDefinition<List<String>> EXTRA_BUILD_REQUIRES =
       declare(
           "extra-build-requires",
           Stage.BUILD,
           List.of(),
-          PackageTable::parseRequirements,
+          PackageSettingsParser::parseRequirements,
           PackageSettings::append,
           new Locked<>(
               requirements -> requirements.stream().map("extra-build-requires "::concat),
-              (sorter, requirements) ->
-                  sorter.sortLines(requirements, "extra-build-requires "::concat)));
+              (restorer, requirements) ->
+                  restorer.sortLines(requirements, "extra-build-requires "::concat)));
 
-  public static final PackageSetting<SortedMap<String, String>> ENVIRONMENT =
+  public static final PackageSettingDefinition<SortedMap<String, String>> ENVIRONMENT =
       declare(
           "environment",
           Stage.BUILD,
           Collections.emptySortedMap(),
-          PackageTable::parseEnvironment,
-          PackageConfig::mergeMaps,
+          PackageSettingsParser::parseEnvironment,
+          PackageBuildConfig::mergeMaps,
           new Locked<>(variables ->
               formatEntries(variables, (name, value) -> "environment " + name + "=" + value)));
 
   /// The PEP 517 config settings for the build backend. Multiple values of one key keep their
   /// order.
-  public static final PackageSetting<SortedMap<String, List<String>>> CONFIG_SETTINGS =
+  public static final PackageSettingDefinition<SortedMap<String, List<String>>> CONFIG_SETTINGS =
       declare(
           "config-settings",
           Stage.BUILD,
           Collections.emptySortedMap(),
-          PackageTable::parseConfigSettings,
-          PackageConfig::mergeMaps,
+          PackageSettingsParser::parseConfigSettings,
+          PackageBuildConfig::mergeMaps,
           new Locked<>(options ->
               formatEntries(
                   options,
@@ -83,73 +84,73 @@ public final class PackageSettings {
                           + " = "
                           + TomlLiterals.array(values))));
 
-  public static final PackageSetting<List<Patch>> PATCHES =
+  public static final PackageSettingDefinition<List<Patch>> PATCHES =
       declare(
           "patches",
           Stage.PREPARE,
           List.of(),
-          PackageTable::parsePatches,
+          PackageSettingsParser::parsePatches,
           PackageSettings::append,
           new Locked<>(patches -> patches.stream().map(Patch::lockLine)));
 
-  public static final PackageSetting<List<ExtraSource>> SOURCES =
+  public static final PackageSettingDefinition<List<ExtraSource>> SOURCES =
       declare(
           "sources",
           Stage.FETCH,
           List.of(),
-          PackageTable::parseSources,
+          PackageSettingsParser::parseSources,
           PackageSettings::append,
           new Locked<>(
               sources -> sources.stream().map(ExtraSource::lockLine),
-              LockOrderSorter::sortSources));
+              SettingsOrderRestorer::sortSources));
 
   /// The subdirectory of the source that is built, '/'-separated.
-  public static final PackageSetting<String> DIRECTORY =
+  public static final PackageSettingDefinition<String> DIRECTORY =
       declare(
           "directory",
           Stage.PREPARE,
           "",
-          PackageTable::parseSourcePath,
+          PackageSettingsParser::parseSourcePath,
           PackageSettings::lastWins,
           new Locked<>(directory -> Stream.of("directory " + directory)));
 
-  public static final PackageSetting<Optional<Duration>> TIMEOUT =
+  public static final PackageSettingDefinition<Optional<Duration>> TIMEOUT =
       declare(
           "timeout",
           Stage.BUILD,
           Optional.empty(),
-          (table, _) -> ConfigReader.parseTimeout(table.toml()),
+          (settingsParser, _) -> ConfigReader.parseTimeout(settingsParser.toml()),
           PackageSettings::lastWins,
           new NotLocked<>("it only decides whether a build finishes"));
 
-  public static final PackageSetting<Boolean> ALLOW_NETWORK =
+  public static final PackageSettingDefinition<Boolean> ALLOW_NETWORK =
       declare(
           "allow-network",
           Stage.BUILD,
           false,
-          (table, key) -> table.toml().isTrue(key),
+          (settingsParser, key) -> settingsParser.toml().isTrue(key),
           Boolean::logicalOr,
           new Locked<>(_ -> Stream.of("allow-network")));
 
-  /// The conda-forge packages to install for a hermetic build. `!NAME` excludes a package, and an
-  /// empty list excludes all automatically detected ones.
-  public static final PackageSetting<Optional<List<String>>> LIBRARIES =
+  /// The conda-forge packages to install for a `--hermetic` build, in addition to those that asaman
+  /// detects. `!NAME` excludes a package. An empty list excludes all detected packages.
+  public static final PackageSettingDefinition<Optional<List<String>>> LIBRARIES =
       declare(
           "libraries",
           Stage.BUILD,
           Optional.empty(),
-          optional(PackageTable::parseLibraries),
+          optional(PackageSettingsParser::parseLibraries),
           PackageSettings::appendOrClear,
           lockedAsUnorderedArray("libraries"));
 
-  /// The files and directories to copy from the pinned conda packages into the wheel, mapped to
-  /// their paths in the wheel.
-  public static final PackageSetting<Optional<SortedMap<String, String>>> INCLUDE =
+  /// Extra files and directories to copy into the wheel from the build's conda packages. Maps each
+  /// source path to its path in the wheel, such as `"share/proj" = "pyproj/data"`.
+  public static final PackageSettingDefinition<Optional<SortedMap<String, String>>> INCLUDE =
       declare(
           "include",
           Stage.WHEEL,
           Optional.empty(),
-          optional(PackageTable::parseIncludedPaths),
+          optional(PackageSettingsParser::parseIncludedPaths),
           PackageSettings::lastWins,
           new Locked<>(paths ->
               formatEntries(
@@ -158,64 +159,64 @@ public final class PackageSettings {
                       "include " + TomlLiterals.string(from) + " = " + TomlLiterals.string(to))));
 
   /// The shared libraries or conda-forge packages that must not be bundled into the wheel.
-  public static final PackageSetting<Optional<List<String>>> SYSTEM_LIBRARIES =
+  public static final PackageSettingDefinition<Optional<List<String>>> SYSTEM_LIBRARIES =
       declare(
           "system-libraries",
           Stage.WHEEL,
           Optional.empty(),
-          optional(PackageTable::parseSystemLibraries),
+          optional(PackageSettingsParser::parseSystemLibraries),
           PackageSettings::lastWins,
           lockedAsUnorderedArray("system-libraries"));
 
-  public static final PackageSetting<Optional<BuildTag>> BUILD_TAG =
+  public static final PackageSettingDefinition<Optional<BuildTag>> BUILD_TAG =
       declare(
           "build-tag",
           Stage.WHEEL,
           Optional.empty(),
-          optional(PackageTable::parseBuildTag),
+          optional(PackageSettingsParser::parseBuildTag),
           PackageSettings::lastWins,
           new Locked<>(value -> value.stream().map(tag -> "build-tag " + tag)));
 
   /// The modules to import when testing that the built wheel loads.
-  public static final PackageSetting<Optional<List<String>>> IMPORTS =
+  public static final PackageSettingDefinition<Optional<List<String>>> IMPORTS =
       declare(
           "imports",
           Stage.WHEEL,
           Optional.empty(),
-          optional(PackageTable::parseModules),
+          optional(PackageSettingsParser::parseModules),
           PackageSettings::lastWins,
           new NotLocked<>("the load test only reads the finished wheel"));
 
   private PackageSettings() {}
 
   /// Returns all settings in declaration order.
-  static List<PackageSetting<?>> all() {
+  static List<PackageSettingDefinition<?>> all() {
     return Collections.unmodifiableList(DECLARATIONS);
   }
 
   /// Returns the keys of the matching settings, separated by spaces.
-  static String keys(Predicate<PackageSetting<?>> filter) {
+  static String keys(Predicate<PackageSettingDefinition<?>> filter) {
     return DECLARATIONS.stream()
         .filter(filter)
-        .map(PackageSetting::key)
+        .map(PackageSettingDefinition::key)
         .collect(Collectors.joining(" "));
   }
 
-  private static <T> PackageSetting<T> declare(
+  private static <T> PackageSettingDefinition<T> declare(
       String key,
       Stage stage,
       T defaultValue,
-      PackageSetting.Parser<T> parser,
+      PackageSettingDefinition.Parser<T> parser,
       BinaryOperator<T> merge,
-      PackageSetting.Locking<T> locking) {
-    PackageSetting<T> setting =
-        new PackageSetting<>(key, stage, defaultValue, parser, merge, locking);
+      PackageSettingDefinition.Locking<T> locking) {
+    PackageSettingDefinition<T> setting =
+        new PackageSettingDefinition<>(key, stage, defaultValue, parser, merge, locking);
     DECLARATIONS.add(setting);
     return setting;
   }
 
-  private static <T> PackageSetting.Parser<Optional<T>> optional(PackageSetting.Parser<T> parser) {
-    return (table, key) -> Optional.of(parser.parse(table, key));
+  private static <T> PackageSettingDefinition.Parser<Optional<T>> optional(PackageSettingDefinition.Parser<T> parser) {
+    return (settingsParser, key) -> Optional.of(parser.parse(settingsParser, key));
   }
 
   private static <T> T lastWins(T unusedEarlier, T later) {
@@ -234,7 +235,7 @@ public final class PackageSettings {
   private static Locked<Optional<List<String>>> lockedAsUnorderedArray(String key) {
     return new Locked<>(
         value -> value.stream().map(names -> key + " " + TomlLiterals.array(names)),
-        (sorter, value) -> value.map(names -> sorter.sortArray(key, names)));
+        (restorer, value) -> value.map(names -> restorer.sortArray(key, names)));
   }
 
   private static <V> Stream<String> formatEntries(

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.toml.TomlEdit;
 
-/// The file in which the user configures a package. Produces the hints and edits that add settings
-/// to that file.
+/// The `pyproject.toml` or `asaman.toml` that holds a package's settings. When asaman suggests a
+/// new setting, this record formats the suggestion for that file.
 ///
-/// @param hasTable whether the file already has a table for the package
+/// @param hasTable whether the file already has a `[packages.NAME]` table for the package
 public record PackageSettingsFile(String path, boolean hasTable) {
   static final PackageSettingsFile DEFAULT = withoutTable(ConfigReader.PYPROJECT_TOML);
 
@@ -46,8 +46,8 @@ public record PackageSettingsFile(String path, boolean hasTable) {
     return new TomlEdit(keyPath("packages", suggestion.packages()), changes);
   }
 
-  /// Returns the full key path of an asaman table. Except in `asaman.toml`, it starts with
-  /// `tool.asaman`.
+  /// Prefixes `keys` with `tool.asaman`, unless the settings file is `asaman.toml`, which needs no
+  /// prefix.
   public List<String> keyPath(String... keys) {
     return Stream.concat(
             path.endsWith(ConfigReader.ASAMAN_TOML) ? Stream.empty() : Stream.of("tool", "asaman"),
@@ -55,8 +55,8 @@ public record PackageSettingsFile(String path, boolean hasTable) {
         .toList();
   }
 
-  /// Returns the text to append to a hint: "add to FILE:", followed by `setting` under the
-  /// package's table header.
+  /// Formats a suggestion for an error message: "add to FILE:", then the `[packages.NAME]` header,
+  /// then `setting`.
   public String formatHint(String project, String setting) {
     return formatSnippet("[" + tableName(project) + "]\n" + setting);
   }

@@ -16,7 +16,7 @@ import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.OssRebuildAttestation;
@@ -46,7 +46,7 @@ import org.asaman.proof.model.Votes.Vote;
 /// @param silent builders whose evidence cannot be fetched: they are not asked again
 /// @param useful builders who had something on a wheel
 public record Witnesses(
-    TrustConfig trust,
+    TrustedBuildersConfig trust,
     Result require,
     boolean machineCode,
     Strictness strictness,
@@ -56,7 +56,7 @@ public record Witnesses(
     Set<String> useful,
     ProgressListener listener) {
   public Witnesses(
-      TrustConfig trust,
+      TrustedBuildersConfig trust,
       Result require,
       IndexClient index,
       Consumer<byte[]> keep,
@@ -139,7 +139,7 @@ public record Witnesses(
   }
 
   /// The latest statement that counts, of any key of the builder; else what is wrong with the last.
-  private Vote vote(TrustConfig.TrustedBuilder builder, Question question) {
+  private Vote vote(TrustedBuildersConfig.TrustedBuilder builder, Question question) {
     String name = builder.name();
     Optional<RejectedStatementException> refusal = Optional.empty();
     Optional<Vote> latest = Optional.empty();
@@ -209,7 +209,7 @@ public record Witnesses(
   }
 
   private Optional<Digest> fetch(
-      TrustConfig.TrustedBuilder builder, Votes.File wheel, CacheStore store) {
+      TrustedBuildersConfig.TrustedBuilder builder, Votes.File wheel, CacheStore store) {
     Hash hash = Hash.sha256(wheel.sha256());
     DistributionFile file =
         new DistributionFile(
@@ -221,7 +221,7 @@ public record Witnesses(
 
   /// What a statement says of the wheel, once every field is found to be about it.
   private Vote judged(
-      TrustConfig.TrustedBuilder builder, Provenance said, Question asked, Votes.File statement)
+      TrustedBuildersConfig.TrustedBuilder builder, Provenance said, Question asked, Votes.File statement)
       throws RejectedStatementException {
     rejectUnless(builder.isTrustedAt(said.time()), StatementRejection.NOT_VALID_THEN);
     rejectUnless(

@@ -21,7 +21,7 @@ import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
@@ -71,12 +71,12 @@ public record Baseline(String reference, Map<String, String> environment) {
     }
 
     /// The settings of the revision, with the patches that they name.
-    Config settings() {
+    ProjectConfig settings() {
       return settings(ProjectDependencyFiles.settingsLookupPath(file));
     }
 
     /// The same for those beside a path of the copy.
-    public Config settings(Path beside) {
+    public ProjectConfig settings(Path beside) {
       for (String name : List.of("asaman.toml", "pyproject.toml")) {
         Path path = beside.resolveSibling(name);
         if (Files.isRegularFile(path)) {

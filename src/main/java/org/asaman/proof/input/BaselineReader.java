@@ -30,9 +30,9 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -151,12 +151,12 @@ public final class BaselineReader {
 
   private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
       throws IOException {
-    Config now = FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
-    Config before;
+    ProjectConfig now = FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
+    ProjectConfig before;
     try {
       before = earlier.settings();
     } catch (AsamanException e) {
-      var _ = compareSettings(Config.NONE, now, earlier);
+      var _ = compareSettings(ProjectConfig.NONE, now, earlier);
       return unreadable(input, earlier, e);
     }
     SettingsDiff settings = compareSettings(before, now, earlier);
@@ -194,7 +194,7 @@ public final class BaselineReader {
     }
   }
 
-  private SettingsDiff compareSettings(Config before, Config now, Baseline.Earlier earlier) {
+  private SettingsDiff compareSettings(ProjectConfig before, ProjectConfig now, Baseline.Earlier earlier) {
     Path file =
         Path.of(
             now.file().isEmpty()
@@ -213,10 +213,10 @@ public final class BaselineReader {
     return settings;
   }
 
-  private RequirementsInput read(Path file, VerifyConfig settings) {
+  private RequirementsInput read(Path file, VerificationConfig settings) {
     GroupAndExtraSelection chosen =
         selection.withAll(
-            settings.isEnabled(VerifyFlag.ALL_GROUPS), settings.isEnabled(VerifyFlag.ALL_EXTRAS));
+            settings.isEnabled(VerificationFlag.ALL_GROUPS), settings.isEnabled(VerificationFlag.ALL_EXTRAS));
     RequirementsInput input =
         new InputFileCache(baseline.environment(), chosen)
             .selectAllowingUnhashed(file, python.markers());

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.RepositoryConfig;
-import org.asaman.formats.config.TrustConfig;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.GitRepositoryConfig;
+import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.SecretRedactor;
 import org.asaman.formats.requirements.ProjectName;
@@ -33,15 +33,15 @@ final class SettingsDiff {
   private static final Pattern SELECTS_FILES =
       Pattern.compile("--(python|index-url|find-links|no-index|root)\\b");
 
-  private final Config before;
-  private final Config after;
+  private final ProjectConfig before;
+  private final ProjectConfig after;
   private final String file;
   private final UnaryOperator<String> relocate;
   private final Set<ProjectName> lessAccepted;
   private final List<SettingChange> loosened = new ArrayList<>();
 
   /// @param relocate turns the paths in an earlier value into today's
-  SettingsDiff(Config before, Config after, String file, UnaryOperator<String> relocate) {
+  SettingsDiff(ProjectConfig before, ProjectConfig after, String file, UnaryOperator<String> relocate) {
     this.before = before;
     this.after = after;
     this.file = file;
@@ -53,7 +53,7 @@ final class SettingsDiff {
     compareVerify(before.verify(), after.verify());
     compareRepositories(before.verify().repository(), after.verify().repository());
     compareTrust();
-    after.entries().forEach(this::compareBuild);
+    after.packageEntries().forEach(this::compareBuild);
     List<String> known = before.options().stream().map(relocate).toList();
     after.options().stream()
         .filter(option -> !known.contains(option))
@@ -94,7 +94,7 @@ final class SettingsDiff {
   }
 
   /// The decisions that the other settings lack. A new reason makes no new decision.
-  private static Stream<AcceptedFinding> onlyIn(VerifyConfig settings, VerifyConfig others) {
+  private static Stream<AcceptedFinding> onlyIn(VerificationConfig settings, VerificationConfig others) {
     Function<AcceptedFinding, List<?>> effect =
         one -> List.of(one.name(), one.check(), one.subject(), one.seenIn());
     Set<List<?>> known = others.acceptedFindings().stream().map(effect).collect(Collectors.toSet());
@@ -105,7 +105,7 @@ final class SettingsDiff {
     return SecretRedactor.redact(text).replaceAll("//\\S*@", "//").replaceAll("\\?\\S*", "");
   }
 
-  private void compareVerify(VerifyConfig old, VerifyConfig now) {
+  private void compareVerify(VerificationConfig old, VerificationConfig now) {
     uncovered(now, old)
         .forEach(one ->
             add(
@@ -148,8 +148,8 @@ final class SettingsDiff {
   }
 
   /// The exceptions that accept something which the other settings do not.
-  private static Stream<VerifyConfig.AllowEntry> uncovered(
-      VerifyConfig settings, VerifyConfig others) {
+  private static Stream<VerificationConfig.AllowEntry> uncovered(
+      VerificationConfig settings, VerificationConfig others) {
     return settings.allow().stream()
         .filter(one ->
             one.version()
@@ -170,7 +170,7 @@ final class SettingsDiff {
                 && !others.allow().contains(one));
   }
 
-  private void compareRepositories(RepositoryConfig old, RepositoryConfig now) {
+  private void compareRepositories(GitRepositoryConfig old, GitRepositoryConfig now) {
 
     now.hosts().stream()
         .filter(host -> !old.hosts().contains(host))
@@ -189,7 +189,7 @@ final class SettingsDiff {
     }
   }
 
-  private static String repository(Config config, ProjectName name) {
+  private static String repository(ProjectConfig config, ProjectName name) {
     return config
         .verify()
         .repository()
@@ -201,10 +201,10 @@ final class SettingsDiff {
     if (quorum(after) < quorum(before)) {
       add(Kind.QUORUM, "", quorum(before), quorum(after));
     }
-    Map<String, TrustConfig.TrustedBuilder> earlier = new TreeMap<>();
+    Map<String, TrustedBuildersConfig.TrustedBuilder> earlier = new TreeMap<>();
     earlierBuilders().forEach(builder -> earlier.put(builder.name(), builder));
-    for (TrustConfig.TrustedBuilder now : builders(after)) {
-      TrustConfig.TrustedBuilder old = earlier.remove(now.name());
+    for (TrustedBuildersConfig.TrustedBuilder now : builders(after)) {
+      TrustedBuildersConfig.TrustedBuilder old = earlier.remove(now.name());
       if (old == null) {
         add(Kind.BUILDER, now.name(), "", evidence(now));
       } else {
@@ -215,7 +215,7 @@ final class SettingsDiff {
     earlier.keySet().forEach(name -> add(Kind.BUILDER_REMOVED, name, "", ""));
   }
 
-  private void compareBuilder(TrustConfig.TrustedBuilder old, TrustConfig.TrustedBuilder now) {
+  private void compareBuilder(TrustedBuildersConfig.TrustedBuilder old, TrustedBuildersConfig.TrustedBuilder now) {
     now.keys().stream()
         .filter(key -> !old.keys().contains(key))
         .forEach(key -> add(Kind.BUILDER_KEY, now.name(), "", key.id()));
@@ -233,9 +233,9 @@ final class SettingsDiff {
     }
   }
 
-  private void compareBuild(Config.PackageEntry now) {
+  private void compareBuild(ProjectConfig.PackageEntry now) {
     List<String> known =
-        before.entries().stream()
+        before.packageEntries().stream()
             .filter(old -> old.name().equals(now.name()) && old.versions().equals(now.versions()))
             .flatMap(old -> old.settings().lockLines().stream())
             .toList();
@@ -249,10 +249,10 @@ final class SettingsDiff {
     loosened.add(new SettingChange(kind, file, subject, old.toString(), now.toString()));
   }
 
-  private List<TrustConfig.TrustedBuilder> earlierBuilders() {
+  private List<TrustedBuildersConfig.TrustedBuilder> earlierBuilders() {
     return builders(before).stream()
         .map(old ->
-            new TrustConfig.TrustedBuilder(
+            new TrustedBuildersConfig.TrustedBuilder(
                 old.name(),
                 old.keys(),
                 relocate.apply(old.evidenceLocation()),
@@ -263,34 +263,34 @@ final class SettingsDiff {
         .toList();
   }
 
-  private static List<TrustConfig.TrustedBuilder> builders(Config config) {
-    return config.trust().map(TrustConfig::builders).orElse(List.of());
+  private static List<TrustedBuildersConfig.TrustedBuilder> builders(ProjectConfig config) {
+    return config.trust().map(TrustedBuildersConfig::builders).orElse(List.of());
   }
 
-  private static int quorum(Config config) {
-    return config.trust().map(TrustConfig::quorum).orElse(1);
+  private static int quorum(ProjectConfig config) {
+    return config.trust().map(TrustedBuildersConfig::quorum).orElse(1);
   }
 
-  private static Result require(Config config) {
+  private static Result require(ProjectConfig config) {
     return config.verify().require().map(Result::of).orElse(Result.COMPILED);
   }
 
-  private static Stream<String> selecting(Config config) {
+  private static Stream<String> selecting(ProjectConfig config) {
     return config.options().stream().filter(option -> SELECTS_FILES.matcher(option).lookingAt());
   }
 
-  private static String evidence(TrustConfig.TrustedBuilder builder) {
+  private static String evidence(TrustedBuildersConfig.TrustedBuilder builder) {
     return withoutLogin(builder.evidenceLocation())
         + (builder.ossRebuild() ? " as oss-rebuild" : "");
   }
 
-  private static String period(TrustConfig.TrustedBuilder builder) {
+  private static String period(TrustedBuildersConfig.TrustedBuilder builder) {
     return builder.validFrom().map(Instant::toString).orElse("no start")
         + " to "
         + builder.validUntil().map(Instant::toString).orElse("no end");
   }
 
-  private static String projects(TrustConfig.TrustedBuilder builder) {
+  private static String projects(TrustedBuildersConfig.TrustedBuilder builder) {
     return builder.projects().isEmpty()
         ? "all"
         : builder.projects().stream()

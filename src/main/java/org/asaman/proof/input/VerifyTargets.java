@@ -31,7 +31,7 @@ import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -496,7 +496,7 @@ public final class VerifyTargets {
   }
 
   private static String python(WheelWithBuildRecord wheel) {
-    return new PythonName(wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
+    return new PythonVersionName(wheel.record().inputs().python().version(), wheel.name().isFreeThreaded())
         .minor();
   }
 }

@@ -1,11 +1,11 @@
 package org.asaman.proof.model;
 
 import java.util.List;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 
 /// What the check of one link found. Whether that is good enough is for the policy to say.
 public sealed interface LinkOutcome permits WheelOutcome, SourceOutcome {
-  ResultLabel word();
+  VerificationResultLabel word();
 
   /// What to look at, in one line.
   String summary();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 
 /// What a comparison of a release with its repository found.
 ///
@@ -205,8 +205,8 @@ public record RepositoryOutcome(
   }
 
   @Override
-  public ResultLabel word() {
-    return ResultLabel.valueOf("REPOSITORY_" + status().name());
+  public VerificationResultLabel word() {
+    return VerificationResultLabel.valueOf("REPOSITORY_" + status().name());
   }
 
   @Override

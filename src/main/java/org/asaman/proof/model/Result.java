@@ -3,7 +3,7 @@ package org.asaman.proof.model;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 
 /// Whether a wheel is what its source distribution gives, from the best answer.
 public enum Result {
@@ -34,8 +34,8 @@ public enum Result {
         : worst;
   }
 
-  public ResultLabel word() {
-    return ResultLabel.valueOf(name());
+  public VerificationResultLabel word() {
+    return VerificationResultLabel.valueOf(name());
   }
 
   public boolean isAsGoodAs(Result other) {
@@ -47,7 +47,7 @@ public enum Result {
     return this == EQUIVALENT ? COMPILED : this;
   }
 
-  public static Result of(ResultLabel word) {
+  public static Result of(VerificationResultLabel word) {
     return valueOf(word.name());
   }
 

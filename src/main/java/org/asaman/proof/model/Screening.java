@@ -2,7 +2,7 @@ package org.asaman.proof.model;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 
 /// What a comparison of a wheel with its sdist found, without a build.
 ///
@@ -37,8 +37,8 @@ public record Screening(
   }
 
   @Override
-  public ResultLabel word() {
-    return isTraced() ? ResultLabel.TRACED : ResultLabel.UNEXPLAINED;
+  public VerificationResultLabel word() {
+    return isTraced() ? VerificationResultLabel.TRACED : VerificationResultLabel.UNEXPLAINED;
   }
 
   @Override

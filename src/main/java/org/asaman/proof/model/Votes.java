@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.config.TrustedBuildersConfig;
 
 /// What builders say of one wheel, and how many of them must agree.
 ///
@@ -43,7 +43,7 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
   public Votes with(Result own, String what) {
     Vote here =
         new Vote(
-            TrustConfig.LOCAL_BUILDER_NAME,
+            TrustedBuildersConfig.LOCAL_BUILDER_NAME,
             Optional.of(own),
             own == Result.MATCH ? "" : own + ": " + what,
             Optional.empty(),
@@ -67,7 +67,7 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
 
   /// Whether a rebuild on this machine is among them.
   public boolean fromHere() {
-    return votes.stream().anyMatch(vote -> vote.builder().equals(TrustConfig.LOCAL_BUILDER_NAME));
+    return votes.stream().anyMatch(vote -> vote.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME));
   }
 
   /// How many agree, and what the others say. What came of a rebuild here is shown anyway.
@@ -95,7 +95,7 @@ public record Votes(int quorum, Result require, List<Vote> votes) {
         .filter(vote ->
             !agrees(vote)
                 && (vote.result().isPresent() || vote.refused())
-                && !vote.builder().equals(TrustConfig.LOCAL_BUILDER_NAME))
+                && !vote.builder().equals(TrustedBuildersConfig.LOCAL_BUILDER_NAME))
         .collect(
             Collectors.toMap(
                 Vote::what, Vote::builder, (some, one) -> some + ", " + one, TreeMap::new));

@@ -2,7 +2,7 @@ package org.asaman.proof.model;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
 
 /// The link from the sdist to the wheel.
@@ -85,7 +85,7 @@ public sealed interface WheelOutcome extends LinkOutcome permits RebuildOutcome,
   }
 
   @Override
-  default ResultLabel word() {
+  default VerificationResultLabel word() {
     return result().word();
   }
 

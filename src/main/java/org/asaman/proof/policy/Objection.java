@@ -9,8 +9,8 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFinding.Check;
-import org.asaman.formats.config.PathPattern;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.PathGlob;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.proof.model.Cause;
@@ -60,7 +60,7 @@ public record Objection(
     } else if (!withoutFiles(outcome).isAsGoodAs(require)) {
       all.add(
           switch (outcome) {
-            case Screening _ -> cause(Check.QUICK, ResultLabel.TRACED, "", sha256, filename);
+            case Screening _ -> cause(Check.QUICK, VerificationResultLabel.TRACED, "", sha256, filename);
             case NotRun _ when !outcome.causes().isEmpty() ->
                 cause(Check.REBUILD, outcome.causes().getFirst(), "", sha256, filename);
             case NotRun _, RebuildOutcome _ ->
@@ -164,7 +164,7 @@ public record Objection(
 
   /// Whether a pattern covers it. A wildcard takes only what the source lacks, and nothing that
   /// starts with Python.
-  public boolean matches(PathPattern pattern) {
+  public boolean matches(PathGlob pattern) {
     return subject instanceof AcceptedFinding.File(String path, String sha256, String source)
         && allowsPattern()
         && (pattern.text().equals(path)

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
@@ -29,7 +29,7 @@ import org.asaman.proof.recipe.InputsUsed;
 /// these alone. It reads and writes nothing.
 ///
 /// @param require the worst result that passes
-public record Policy(Result require, VerifyConfig config) {
+public record Policy(Result require, VerificationConfig config) {
   /// These are or may be faults of the run, files that the index has withdrawn, or own wheels that
   /// somebody changed.
   private static final Set<Cause> NEVER_ACCEPTED =
@@ -37,18 +37,18 @@ public record Policy(Result require, VerifyConfig config) {
           Cause.NO_ANSWER, Cause.UNREADABLE, Cause.NOT_IN_INDEX, Cause.OLD_PYTHON, Cause.CHANGED);
 
   /// The policy of the settings; a `require` from the command line overrides theirs.
-  public static Policy of(Optional<ResultLabel> require, VerifyConfig config) {
+  public static Policy of(Optional<VerificationResultLabel> require, VerificationConfig config) {
     return new Policy(require.or(config::require).map(Result::of).orElse(Result.COMPILED), config);
   }
 
   public Strictness strictness() {
-    return config.isEnabled(VerifyFlag.STRICT)
+    return config.isEnabled(VerificationFlag.STRICT)
         ? Strictness.STRICT
         : require != Result.COMPILED ? Strictness.NOTES_FAIL : Strictness.DEFAULT;
   }
 
   public boolean requiresRepository() {
-    return config.isEnabled(VerifyFlag.REPOSITORY);
+    return config.isEnabled(VerificationFlag.REPOSITORY);
   }
 
   public Verification decide(List<VerificationResult> results, Coverage coverage) {
@@ -76,7 +76,7 @@ public record Policy(Result require, VerifyConfig config) {
   private Decision<WheelOutcome> decideWheel(VerificationResult wheel, boolean sourceVerified) {
     Ruling ruling = byOutcome(wheel, sourceVerified);
     WheelOutcome found = wheel.deepestCheck();
-    List<VerifyConfig.AllowEntry> exceptions = List.of();
+    List<VerificationConfig.AllowEntry> exceptions = List.of();
     List<Objection> objections = new ArrayList<>();
     if (ruling == Ruling.FAILS || ruling == Ruling.UNCONFIRMED) {
       exceptions =
@@ -146,21 +146,21 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   /// An exception names the wheel's result, or the one that it ranks as.
-  private Optional<VerifyConfig.AllowEntry> exception(VerificationResult wheel) {
-    List<ResultLabel> words =
+  private Optional<VerificationConfig.AllowEntry> exception(VerificationResult wheel) {
+    List<VerificationResultLabel> words =
         wheel.outcome() instanceof Screening screening
-            ? List.of(screening.word(), rank(screening).word(), ResultLabel.DIFFERS)
+            ? List.of(screening.word(), rank(screening).word(), VerificationResultLabel.DIFFERS)
             : List.of(wheel.result().word(), wheel.result().withoutProof().word());
     Artifact file = wheel.artifact();
-    Optional<VerifyConfig.AllowEntry> named =
+    Optional<VerificationConfig.AllowEntry> named =
         file.release().flatMap(release -> exception(release, words, file.sha256()));
     return named.isEmpty() && wheel.has(Cause.DIRECT_REFERENCE)
         ? config.findUnversionedAllowEntry(ProjectName.of(file.name()))
         : named;
   }
 
-  private Optional<VerifyConfig.AllowEntry> exception(
-      Release release, List<ResultLabel> words, String sha256) {
+  private Optional<VerificationConfig.AllowEntry> exception(
+      Release release, List<VerificationResultLabel> words, String sha256) {
     return words.stream()
         .flatMap(word -> config.findAllowEntry(release, word, sha256).stream())
         .findFirst();
@@ -190,7 +190,7 @@ public record Policy(Result require, VerifyConfig config) {
   /// findings, then an exception for the release.
   private Decision<RepositoryOutcome> decideSource(
       VerificationResult wheel, Release release, RepositoryOutcome outcome) {
-    List<VerifyConfig.AllowEntry> used = new ArrayList<>(config.allow());
+    List<VerificationConfig.AllowEntry> used = new ArrayList<>(config.allow());
     used.removeIf(one ->
         !one.name().equals(release.name())
             || outcome.files().stream().noneMatch(file -> allows(one, file)));
@@ -212,9 +212,9 @@ public record Policy(Result require, VerifyConfig config) {
     }
 
     if (!open.isVerified()) {
-      Optional<VerifyConfig.AllowEntry> exception =
+      Optional<VerificationConfig.AllowEntry> exception =
           exception(
-              release, List.of(open.word(), ResultLabel.REPOSITORY_DIFFERS), open.file().sha256());
+              release, List.of(open.word(), VerificationResultLabel.REPOSITORY_DIFFERS), open.file().sha256());
       if (exception.isEmpty()) {
         return new Decision<>(Ruling.FAILS, open, used, review);
       }
@@ -224,7 +224,7 @@ public record Policy(Result require, VerifyConfig config) {
   }
 
   /// A wildcard never allows a change to a file that the commit has.
-  private static boolean allows(VerifyConfig.AllowEntry exception, Finding file) {
+  private static boolean allows(VerificationConfig.AllowEntry exception, Finding file) {
     return exception.paths().stream()
         .anyMatch(path ->
             file.expected() ? path.text().equals(file.member()) : path.matches(file.member()));

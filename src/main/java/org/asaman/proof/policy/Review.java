@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.config.AcceptedFinding;
-import org.asaman.formats.config.PathPattern;
+import org.asaman.formats.config.PathGlob;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Finding;
@@ -43,7 +43,7 @@ public record Review(List<Objection> open, Map<Objection, AcceptedFinding> accep
                   .filter(one -> !hasLostSdist(wheel, one)),
               patterns.stream()
                   .filter(one ->
-                      one.subject() instanceof AcceptedFinding.Paths(PathPattern pattern)
+                      one.subject() instanceof AcceptedFinding.Paths(PathGlob pattern)
                           && objection.matches(pattern)))
           .filter(one -> one.check().appliesTo(objection.check()))
           .findFirst()

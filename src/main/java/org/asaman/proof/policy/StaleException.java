@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -16,7 +16,7 @@ import org.asaman.proof.model.VerificationResult;
 
 /// An exception in the settings that no longer applies. Being unused is not enough: a run may leave
 /// a wheel out, or check it in another way.
-public record StaleException(VerifyConfig.AllowEntry exception, Why why) {
+public record StaleException(VerificationConfig.AllowEntry exception, Why why) {
   /// What shows that the exception is out of date.
   public enum Why {
     OTHER_RESULT,
@@ -27,8 +27,8 @@ public record StaleException(VerifyConfig.AllowEntry exception, Why why) {
   /// Finds them all.
   ///
   /// @param inputs the lock and requirements files of the run
-  public static List<StaleException> in(VerifyConfig config, Verification run, List<Path> inputs) {
-    List<VerifyConfig.AllowEntry> used = run.exceptions();
+  public static List<StaleException> in(VerificationConfig config, Verification run, List<Path> inputs) {
+    List<VerificationConfig.AllowEntry> used = run.exceptions();
     return config.allow().stream()
         .filter(exception -> !used.contains(exception))
         .flatMap(exception -> of(exception, run, inputs).stream())
@@ -36,7 +36,7 @@ public record StaleException(VerifyConfig.AllowEntry exception, Why why) {
   }
 
   static Optional<StaleException> of(
-      VerifyConfig.AllowEntry unused, Verification run, List<Path> inputs) {
+      VerificationConfig.AllowEntry unused, Verification run, List<Path> inputs) {
     List<VerificationResult> ofPackage =
         run.results().stream()
             .filter(wheel -> wheel.artifact().project().equals(unused.name().value()))
@@ -69,12 +69,12 @@ public record StaleException(VerifyConfig.AllowEntry exception, Why why) {
         : Optional.empty();
   }
 
-  private static boolean names(VerifyConfig.AllowEntry exception, Release release) {
+  private static boolean names(VerificationConfig.AllowEntry exception, Release release) {
     return release.name().equals(exception.name())
         && exception.version().map(release.version()::equals).orElse(true);
   }
 
-  private static boolean mayCover(VerifyConfig.AllowEntry exception, Coverage.LeftOut leftOut) {
+  private static boolean mayCover(VerificationConfig.AllowEntry exception, Coverage.LeftOut leftOut) {
     try {
       return names(exception, WheelName.parse(leftOut.name()).release());
     } catch (IllegalArgumentException _) {
@@ -84,7 +84,7 @@ public record StaleException(VerifyConfig.AllowEntry exception, Why why) {
   }
 
   /// Whether the check that the exception is for ran, and gave another result.
-  private static boolean contradicts(VerificationResult wheel, VerifyConfig.AllowEntry exception) {
+  private static boolean contradicts(VerificationResult wheel, VerificationConfig.AllowEntry exception) {
     // A strict run still needs the exception.
     if (!wheel.notes().isEmpty()) {
       return false;
@@ -94,11 +94,11 @@ public record StaleException(VerifyConfig.AllowEntry exception, Why why) {
     return switch (exception.result()) {
       case REPOSITORY_DIFFERS, REPOSITORY_UNKNOWN, GENERATED ->
           wheel.outcome() instanceof Screening
-              && wheel.source().word() == ResultLabel.REPOSITORY_VERIFIED;
+              && wheel.source().word() == VerificationResultLabel.REPOSITORY_VERIFIED;
       case UNEXPLAINED -> wheel.screening().isPresent() && !unexplained;
       case TRACED -> false;
       default ->
-          !(exception.result() == ResultLabel.DIFFERS && unexplained)
+          !(exception.result() == VerificationResultLabel.DIFFERS && unexplained)
               && !wheel.isAltered()
               && wheel.outcome() instanceof RebuildOutcome rebuild
               && rebuild.word() != exception.result();

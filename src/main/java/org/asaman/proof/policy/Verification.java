@@ -1,7 +1,7 @@
 package org.asaman.proof.policy;
 
 import java.util.List;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.VerificationResult;
 
@@ -17,7 +17,7 @@ public record Verification(List<DecidedWheel> entries, Coverage coverage) {
   }
 
   /// The exceptions that allow a result, each once.
-  public List<VerifyConfig.AllowEntry> exceptions() {
+  public List<VerificationConfig.AllowEntry> exceptions() {
     return entries.stream()
         .flatMap(DecidedWheel::decisions)
         .flatMap(one -> one.exceptions().stream())

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
 
 /// The versions of build tools that a wheel or an earlier build names. They are constraints, so
@@ -19,7 +19,7 @@ public final class ToolVersions {
         ? source.with(
             source
                 .installer()
-                .plus(InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES, resolved.pins()))
+                .plus(InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES, resolved.pins()))
         : source;
   }
 

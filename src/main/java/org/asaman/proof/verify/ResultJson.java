@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Artifact;
@@ -74,7 +74,7 @@ public record ResultJson(
   ///
   /// @param plan `exact` or `open`; results of older rules have none
   public record Contents(
-      ResultLabel result,
+      VerificationResultLabel result,
       String summary,
       List<FindingJson> members,
       List<FileOrigin> origins,

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.RepositoryOutcome;
 import org.asaman.proof.model.VerificationResult;
@@ -21,7 +21,7 @@ record RunProgress(ProgressListener listener, Policy policy) {
         .map(policy::decide)
         .filter(wheel -> wheel.fails() && wheel.accepted().findAny().isEmpty())
         .map(DecidedWheel::result)
-        .filter(wheel -> wheel.outcome().word() == ResultLabel.UNEXPLAINED)
+        .filter(wheel -> wheel.outcome().word() == VerificationResultLabel.UNEXPLAINED)
         .findFirst()
         .map(wheel ->
             new ProgressEvent.Note(wheel.subject() + " is unexplained so far: " + wheel.summary()))
@@ -32,16 +32,16 @@ record RunProgress(ProgressListener listener, Policy policy) {
   /// itself.
   List<VerificationResult> finished(ReleasePlan plan, List<VerificationResult> results) {
     if (plan.recorded().isEmpty()) {
-      Set<ResultLabel> words = EnumSet.noneOf(ResultLabel.class);
+      Set<VerificationResultLabel> words = EnumSet.noneOf(VerificationResultLabel.class);
       results.forEach(wheel -> words.add(wheel.outcome().word()));
       results.forEach(
           wheel -> wheel.repository().map(RepositoryOutcome::word).ifPresent(words::add));
-      listener.onEvent(event(plan.release(), ResultLabel.mostSevere(words)));
+      listener.onEvent(event(plan.release(), VerificationResultLabel.mostSevere(words)));
     }
     return results;
   }
 
-  static ProgressEvent event(Release release, ResultLabel word) {
+  static ProgressEvent event(Release release, VerificationResultLabel word) {
     ProgressEvent.Outcome outcome =
         switch (word) {
           case MATCH, REPACKED, EQUIVALENT, COMPILED, TRACED -> ProgressEvent.Outcome.REPRODUCIBLE;
@@ -49,6 +49,6 @@ record RunProgress(ProgressListener listener, Policy policy) {
           default -> ProgressEvent.Outcome.FAILED;
         };
     return new ProgressEvent.Finished(
-        release.displayName(), outcome, word == ResultLabel.DIFFERS ? "" : word.toString());
+        release.displayName(), outcome, word == VerificationResultLabel.DIFFERS ? "" : word.toString());
   }
 }

@@ -18,7 +18,7 @@ import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -48,7 +48,7 @@ import org.asaman.proof.tree.WheelTree;
 final class SourceCheck {
   private final HostedWheels hosted;
   private final RepositoryCheck check;
-  private final Config config;
+  private final ProjectConfig config;
 
   /// Empty if the run builds nothing.
   private final List<RecipeRebuilder> pythons;
@@ -74,7 +74,7 @@ final class SourceCheck {
             service.environment(),
             listener);
     config =
-        builds.inputs().stream().map(RequirementsInput::config).findFirst().orElse(Config.NONE);
+        builds.inputs().stream().map(RequirementsInput::config).findFirst().orElse(ProjectConfig.NONE);
     pythons =
         options.quick() || options.rebuild() == RebuildMode.NEVER ? List.of() : builds.rebuilders();
   }

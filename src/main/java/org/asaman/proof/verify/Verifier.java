@@ -27,8 +27,8 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
@@ -70,7 +70,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         "leave out --quick");
     BuildRequest request = options.request();
     throwUsageIf(
-        options.quick() && request.root().isPresent(),
+        options.quick() && request.rootfs().isPresent(),
         "--root is for builds, and --quick builds nothing",
         "use one");
     throwUsageIf(
@@ -304,11 +304,11 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   private GroupAndExtraSelection selection() {
-    VerifyConfig settings = options.policy().config();
+    VerificationConfig settings = options.policy().config();
     return options
         .selection()
         .withAll(
-            settings.isEnabled(VerifyFlag.ALL_GROUPS), settings.isEnabled(VerifyFlag.ALL_EXTRAS));
+            settings.isEnabled(VerificationFlag.ALL_GROUPS), settings.isEnabled(VerificationFlag.ALL_EXTRAS));
   }
 
   private CheckSequence checks(BuildService.RebuildSession builds) {

@@ -3,7 +3,7 @@ package org.asaman.proof.verify;
 import java.util.Optional;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.proof.input.HostedWheels;
 import org.asaman.proof.model.Strictness;
 import org.asaman.proof.policy.Policy;
@@ -28,7 +28,7 @@ public record VerifyOptions(
     boolean namesResult,
     int tries,
     RebuildMode rebuild,
-    Optional<TrustConfig> trust,
+    Optional<TrustedBuildersConfig> trust,
     Policy policy) {
   public static final int TRIES = 24;
 

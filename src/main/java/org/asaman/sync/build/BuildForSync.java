@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
@@ -47,7 +47,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
   }
 
   @Override
-  public TargetPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
+  public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
     BuildLock lock = target.lock();
     PinFile file = planner.inputFiles().lockOf(plan.request().input()).file();
     if (!lock.isFor(python)) {
@@ -56,6 +56,6 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
           "it is for " + lock.interpreter() + ", and this is " + LockedInterpreter.of(python));
     }
     lock.pythonMismatchWarning(python).ifPresent(text -> log.warn(file.path() + " " + text));
-    return new TargetPlan.ToCache(plan.finished(target));
+    return new TargetBuildPlan.ToCache(plan.finished(target));
   }
 }

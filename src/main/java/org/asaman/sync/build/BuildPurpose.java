@@ -1,6 +1,6 @@
 package org.asaman.sync.build;
 
-import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.sync.plan.PlannedWheel;
@@ -25,5 +25,5 @@ public interface BuildPurpose {
   BuildRequest request(SyncPlan plan, SyncTarget target);
 
   /// Returns what receives the wheels that `python` is about to build.
-  TargetPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python);
+  TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python);
 }

@@ -11,7 +11,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -78,7 +78,7 @@ public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose 
             published);
     TargetBuildResult result =
         engine.build(
-            new TargetPlan(
+            new TargetBuildPlan(
                 wheels, Optional.empty(), purpose.destination(plan, target, wheels.python())),
             planner);
     return results.with(target.key(), result.outcomes(), engine.store());

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.loadtest.LoadTestResult;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.Problem;
@@ -41,7 +41,7 @@ final class FailedBuildFixer {
 
   /// Builds the project again with changed settings, and skips the packages that failed for good.
   interface Attempts {
-    BuildResults run(Config settings, Map<ProjectName, PythonBuildTarget> failedOn)
+    BuildResults run(ProjectConfig settings, Map<ProjectName, PythonBuildTarget> failedOn)
         throws InterruptedException;
   }
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
@@ -34,13 +34,13 @@ record FailureSummary(
     all.forEach(failed -> failures.putIfAbsent(failed.subject(), failed));
     List<Problem> problems = all.stream().map(PackageOutcome.Failed::problem).distinct().toList();
     List<String> lines = new ArrayList<>();
-    Set<OnlyBinary> published = new TreeSet<>();
+    Set<OnlyBinaryEntry> published = new TreeSet<>();
     boolean fix = false;
     boolean retry = false;
     for (PackageOutcome.Failed failed : failures.values()) {
       Optional<SuggestedBuildSettings> advice =
           FailedBuildFixer.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
-      Optional<OnlyBinary> unbuildable =
+      Optional<OnlyBinaryEntry> unbuildable =
           failed
               .project()
               .filter(_ -> advice.isEmpty() && isBuildProblem(failed.problem()))
@@ -48,7 +48,7 @@ record FailureSummary(
                   publishedWheels.toAvoid(
                       name, failedOn.getOrDefault(name, request.kind().targets().getFirst())))
               .filter(publishedWheels::isBuilt);
-      Optional<OnlyBinary> taken = unbuildable.filter(publishedWheels::fits);
+      Optional<OnlyBinaryEntry> taken = unbuildable.filter(publishedWheels::fits);
       taken.ifPresent(published::add);
       fix |= advice.isPresent();
       retry |=
@@ -66,7 +66,7 @@ record FailureSummary(
     if (fix || !published.isEmpty()) {
       command.removeAll(List.of("--locked", FIX));
       List<String> added = new ArrayList<>(fix ? List.of(FIX) : List.of());
-      added.addAll(OnlyBinary.formatOptions(List.copyOf(published)));
+      added.addAll(OnlyBinaryEntry.formatOptions(List.copyOf(published)));
       command.addAll(command.contains("--") ? command.indexOf("--") : command.size(), added);
     }
 

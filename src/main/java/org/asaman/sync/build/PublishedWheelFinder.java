@@ -14,7 +14,7 @@ import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.ProjectName;
@@ -38,7 +38,7 @@ final class PublishedWheelFinder {
         new Lazy<>(() -> new SdistFinder(plan.project().indexesOfBuilds(planner).sdistIndex()));
   }
 
-  private List<PlannedWheel> wheelsOf(OnlyBinary name) {
+  private List<PlannedWheel> wheelsOf(OnlyBinaryEntry name) {
     return plan.wheels().stream()
         .filter(planned ->
             planned.line().project().equals(Optional.of(name.name()))
@@ -47,13 +47,13 @@ final class PublishedWheelFinder {
   }
 
   /// Whether this package is a dependency that asaman builds from source.
-  boolean isBuilt(OnlyBinary name) {
+  boolean isBuilt(OnlyBinaryEntry name) {
     return wheelsOf(name).stream()
         .anyMatch(planned -> !planned.target().takesPublished(planned.line(), plan.request()));
   }
 
   /// Whether the package has a published wheel for each locked Python, so `--only-binary` works.
-  boolean fits(OnlyBinary name) {
+  boolean fits(OnlyBinaryEntry name) {
     return isBuilt(name)
         && wheelsOf(name).stream()
             .allMatch(planned ->
@@ -64,7 +64,7 @@ final class PublishedWheelFinder {
 
   /// Makes an entry for one platform or Python apply everywhere, if its wheel fits other targets
   /// too.
-  OnlyBinary widened(OnlyBinary name) {
+  OnlyBinaryEntry widened(OnlyBinaryEntry name) {
     List<WheelName> fitting =
         wheelsOf(name).stream()
             .flatMap(planned ->
@@ -79,25 +79,25 @@ final class PublishedWheelFinder {
                         !target.key().isCoveredBy(name)
                             && target.python().matchesAbiAndPlatform(wheel));
     return !fitting.isEmpty() && fitting.stream().allMatch(fitsOthers)
-        ? OnlyBinary.of(name.name())
+        ? OnlyBinaryEntry.of(name.name())
         : name;
   }
 
   /// Returns the narrowest entry of `only-binary` that avoids a build that failed for this target.
-  OnlyBinary toAvoid(ProjectName name, PythonBuildTarget failed) {
+  OnlyBinaryEntry toAvoid(ProjectName name, PythonBuildTarget failed) {
     boolean builtElsewhere =
-        wheelsOf(OnlyBinary.of(name)).stream()
+        wheelsOf(OnlyBinaryEntry.of(name)).stream()
             .findFirst()
             .filter(first -> !first.target().key().equals(failed))
             .isPresent();
     return widened(
         builtElsewhere && failed.platform() == LinuxTargetPlatform.BUILD_HOST
-            ? new OnlyBinary(name, Optional.of(failed.python()))
+            ? new OnlyBinaryEntry(name, Optional.of(failed.python()))
             : PlatformBuildStrategy.of(failed.platform()).onlyBinary(name));
   }
 
   /// Whether the package is known to have no published wheel for one of the locked Pythons.
-  boolean lacksWheel(OnlyBinary name) {
+  boolean lacksWheel(OnlyBinaryEntry name) {
     return wheelsOf(name).stream()
         .anyMatch(planned ->
             publishedFor(planned.line())
@@ -107,9 +107,9 @@ final class PublishedWheelFinder {
 
   /// Rejects a new `--only-binary` package that has no wheel, before it is saved in the settings.
   void requireForNewNames() {
-    Set<OnlyBinary> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
+    Set<OnlyBinaryEntry> added = new TreeSet<>(plan.request().build().packages().onlyBinary());
     added.removeAll(plan.request().layout().storedChoice().onlyBinary());
-    for (OnlyBinary name : added) {
+    for (OnlyBinaryEntry name : added) {
       throwUsageIf(
           !widened(name).equals(name),
           "the published wheel of "

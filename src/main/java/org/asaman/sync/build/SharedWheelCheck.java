@@ -9,9 +9,9 @@ import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
-import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.formats.archive.ZipArchive;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelContents;
@@ -58,7 +58,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
   private static Optional<PackageOutcome.Failed> checkModuleNames(
       WheelFile wheel, SyncTarget target) {
     String python = target.key().python();
-    if (PythonName.OLDEST_FIRST.compare(python, "3.15") >= 0) {
+    if (PythonVersionName.OLDEST_FIRST.compare(python, "3.15") >= 0) {
       return Optional.empty();
     }
     return ZipArchive.listFileNames(wheel.file()).orElse(List.of()).stream()
@@ -88,8 +88,8 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
             target.lock(),
             List.of(),
             List.of());
-    TargetPlan.Destination test = new TargetPlan.ToLoadTest(plan.finished(target), wheels);
+    TargetBuildPlan.Destination test = new TargetBuildPlan.ToLoadTest(plan.finished(target), wheels);
     return PackageOutcome.failures(
-        engine.build(new TargetPlan(system, Optional.empty(), test), planner).outcomes());
+        engine.build(new TargetBuildPlan(system, Optional.empty(), test), planner).outcomes());
   }
 }

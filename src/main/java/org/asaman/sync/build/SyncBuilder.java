@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -22,7 +22,7 @@ import org.asaman.sync.write.WriteStep;
 public record SyncBuilder(BuildService engine, SyncLog log, List<String> command) {
   /// Reads and plans the project again, after its settings have changed.
   public interface Replanner {
-    SyncPlan plan(Config settings) throws InterruptedException;
+    SyncPlan plan(ProjectConfig settings) throws InterruptedException;
   }
 
   /// Returns the plan with all its wheels. It writes asaman's lock as soon as every package is

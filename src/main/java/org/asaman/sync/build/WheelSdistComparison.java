@@ -10,7 +10,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -46,7 +46,7 @@ record WheelSdistComparison(BuildService engine, ProgressListener log) {
     BuildRequest build = plan.request().build().withPythons(List.of());
     Policy policy =
         Policy.of(
-            Optional.of(ResultLabel.COMPILED),
+            Optional.of(VerificationResultLabel.COMPILED),
             FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(plan.request().input()))
                 .verify());
     try {

@@ -22,7 +22,7 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.UnselectedPackages;
-import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -194,7 +194,7 @@ public record VerifiedFileWriter(
   }
 
   private Witnesses builders(Path input, int count) {
-    TrustConfig trust =
+    TrustedBuildersConfig trust =
         FileOwnership.readConfigBeside(input)
             .trust()
             .orElseThrow(() ->

@@ -121,7 +121,7 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
     boolean usesUvIndexes =
         !searchesOutput
             && request.installer() == PackageManager.UV
-            && request.build().index().index().isEmpty()
+            && request.build().index().indexUrl().isEmpty()
             && request.build().index().findLinks().isEmpty();
     Map<String, String> variables =
         new HashMap<>(

@@ -19,9 +19,9 @@ import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.toolchain.python.PythonRequest;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
@@ -98,7 +98,7 @@ public record CommandLineOptions(
     boolean staysInLock =
         layout.source() == ProjectLayout.ChoiceSource.LOCK
             && request.mode() != SyncRequest.Mode.FIX
-            && layout.rootSettings().syncTables().isEmpty()
+            && layout.rootSettings().syncConfigs().isEmpty()
             && kind.equals(stored)
             && layout.storedChoice().options().equals(request.build().packages().options());
     SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
@@ -127,19 +127,19 @@ public record CommandLineOptions(
 
   /// Returns the `only-binary` packages, and warns about any that is not a dependency. Such a name
   /// is ignored on the command line, but never removed from the settings.
-  private Set<OnlyBinary> onlyBinary() {
-    Config settings = request.layout().settings();
-    Set<OnlyBinary> inTable =
-        settings.findSyncTable(request.input()).map(SyncTable::onlyBinary).orElse(Set.of());
+  private Set<OnlyBinaryEntry> onlyBinary() {
+    ProjectConfig settings = request.layout().settings();
+    Set<OnlyBinaryEntry> inTable =
+        settings.findSyncConfig(request.input()).map(SyncCommandConfig::onlyBinary).orElse(Set.of());
     Set<ProjectName> known =
         planner.inputFiles().parse(request.input()).allEntries().stream()
             .flatMap(line -> line.project().stream())
             .collect(Collectors.toSet());
-    Set<OnlyBinary> names = new TreeSet<>(request.build().packages().onlyBinary());
+    Set<OnlyBinaryEntry> names = new TreeSet<>(request.build().packages().onlyBinary());
     names.removeIf(name -> settings.onlyBinary().contains(name.name()) && !inTable.contains(name));
-    Set<OnlyBinary> all = Set.copyOf(names);
-    names.removeIf(name -> name.scope().isPresent() && all.contains(OnlyBinary.of(name.name())));
-    for (OnlyBinary name : names) {
+    Set<OnlyBinaryEntry> all = Set.copyOf(names);
+    names.removeIf(name -> name.scope().isPresent() && all.contains(OnlyBinaryEntry.of(name.name())));
+    for (OnlyBinaryEntry name : names) {
       if (!known.contains(name.name())) {
         warn(
             inTable.contains(name)

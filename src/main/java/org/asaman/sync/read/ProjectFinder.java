@@ -10,8 +10,8 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.FirstPartyProjectDetector;
@@ -34,7 +34,7 @@ public final class ProjectFinder {
       // In a synced project, docs/requirements.txt does not make docs a project of its own.
       if (start.toString().isEmpty()
           && folders.indexOf(folder) < folders.indexOf(nearest)
-          && !FileOwnership.readConfigIn(nearest).syncTables().isEmpty()
+          && !FileOwnership.readConfigIn(nearest).syncConfigs().isEmpty()
           && BuildLockFile.findLockedInputs(folder).isEmpty()
           && DependencyFileFinder.find(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
@@ -93,15 +93,15 @@ public final class ProjectFinder {
   public static List<ProjectLayout> withTables(Path folder) {
     return settingsIn(folder).stream()
         .flatMap(settings ->
-            settings.syncTables().stream()
-                .map(SyncTable::input)
+            settings.syncConfigs().stream()
+                .map(SyncCommandConfig::input)
                 .filter(FileAccessTracker::isRegularFile)
                 .map(input -> ProjectLayout.of(input, settings)))
         .toList();
   }
 
   /// The settings of a folder, and those of its subfolder `requirements` if that has its own.
-  public static List<Config> settingsIn(Path folder) {
+  public static List<ProjectConfig> settingsIn(Path folder) {
     Path nested = folder.resolve("requirements");
     return ProjectRootFinder.hasSettings(nested)
         ? List.of(FileOwnership.readConfigIn(folder), FileOwnership.readConfigIn(nested))
@@ -111,8 +111,8 @@ public final class ProjectFinder {
   /// Returns the default file for `lock` and `build`, if `[tool.asaman.sync]` names exactly one.
   public static Optional<Path> onlyInput() {
     List<Path> inputs =
-        FileOwnership.readConfigIn(Path.of("")).syncTables().stream()
-            .map(SyncTable::input)
+        FileOwnership.readConfigIn(Path.of("")).syncConfigs().stream()
+            .map(SyncCommandConfig::input)
             .filter(FileAccessTracker::isRegularFile)
             .toList();
     return inputs.size() == 1 ? Optional.of(inputs.getFirst()) : Optional.empty();

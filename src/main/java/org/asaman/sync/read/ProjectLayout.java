@@ -9,8 +9,8 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -31,7 +31,7 @@ import org.asaman.sync.verified.VerifiedNotes;
 /// @param input the application's lock or requirements file
 /// @param settings the effective settings for that file
 /// @param rootSettings the settings file that has its `[tool.asaman.sync]` table, or would get it
-public record ProjectLayout(Path input, Config settings, Config rootSettings, ChoiceSource source) {
+public record ProjectLayout(Path input, ProjectConfig settings, ProjectConfig rootSettings, ChoiceSource source) {
   private static final int MOST_BYTES = 1 << 20;
 
   /// Where the project stores its sync options: Python versions, groups and `only-binary`.
@@ -47,14 +47,14 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   }
 
   /// Creates the layout from parsed settings, which need not be saved on disk.
-  public static ProjectLayout of(Path input, Config parsed) {
-    Config root = LockOptions.withLockedOrder(parsed, input);
+  public static ProjectLayout of(Path input, ProjectConfig parsed) {
+    ProjectConfig root = LockOptions.withLockedOrder(parsed, input);
     ChoiceSource source =
-        root.findSyncTable(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
+        root.findSyncConfig(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
-        (source == ChoiceSource.LOCK && root.syncTables().isEmpty())
+        (source == ChoiceSource.LOCK && root.syncConfigs().isEmpty())
             || InlineScriptMetadata.readForLock(input).isPresent();
-    Config settings = besideInput ? FileOwnership.readConfigBeside(input) : root.orNewFile();
+    ProjectConfig settings = besideInput ? FileOwnership.readConfigBeside(input) : root.orNewFile();
     return new ProjectLayout(input, settings.forInput(input), root, source);
   }
 
@@ -110,14 +110,14 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
 
   /// Whether another revision of the project keeps its choices in the same file: the settings, or
   /// asaman's lock.
-  public boolean storesChoicesLike(Path otherInput, Config otherSettings) {
-    return hasTable() == otherSettings.findSyncTable(otherInput).isPresent();
+  public boolean storesChoicesLike(Path otherInput, ProjectConfig otherSettings) {
+    return hasTable() == otherSettings.findSyncConfig(otherInput).isPresent();
   }
 
   /// Whether no sync has written files for the project yet. Its settings may have tables that were
   /// written by hand.
   boolean isNewProject() {
-    return Stream.concat(Stream.of(input), rootSettings.syncTables().stream().map(SyncTable::input))
+    return Stream.concat(Stream.of(input), rootSettings.syncConfigs().stream().map(SyncCommandConfig::input))
         .allMatch(file ->
             sourceWithoutTable(file) == ChoiceSource.NONE
                 && !FileAccessTracker.exists(OutputFormat.REQUIREMENTS.beside(file)));
@@ -150,7 +150,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   /// Returns the saved groups, extras and `only-binary` packages, ignoring the command line.
   public PackageSelection storedChoice() {
     return switch (source) {
-      case TABLE -> PackageSelection.of(rootSettings.findSyncTable(input).orElseThrow(), settings);
+      case TABLE -> PackageSelection.of(rootSettings.findSyncConfig(input).orElseThrow(), settings);
       case DELETED_TABLE -> PackageSelection.DEFAULT;
       case LOCK, NONE -> choiceInLock();
     };
@@ -179,7 +179,7 @@ public record ProjectLayout(Path input, Config settings, Config rootSettings, Ch
   public void requireOwnFiles() {
     List<Path> others =
         Stream.concat(
-                rootSettings.syncTables().stream().map(SyncTable::input),
+                rootSettings.syncConfigs().stream().map(SyncCommandConfig::input),
                 BuildLockFile.findLockedInputs(input.resolveSibling("")).stream())
             .toList();
     for (Path other : others) {

@@ -17,7 +17,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.python.PythonRequest;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
@@ -120,7 +120,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
     if (request.kind().hermetic()) {
       return build.withTargets(pythons.stream().map(LockedInterpreter::target).toList());
     }
-    return build.pythons().isEmpty() && build.root().isEmpty()
+    return build.pythons().isEmpty() && build.rootfs().isEmpty()
         ? build.withPython(installed(pythons, "").executable())
         : build;
   }
@@ -144,9 +144,9 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
             planner
                 .systemFactory()
                 .findInstalledPython(
-                    PythonName.of(version).minor(),
+                    PythonVersionName.of(version).minor(),
                     python ->
-                        (python.version() + ".").startsWith(PythonName.of(version).version() + ".")
+                        (python.version() + ".").startsWith(PythonVersionName.of(version).version() + ".")
                             && python.implementation().equals(pythons.getFirst().implementation())
                             && (python.isStable() || !request.kind().hermetic())
                             && Version.tryParse(python.version())

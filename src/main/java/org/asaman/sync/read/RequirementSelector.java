@@ -16,7 +16,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
@@ -58,8 +58,8 @@ record RequirementSelector(
                     .map(version ->
                         actual.stream()
                             .filter(python ->
-                                python.minor().equals(PythonName.of(version).minor())
-                                    && PythonName.isValid(python.version()))
+                                python.minor().equals(PythonVersionName.of(version).minor())
+                                    && PythonVersionName.isValid(python.version()))
                             .filter(python ->
                                 !requirements(request, python)
                                     .lines()
@@ -86,7 +86,7 @@ record RequirementSelector(
             ? LockedInterpreter.hermetic(new PythonBuildTarget(version, platform))
             : machine.get();
     SpecifierSet required = files.parse(request.input()).requiresPython().orElse(SpecifierSet.ANY);
-    PythonName name = PythonName.of(version);
+    PythonVersionName name = PythonVersionName.of(version);
     String full =
         version.equals(name.minor())
             ? newest(version, required).orElse(name.version() + ".0")
@@ -96,7 +96,7 @@ record RequirementSelector(
   }
 
   static Optional<String> newest(String minor, SpecifierSet required) {
-    String language = PythonName.of(minor).version();
+    String language = PythonVersionName.of(minor).version();
     return IntStream.rangeClosed(0, NEWEST_PATCH)
         .mapToObj(age -> language + "." + (NEWEST_PATCH - age))
         .filter(version -> required.contains(Version.parse(version)))

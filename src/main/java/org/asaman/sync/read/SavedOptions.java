@@ -14,7 +14,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 
 /// Takes all choices from the project's own files, for `verify wheels`, `affected` and
@@ -55,7 +55,7 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
     ProjectLayout layout = request.layout();
     if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
         || kind.pythons().isEmpty()
-        || !kind.pythons().stream().allMatch(PythonName::isValid)) {
+        || !kind.pythons().stream().allMatch(PythonVersionName::isValid)) {
       throw unusableLock(
           "was made from choices that " + layout.rootSettings().file() + " does not have");
     }

@@ -18,9 +18,9 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PackageSettingsFile;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
@@ -49,9 +49,9 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   static SettingsUpdate of(SyncRequest request, Optional<MultiTargetLock> lock) {
-    Config root = request.layout().rootSettings();
+    ProjectConfig root = request.layout().rootSettings();
     Path file = Path.of(root.orNewFile().file());
-    Optional<SyncTable> stored = root.findSyncTable(request.input());
+    Optional<SyncCommandConfig> stored = root.findSyncConfig(request.input());
     PackageSettingsFile settings = PackageSettingsFile.withoutTable(file.toString());
     SettingsUpdate update =
         new SettingsUpdate(
@@ -59,7 +59,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
             new TomlEdit(
                 settings.keyPath(
                     "sync",
-                    stored.map(SyncTable::name).orElseGet(() -> relative(file, request.input()))),
+                    stored.map(SyncCommandConfig::name).orElseGet(() -> relative(file, request.input()))),
                 new LinkedHashMap<>()),
             new TomlEdit(settings.keyPath(), new LinkedHashMap<>()));
     update.comparePackages(request, stored);
@@ -91,13 +91,13 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     return edits().stream().flatMap(edit -> edit.previewLines().stream()).toList();
   }
 
-  private void comparePackages(SyncRequest request, Optional<SyncTable> stored) {
-    Config settings = request.layout().settings();
+  private void comparePackages(SyncRequest request, Optional<SyncCommandConfig> stored) {
+    ProjectConfig settings = request.layout().settings();
     LockOptions kind = request.kind();
     Optional<LockOptions> stated = stored.map(entry -> LockOptions.of(entry, settings));
     GroupAndExtraSelection now = request.build().packages().selection();
     GroupAndExtraSelection before =
-        stored.map(SyncTable::selection).orElse(GroupAndExtraSelection.BUILD_DEFAULTS);
+        stored.map(SyncCommandConfig::selection).orElse(GroupAndExtraSelection.BUILD_DEFAULTS);
     set(
         "python",
         kind.pythons(),
@@ -110,13 +110,13 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
     set(
         "only-binary",
         sorted(request.build().packages().onlyBinary()),
-        sorted(stored.map(SyncTable::onlyBinary).orElse(Set.of())));
+        sorted(stored.map(SyncCommandConfig::onlyBinary).orElse(Set.of())));
     set("hermetic", kind.hermetic(), stated.map(LockOptions::hermetic).orElse(true));
     if (kind.hermetic()) {
       set(
           "build-rules",
           Long.parseLong(kind.rules().toString()),
-          stored.filter(SyncTable::hermetic).map(SyncTable::buildRules).orElse(0L));
+          stored.filter(SyncCommandConfig::hermetic).map(SyncCommandConfig::buildRulesRevision).orElse(0L));
     }
     set(
         "build-deps",
@@ -125,7 +125,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   private void compareOptions(SyncRequest request) {
-    Config config = request.layout().settings();
+    ProjectConfig config = request.layout().settings();
     BuildSettings wanted = request.build().settings();
     BuildSettings stated = wanted.withConfig(config);
     // With --locked, --output and --no-hash apply to this run only, and are not saved.

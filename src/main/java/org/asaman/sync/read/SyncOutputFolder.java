@@ -15,8 +15,8 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.buildrecord.UserLockFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.source.checkout.GeneratedDirectories;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -157,7 +157,7 @@ public record SyncOutputFolder(
   }
 
   private static Optional<SyncOutputFolder> withoutTables(Path folder, Path root) {
-    Config settings = FileOwnership.readConfigIn(root);
+    ProjectConfig settings = FileOwnership.readConfigIn(root);
     List<ProjectLayout> synced =
         ProjectFinder.in(root).stream().filter(ProjectLayout::isSynced).toList();
     boolean isDefault =
@@ -201,7 +201,7 @@ public record SyncOutputFolder(
   private static List<Path> outputs(Path root) {
     return ProjectFinder.settingsIn(root).stream()
         .flatMap(config ->
-            config.syncTables().stream()
+            config.syncConfigs().stream()
                 .map(table -> config.forInput(table.input()).output().normalize()))
         .distinct()
         .toList();
@@ -243,7 +243,7 @@ public record SyncOutputFolder(
   private List<Path> otherVerifiedFiles() {
     Set<Path> known =
         Stream.concat(
-                tables(root).stream().map(SyncTable::input).filter(Files::isRegularFile),
+                tables(root).stream().map(SyncCommandConfig::input).filter(Files::isRegularFile),
                 projects.stream().map(ProjectLayout::input))
             .flatMap(input -> Stream.of(OutputFormat.values()).map(format -> format.beside(input)))
             .map(RealPath::resolveParent)
@@ -277,9 +277,9 @@ public record SyncOutputFolder(
     }
   }
 
-  private static List<SyncTable> tables(Path root) {
+  private static List<SyncCommandConfig> tables(Path root) {
     return ProjectFinder.settingsIn(root).stream()
-        .flatMap(config -> config.syncTables().stream())
+        .flatMap(config -> config.syncConfigs().stream())
         .toList();
   }
 

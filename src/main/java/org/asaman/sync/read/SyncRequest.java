@@ -17,7 +17,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.InlineScriptMetadata;
 
@@ -64,7 +64,7 @@ public record SyncRequest(
   /// Returns a copy with these Pythons, platforms and `only-binary` packages.
   ///
   /// @param inSettings true to save them in the settings, and false to keep them in asaman's lock
-  SyncRequest with(LockOptions newKind, Set<OnlyBinary> onlyBinary, boolean inSettings) {
+  SyncRequest with(LockOptions newKind, Set<OnlyBinaryEntry> onlyBinary, boolean inSettings) {
     BuildSettings settings = build.settings();
     PackageSelection packages =
         new PackageSelection(

@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.packagemanager.UnappliedSettings;
+import org.asaman.engine.plan.packagemanager.IgnoredSettingWarnings;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -99,7 +99,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
       PackageInstallFilter part,
       GroupAndExtraSelection built,
       boolean createsEnvironment) {
-    UnappliedSettings unapplied = new UnappliedSettings();
+    IgnoredSettingWarnings unapplied = new IgnoredSettingWarnings();
     BiConsumer<String, String> variable =
         (name, instead) -> unapplied.warn("the environment", name, instead);
     UNFOLLOWED.entrySet().stream()

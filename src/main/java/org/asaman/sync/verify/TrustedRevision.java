@@ -20,7 +20,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectRootFinder;
 import org.asaman.formats.project.RealPath;
@@ -79,10 +79,10 @@ record TrustedRevision(
         .orElseThrow()
         .extractFiles(List.of(BuildLockFile.pathFor(input), verified), copy.root());
     try {
-      Config before =
+      ProjectConfig before =
           copy.settings(ProjectRootFinder.settingsFolder(input).resolve("pyproject.toml"))
               .forInput(input);
-      Config now =
+      ProjectConfig now =
           FileOwnership.readVerifyConfig(Path.of(request.layout().rootSettings().file()))
               .forInput(request.input());
       BuildSettings options = request.build().settings();

@@ -15,11 +15,11 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.service.TargetPlan;
+import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.GitLfsPointerDetector;
@@ -94,7 +94,7 @@ final class WheelRebuilds implements BuildPurpose {
     if (plan.request().kind().hermetic()) {
       return build.withTargets(List.of(target.key()));
     }
-    PythonName locked = target.lock().interpreter().name();
+    PythonVersionName locked = target.lock().interpreter().name();
     return build.withPython(
         RecordedWheelRebuild.closestPython(
                 planner.findVerificationPythons(build), locked, locked.version())
@@ -102,8 +102,8 @@ final class WheelRebuilds implements BuildPurpose {
   }
 
   @Override
-  public TargetPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
-    return new TargetPlan.ToVerifier(engine ->
+  public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
+    return new TargetBuildPlan.ToVerifier(engine ->
         new WheelHandler<>() {
           @Override
           public PackageOutcome onBuilt(BuiltWheel wheel) throws InterruptedException {

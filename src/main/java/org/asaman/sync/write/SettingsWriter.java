@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.host.files.AtomicFile;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.toml.TomlEdit;
@@ -27,7 +27,7 @@ public final class SettingsWriter {
 
   /// Saves the options of a request, and returns the new settings. Their Pythons build in the
   /// request's order, even if asaman's lock has another.
-  public static Config saveAndRead(SyncProject project, SyncRequest request, SyncLog log) {
+  public static ProjectConfig saveAndRead(SyncProject project, SyncRequest request, SyncLog log) {
     SettingsUpdate update = SettingsUpdate.of(project, request);
     save(update.file(), update.edits(), log);
     return ConfigReader.parse(update.file(), SettingsUpdate.edited(update.file(), List.of()))

@@ -234,7 +234,7 @@ public final class WheelOwnership {
                 request.root(),
                 request.root().resolve("requirements"),
                 request.output().resolveSibling("")),
-            request.layout().rootSettings().syncTables().stream()
+            request.layout().rootSettings().syncConfigs().stream()
                 .map(table -> table.input().resolveSibling("")),
             below.filter(Files::isReadable))
         .flatMap(folders -> folders)

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.Coverage;
@@ -136,11 +136,11 @@ class CodeHostFormatsTest {
                 Finding.of(Rule.ADDED_FILE, i + wide + ".pth").naming(new Fact.AddedLine(wide)))
             .toList();
     List<DecidedWheel> entries = new ArrayList<>();
-    VerifyConfig.AllowEntry exception =
-        new VerifyConfig.AllowEntry(
+    VerificationConfig.AllowEntry exception =
+        new VerificationConfig.AllowEntry(
             ProjectName.of("a"),
             Optional.empty(),
-            ResultLabel.DIFFERS,
+            VerificationResultLabel.DIFFERS,
             Optional.empty(),
             "read",
             List.of());

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.compare.TextLines;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
@@ -87,7 +87,7 @@ class QuickTextTest {
         wheel(0, "").result().with(new Screening(List.of(), List.of(), false));
     assertThat(
             text(
-                Policy.of(Optional.of(ResultLabel.MATCH), VerifyConfig.NONE)
+                Policy.of(Optional.of(VerificationResultLabel.MATCH), VerificationConfig.NONE)
                     .decide(List.of(traced), Coverage.NONE)
                     .entries(),
                 false))

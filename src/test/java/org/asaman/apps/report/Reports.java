@@ -2,7 +2,7 @@ package org.asaman.apps.report;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Finding;
@@ -14,7 +14,7 @@ import org.asaman.proof.policy.Policy;
 
 /// Results and reports for tests, decided by the default policy.
 final class Reports {
-  static final Policy POLICY = Policy.of(Optional.empty(), VerifyConfig.NONE);
+  static final Policy POLICY = Policy.of(Optional.empty(), VerificationConfig.NONE);
 
   private Reports() {}
 

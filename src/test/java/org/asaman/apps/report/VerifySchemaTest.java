@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.config.ResultLabel;
+import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.SettingChange;
 import org.asaman.proof.model.Since;
@@ -75,7 +75,7 @@ class VerifySchemaTest {
       });
     } else if (type instanceof Class<?> kind
         && kind.isEnum()
-        && kind != ResultLabel.class
+        && kind != VerificationResultLabel.class
         && described.has("enum")) {
       assertThat(described.path("enum").valueStream().map(JsonNode::asString))
           .containsExactlyInAnyOrderElementsOf(

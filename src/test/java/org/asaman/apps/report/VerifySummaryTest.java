@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -32,7 +32,7 @@ final class VerifySummaryTest {
                     WheelOutcome.of(result, "")))
             .toList();
     return Report.of(
-            new Policy(Result.of(required), VerifyConfig.NONE).decide(wheels, Coverage.NONE))
+            new Policy(Result.of(required), VerificationConfig.NONE).decide(wheels, Coverage.NONE))
         .summary()
         .getFirst();
   }

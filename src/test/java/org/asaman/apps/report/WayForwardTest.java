@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.asaman.formats.config.AcceptedFinding;
-import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Artifact;
@@ -38,9 +38,9 @@ final class WayForwardTest {
   private static Verification decide(VerificationResult result, List<AcceptedFinding> accepted) {
     return new Policy(
             Result.COMPILED,
-            VerifyConfig.NONE
-                .withFlagIf(VerifyFlag.REPOSITORY, true)
-                .withFlagIf(VerifyFlag.STRICT, true)
+            VerificationConfig.NONE
+                .withFlagIf(VerificationFlag.REPOSITORY, true)
+                .withFlagIf(VerificationFlag.STRICT, true)
                 .withAcceptedFindings(accepted))
         .decide(List.of(result), Coverage.NONE);
   }

@@ -33,7 +33,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -131,7 +131,7 @@ final class IndexServerTest {
     server =
         new IndexServer(
             new IndexServer.Place("127.0.0.1", 0, Optional.empty(), Optional.empty()),
-            new IndexServer.Rules(policy, Result.COMPILED, VerifyConfig.NONE),
+            new IndexServer.Rules(policy, Result.COMPILED, VerificationConfig.NONE),
             new IndexServer.Parts(
                 wheels,
                 new Stated(index),

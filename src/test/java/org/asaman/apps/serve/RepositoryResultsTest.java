@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectListing;
-import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -43,7 +43,7 @@ final class RepositoryResultsTest {
             known.isSource() ? Wheels.Built.PLACE : URI.create("file:/tool"),
             List.of(new Hash("sha256", SHA256)));
     return new UnprovenFiles(
-            new Policy(Result.MATCH, VerifyConfig.NONE.withFlagIf(VerifyFlag.REPOSITORY, required)),
+            new Policy(Result.MATCH, VerificationConfig.NONE.withFlagIf(VerificationFlag.REPOSITORY, required)),
             _ -> Optional.empty())
         .objections(
             new IndexProjectListing(

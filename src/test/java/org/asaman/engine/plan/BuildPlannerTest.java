@@ -21,7 +21,7 @@ import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -97,7 +97,7 @@ final class BuildPlannerTest {
                 /* raw= */ false,
                 /* isolation= */ true,
                 BuildDepsMode.BINARY,
-                OutputLayout.WHEELS,
+                OutputFolderLayout.WHEELS,
                 WheelRepairSettings.NONE,
                 options));
   }

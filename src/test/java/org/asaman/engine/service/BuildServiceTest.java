@@ -25,7 +25,7 @@ import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.IndexArguments;
+import org.asaman.engine.service.request.PackageIndexArguments;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.Needed;
@@ -54,7 +54,7 @@ final class BuildServiceTest {
   }
 
   @Test
-  void buildsRequirementsFile() throws Exception {
+  void buildsWheelFromRequirementsFile() throws Exception {
     Path requirements = writeRequirements("one", "");
     BuildResult result =
         service.run(BuildRequest.of(requirements, folder.resolve("wheels")), NO_OP_LISTENER);
@@ -89,7 +89,7 @@ final class BuildServiceTest {
   }
 
   @Test
-  void invalidatesCachedRunWhenSdistContentChanges() throws Exception {
+  void rebuildsWhenSdistContentChanges() throws Exception {
     Path sdist = writeSdist("first");
     BuildRequest request = sdistRequest(sdist);
     assertThat(runHitsCache(request)).isFalse();
@@ -112,7 +112,7 @@ final class BuildServiceTest {
   }
 
   @Test
-  void doesNotCacheRunIfSdistChangesDuringBuild() throws Exception {
+  void doesNotCacheResultIfSdistChangesDuringBuild() throws Exception {
     Path sdist = writeSdist("first");
     byte[] originalBytes = Files.readAllBytes(sdist);
     ProgressListener sdistModifier =
@@ -127,7 +127,7 @@ final class BuildServiceTest {
   }
 
   @Test
-  void invalidatesCachedRunWhenFindLinksFolderChanges() throws Exception {
+  void invalidatesCacheWhenFindLinksFolderChanges() throws Exception {
     Path findLinks = Files.createDirectory(folder.resolve("links"));
     BuildRequest request = sdistRequest(writeSdist("first"), findLinks.toString());
     assertThat(runHitsCache(request)).isFalse();
@@ -144,7 +144,7 @@ final class BuildServiceTest {
   }
 
   @Test
-  void doesNotCacheRunWithFindLinksHtmlPage() throws Exception {
+  void doesNotCacheResultIfFindLinksIsHtmlPage() throws Exception {
     Path page = Files.writeString(folder.resolve("links.html"), "<html></html>");
     BuildRequest request = sdistRequest(writeSdist("first"), page.toString());
     assertThat(runHitsCache(request)).isFalse();
@@ -189,7 +189,7 @@ final class BuildServiceTest {
               service.run(
                   BuildRequest.of(fastRequirements, folder.resolve("more")), NO_OP_LISTENER));
       buildStarted.await();
-      // This is usually long enough for the build's sandbox to start.
+      // Give the build's sandbox time to start before cancelling the run.
       Thread.sleep(500);
       assertThat(cancelledRun.cancel(true)).isTrue();
       assertThat(firstWheel(survivingRun.get())).exists();
@@ -221,7 +221,7 @@ final class BuildServiceTest {
         BuildRequest.of(folder.resolve("none.txt"), folder.resolve("wheels"));
     assertThatThrownBy(() -> service.run(missingFileRequest, NO_OP_LISTENER))
         .hasMessageContaining("none.txt");
-    buildsRequirementsFile();
+    buildsWheelFromRequirementsFile();
   }
 
   private static Path firstWheel(BuildResult result) {
@@ -261,20 +261,20 @@ final class BuildServiceTest {
         List.of(sdist),
         /* projects= */ List.of(),
         /* noHash= */ false,
-        /* lockedBy= */ Optional.empty(),
+        /* lockRequiredBy= */ Optional.empty(),
         /* bundle= */ Optional.empty(),
         defaults.settings(),
         /* pythons= */ List.of(),
         defaults.sandbox(),
-        /* root= */ Optional.empty(),
-        new IndexArguments(
-            /* index= */ Optional.empty(),
+        /* rootfs= */ Optional.empty(),
+        new PackageIndexArguments(
+            /* indexUrl= */ Optional.empty(),
             /* extraIndexes= */ List.of(),
-            /* buildRequirements= */ Optional.empty(),
+            /* buildRequirementsIndexUrl= */ Optional.empty(),
             /* trustedHosts= */ List.of(),
             /* findLinks= */ List.of(findLinks),
             /* noIndex= */ true,
-            /* ownPort= */ OptionalInt.empty()),
+            /* servePort= */ OptionalInt.empty()),
         RemoteServerOptions.NONE,
         PackageSelection.DEFAULT);
   }

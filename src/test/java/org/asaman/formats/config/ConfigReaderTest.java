@@ -26,7 +26,7 @@ final class ConfigReaderTest {
     requirements = Files.createFile(folder.resolve("requirements.txt"));
   }
 
-  private Config readSettings() {
+  private ProjectConfig readSettings() {
     return ConfigReader.readForInput(
         requirements, file -> FileOwnership.requireTrusted(file, requirements));
   }
@@ -45,13 +45,13 @@ final class ConfigReaderTest {
   }
 
   @Test
-  void ignoresOtherUsersPyprojectWithoutSettings() throws IOException {
+  void skipsOwnerCheckIfPyprojectHasNoAsamanSettings() throws IOException {
     OtherUser.owns(Files.writeString(folder.resolve("pyproject.toml"), "[project]\n"));
-    assertThat(readSettings()).isEqualTo(Config.empty(folder.resolve("pyproject.toml").toString()));
+    assertThat(readSettings()).isEqualTo(ProjectConfig.empty(folder.resolve("pyproject.toml").toString()));
   }
 
   @Test
-  void checksOwnershipBeforeParsingPyproject() throws IOException {
+  void checksFileOwnerBeforeParsingPyproject() throws IOException {
     Path settingsFile = Files.writeString(folder.resolve("pyproject.toml"), "[tool.asaman\n");
     OtherUser.owns(settingsFile);
     assertThatThrownBy(() -> readSettings())

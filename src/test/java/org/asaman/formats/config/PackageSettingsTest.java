@@ -35,14 +35,14 @@ final class PackageSettingsTest {
   @TempDir Path directory;
 
   @Test
-  void everySettingChangesTheLockUnlessDeclaredOtherwise() throws IOException {
-    PackageConfig config = parseEverySetting();
-    for (PackageSetting<?> setting : PackageSettings.all()) {
-      PackageConfig configWithoutSetting = config.reset(setting);
+  void writesEverySettingThatAffectsWheelToLockFile() throws IOException {
+    PackageBuildConfig config = parseEverySetting();
+    for (PackageSettingDefinition<?> setting : PackageSettings.all()) {
+      PackageBuildConfig configWithoutSetting = config.reset(setting);
       assertThat(configWithoutSetting)
           .as("EVERY_SETTING must set %s", setting.key())
           .isNotEqualTo(config);
-      if (setting.locking() instanceof PackageSetting.NotLocked<?>(String reason)) {
+      if (setting.locking() instanceof PackageSettingDefinition.NotLocked<?>(String reason)) {
         assertThat(reason).as(setting.key()).isNotBlank();
         assertThat(configWithoutSetting.lockLines())
             .as(setting.key())
@@ -56,7 +56,7 @@ final class PackageSettingsTest {
   }
 
   @Test
-  void keepsLockLineFormatAndOrderStable() throws IOException {
+  void writesSettingsToLockFileInStableFormat() throws IOException {
     assertThat(parseEverySetting().lockLines())
         .containsSubsequence(
             "source vendor from sha256:" + HASH,
@@ -74,22 +74,22 @@ final class PackageSettingsTest {
   }
 
   @Test
-  void manualListsEverySetting() throws IOException {
+  void everySettingIsDocumented() throws IOException {
     List<String> firstColumn =
         Stream.of(Files.readString(Path.of("docs/configuration.md")).split("\\R\\R"))
             .filter(paragraph -> paragraph.contains("| `allow-network` |"))
             .flatMap(String::lines)
             .map(row -> row.split("\\|", -1)[1])
             .toList();
-    for (PackageSetting<?> setting : PackageSettings.all()) {
+    for (PackageSettingDefinition<?> setting : PackageSettings.all()) {
       assertThat(String.join("", firstColumn)).contains("`" + setting.key() + "`");
     }
   }
 
-  private PackageConfig parseEverySetting() throws IOException {
+  private PackageBuildConfig parseEverySetting() throws IOException {
     Files.writeString(directory.resolve("fix.patch"), "");
     return ConfigReader.parse(directory.resolve("asaman.toml"), EVERY_SETTING.replace("HASH", HASH))
-        .entries()
+        .packageEntries()
         .getFirst()
         .settings();
   }

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.config.ConfigReader;
-import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationFlag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +37,7 @@ class InlineScriptMetadataTest {
     assertThat(ProjectDependencyFiles.resolveDependencyFile(script)).isEqualTo(lock);
     assertThat(DependencyFileReader.isLock(lock)).isTrue();
     assertThat(ConfigReader.readForInput(lock, _ -> {}).verify())
-        .isEqualTo(VerifyConfig.NONE.withFlagIf(VerifyFlag.STRICT, true));
+        .isEqualTo(VerificationConfig.NONE.withFlagIf(VerificationFlag.STRICT, true));
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.formats.config.TrustConfig;
+import org.asaman.formats.config.TrustedBuildersConfig;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.evidence.VerifyingKey;
@@ -169,8 +169,8 @@ final class WitnessesTest {
   @Test
   void aBuilderCountsForItsOwnProjectsOnly() throws IOException {
     write(folder, key, Kind.BUILD, good(Kind.BUILD));
-    TrustConfig.TrustedBuilder builder =
-        new TrustConfig.TrustedBuilder(
+    TrustedBuildersConfig.TrustedBuilder builder =
+        new TrustedBuildersConfig.TrustedBuilder(
             "lab",
             List.of(key),
             folder.toString(),
@@ -183,8 +183,8 @@ final class WitnessesTest {
 
   @Test
   void aBuilderThatCannotBeReachedIsNamedOnce() {
-    TrustConfig.TrustedBuilder gone =
-        new TrustConfig.TrustedBuilder(
+    TrustedBuildersConfig.TrustedBuilder gone =
+        new TrustedBuildersConfig.TrustedBuilder(
             "gone",
             List.of(key),
             "http://127.0.0.1:99999/",
@@ -222,9 +222,9 @@ final class WitnessesTest {
     return ask(kind, BadBundles.SHA256, 1, builder("lab", List.of(key), folder)).votes().getFirst();
   }
 
-  private static TrustConfig.TrustedBuilder builder(
+  private static TrustedBuildersConfig.TrustedBuilder builder(
       String name, List<VerifyingKey> keys, Path evidence) {
-    return new TrustConfig.TrustedBuilder(
+    return new TrustedBuildersConfig.TrustedBuilder(
         name,
         keys,
         evidence.toString(),
@@ -249,14 +249,14 @@ final class WitnessesTest {
                 InstallerConfig.NONE)));
   }
 
-  private Witnesses witnesses(int quorum, TrustConfig.TrustedBuilder... builders) {
+  private Witnesses witnesses(int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
     IndexClient index =
         new IndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
     return new Witnesses(
-        new TrustConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
+        new TrustedBuildersConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
   }
 
-  private Votes ask(Kind kind, String sha256, int quorum, TrustConfig.TrustedBuilder... builders) {
+  private Votes ask(Kind kind, String sha256, int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
     return witnesses(quorum, builders).ask(question(kind, sha256));
   }
 }

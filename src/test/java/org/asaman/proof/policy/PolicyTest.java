@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.host.files.FileOwnership;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.NotRun;
@@ -50,9 +50,9 @@ class PolicyTest {
     ", DIFFERS, true",
     ", UNKNOWN, true"
   })
-  void aResultWorseThanRequiredFails(ResultLabel require, Result result, boolean fails) {
+  void aResultWorseThanRequiredFails(VerificationResultLabel require, Result result, boolean fails) {
     assertThat(
-            Policy.of(Optional.ofNullable(require), VerifyConfig.NONE)
+            Policy.of(Optional.ofNullable(require), VerificationConfig.NONE)
                 .decide(wheel(result))
                 .fails())
         .isEqualTo(fails);
@@ -77,13 +77,13 @@ class PolicyTest {
   void oneRebuildIsNoQuorumOfTwo() {
     VerificationResult alone =
         wheel(Result.MATCH).countedWith(new Votes(2, Result.COMPILED, List.of()));
-    assertThat(Policy.of(Optional.empty(), VerifyConfig.NONE).decide(alone).wheel().ruling())
+    assertThat(Policy.of(Optional.empty(), VerificationConfig.NONE).decide(alone).wheel().ruling())
         .isEqualTo(Ruling.UNCONFIRMED);
   }
 
   @Test
   void whatWasNotRunFailsUnlessThereIsNoWheel() {
-    Policy policy = Policy.of(Optional.empty(), VerifyConfig.NONE);
+    Policy policy = Policy.of(Optional.empty(), VerificationConfig.NONE);
     assertThat(Cause.values())
         .filteredOn(cause ->
             !policy
@@ -96,7 +96,7 @@ class PolicyTest {
 
   @Test
   void anAlteredFileCannotBeAccepted() {
-    Policy policy = Policy.of(Optional.empty(), VerifyConfig.NONE);
+    Policy policy = Policy.of(Optional.empty(), VerificationConfig.NONE);
     assertThat(policy.decide(wheel(Result.DIFFERS)).wheel().review().open()).hasSize(1);
     assertThat(
             policy

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Coverage;
@@ -41,19 +41,19 @@ class StaleExceptionTest {
     "gone==1, DIFFERS, true, requirements.txt, other, ''"
   })
   void warnsOnlyOnEvidence(
-      String pin, ResultLabel result, boolean rebuilt, String input, String leftOut, String why) {
+      String pin, VerificationResultLabel result, boolean rebuilt, String input, String leftOut, String why) {
     Release release = Release.parse(pin);
     VerificationResult wheel = rebuilt ? TRACED.with(WheelOutcome.of(Result.MATCH, "")) : TRACED;
     Verification run =
         new Verification(
-            List.of(Policy.of(Optional.empty(), VerifyConfig.NONE).decide(wheel)),
+            List.of(Policy.of(Optional.empty(), VerificationConfig.NONE).decide(wheel)),
             new Coverage(
                 Optional.empty(),
                 List.of(new Coverage.LeftOut(Coverage.Reason.MARKER, leftOut)),
                 List.of(),
                 false));
-    VerifyConfig.AllowEntry exception =
-        new VerifyConfig.AllowEntry(
+    VerificationConfig.AllowEntry exception =
+        new VerificationConfig.AllowEntry(
             release.name(),
             Optional.of(release.version()),
             result,
@@ -78,13 +78,13 @@ class StaleExceptionTest {
                         List.of(Finding.of(Rule.ADDED_FILE, "made.py")), List.of(), false)));
     Verification run =
         new Verification(
-            List.of(Policy.of(Optional.empty(), VerifyConfig.NONE).decide(wheel)), Coverage.NONE);
+            List.of(Policy.of(Optional.empty(), VerificationConfig.NONE).decide(wheel)), Coverage.NONE);
     Release release = Release.parse("a-b==2");
-    assertThat(List.of(ResultLabel.DIFFERS, ResultLabel.UNEXPLAINED))
+    assertThat(List.of(VerificationResultLabel.DIFFERS, VerificationResultLabel.UNEXPLAINED))
         .allSatisfy(result ->
             assertThat(
                     StaleException.of(
-                        new VerifyConfig.AllowEntry(
+                        new VerificationConfig.AllowEntry(
                             release.name(),
                             Optional.of(release.version()),
                             result,

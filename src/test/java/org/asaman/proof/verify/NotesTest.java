@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.formats.config.VerifyConfig;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.VerificationConfig;
+import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
@@ -63,9 +63,9 @@ class NotesTest {
   private static boolean passes(VerificationResult wheel, Result require, boolean strict) {
     return new Policy(
             require,
-            VerifyConfig.NONE
-                .withFlagIf(VerifyFlag.REPOSITORY, true)
-                .withFlagIf(VerifyFlag.STRICT, strict))
+            VerificationConfig.NONE
+                .withFlagIf(VerificationFlag.REPOSITORY, true)
+                .withFlagIf(VerificationFlag.STRICT, strict))
         .decide(List.of(wheel), Coverage.NONE)
         .passes();
   }

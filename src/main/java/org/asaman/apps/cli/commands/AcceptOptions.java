@@ -15,7 +15,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.report.Report;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.policy.Acceptance;
@@ -42,7 +42,7 @@ final class AcceptOptions {
   void checkUsage(List<String> targets) {
     throwUsageIf(reason.isPresent() && !enabled, "--reason needs --accept", "add it");
     throwUsageIf(
-        reason.filter(text -> !VerifyConfig.isValidReason(text)).isPresent(),
+        reason.filter(text -> !VerificationConfig.isValidReason(text)).isPresent(),
         "--reason is empty",
         "say why you accept the findings");
     throwUsageIf(

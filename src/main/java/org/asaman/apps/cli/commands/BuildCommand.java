@@ -16,7 +16,7 @@ import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.proof.evidence.Author;
@@ -170,10 +170,10 @@ public final class BuildCommand extends ProgramCommand {
     return output.orElseGet(() -> release ? what.releaseFolder() : Path.of("./wheels"));
   }
 
-  private OutputLayout layout() {
+  private OutputFolderLayout layout() {
     return release
-        ? OutputLayout.RELEASE
-        : keepSources ? OutputLayout.WITH_SOURCES : OutputLayout.WHEELS;
+        ? OutputFolderLayout.RELEASE
+        : keepSources ? OutputFolderLayout.WITH_SOURCES : OutputFolderLayout.WHEELS;
   }
 
   private Path amongRecords(PackageOutcome.Wheel wheel) {

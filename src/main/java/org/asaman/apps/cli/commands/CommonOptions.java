@@ -19,8 +19,8 @@ import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.service.request.IndexArguments;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.PackageIndexArguments;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -245,7 +245,7 @@ public final class CommonOptions {
   /// What is asked of a run that brings no wheels to the user.
   public BuildRequest request(
       SourceOptions what, WheelRepairSettings repair, RemoteServerOptions servers) {
-    return request(what, Path.of("wheels"), false, OutputLayout.WHEELS, repair, servers);
+    return request(what, Path.of("wheels"), false, OutputFolderLayout.WHEELS, repair, servers);
   }
 
   /// What is asked of a run; `output`, `raw` and `layout` are as in [BuildSettings].
@@ -253,7 +253,7 @@ public final class CommonOptions {
       SourceOptions what,
       Path output,
       boolean raw,
-      OutputLayout layout,
+      OutputFolderLayout layout,
       WheelRepairSettings repair,
       RemoteServerOptions servers) {
     return new BuildRequest(
@@ -282,7 +282,7 @@ public final class CommonOptions {
         pythons,
         sandbox,
         root,
-        new IndexArguments(
+        new PackageIndexArguments(
             indexUrl, extraIndexUrls, withIndex, trustedHosts, findLinks, noIndex, ownPort),
         servers,
         what.packages.of(what.requirements));

@@ -162,7 +162,7 @@ public final class LockCommand extends ProgramCommand {
   }
 
   private static BuildRequest withStatedPython(BuildRequest request) {
-    return request.pythons().isEmpty() && request.root().isEmpty()
+    return request.pythons().isEmpty() && request.rootfs().isEmpty()
         ? request
             .packages()
             .stated()

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.formats.config.RemoteConfig;
+import org.asaman.formats.config.RemoteExecutionConfig;
 import picocli.CommandLine.Option;
 
 /// What the command line and the environment say of remote execution servers.
@@ -83,8 +83,8 @@ final class RemoteOptions {
     return new RemoteServerOptions(
         addresses,
         cache,
-        new RemoteConfig(
-            RemoteConfig.NONE.place(),
+        new RemoteExecutionConfig(
+            RemoteExecutionConfig.NONE.origin(),
             Optional.empty(),
             Optional.empty(),
             pairs("--remote-header", headers),
@@ -97,7 +97,7 @@ final class RemoteOptions {
   }
 
   /// What the environment says; several pairs are lines of one variable.
-  private static RemoteConfig variables(Map<String, String> environment) {
+  private static RemoteExecutionConfig variables(Map<String, String> environment) {
     Function<String, Optional<String>> variable =
         name -> Optional.ofNullable(environment.get(VARIABLE + name)).filter(v -> !v.isEmpty());
     Function<String, SortedMap<String, String>> lines =
@@ -110,7 +110,7 @@ final class RemoteOptions {
                     .toList());
     Optional<String> number = variable.apply("_JOBS");
     throwUsageIf(!number.orElse("0").matches("[0-9]{1,9}"), VARIABLE + "_JOBS is not a number", "");
-    return new RemoteConfig(
+    return new RemoteExecutionConfig(
         "the environment",
         variable.apply(""),
         variable.apply("_CACHE"),

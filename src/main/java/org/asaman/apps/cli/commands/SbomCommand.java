@@ -12,12 +12,12 @@ import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.LockUpdateOptions;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.applock.PackageInstallFilter;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.proof.evidence.BillOfMaterials;
 import org.asaman.proof.evidence.Part;
 import org.asaman.sync.ProjectSbom;
@@ -94,7 +94,7 @@ public final class SbomCommand extends ProgramCommand {
 
     List<String> pythons =
         common.pythons.stream()
-            .map(name -> PythonName.parseMinorVersion(name).orElse(name))
+            .map(name -> PythonVersionName.parseMinorVersion(name).orElse(name))
             .toList();
     BillOfMaterials bill =
         engine(
@@ -135,7 +135,7 @@ public final class SbomCommand extends ProgramCommand {
                 sources,
                 layout.output(),
                 false,
-                OutputLayout.WHEELS,
+                OutputFolderLayout.WHEELS,
                 WheelRepairSettings.NONE,
                 RemoteServerOptions.NONE)
             .withPythons(List.of());

@@ -30,11 +30,11 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.applock.DependencyFileReader;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -104,8 +104,8 @@ final class ServeRun implements Jobs {
             Optional.empty(),
             FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(options.settings()))
                 .verify()
-                .withFlagIf(VerifyFlag.REPOSITORY, options.repository)
-                .withFlagIf(VerifyFlag.STRICT, options.policy == ServePolicy.STRICT));
+                .withFlagIf(VerificationFlag.REPOSITORY, options.repository)
+                .withFlagIf(VerificationFlag.STRICT, options.policy == ServePolicy.STRICT));
     options.machineCode.check(policy);
     // A server builds what strangers ask for, so output earns a build no more time.
     options.common.timeout =
@@ -367,7 +367,7 @@ final class ServeRun implements Jobs {
                   what,
                   folder.resolve("wheels"),
                   false,
-                  OutputLayout.WHEELS,
+                  OutputFolderLayout.WHEELS,
                   WheelRepairSettings.NONE,
                   servers)
               .withPython(listed.python().executable())

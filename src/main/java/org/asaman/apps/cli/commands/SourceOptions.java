@@ -14,7 +14,7 @@ import org.asaman.engine.host.files.FileArguments;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.formats.applock.DependencyFileFinder;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.PipedInput;
@@ -131,7 +131,7 @@ public final class SourceOptions {
   List<String> defaults(boolean project) {
     int named = Stream.of(targets, requirements, sources, directories).mapToInt(List::size).sum();
     Path file = named == 0 && !project ? preferredInput().orElse(first()) : first();
-    Config settings = FileOwnership.readConfigBeside(file);
+    ProjectConfig settings = FileOwnership.readConfigBeside(file);
     return (named > 1 ? settings : settings.forInput(file)).options();
   }
 

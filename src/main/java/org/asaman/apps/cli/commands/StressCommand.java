@@ -16,7 +16,7 @@ import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.formats.digest.Digest;
@@ -123,7 +123,7 @@ public final class StressCommand extends ProgramCommand {
     RemoteServerOptions servers = remote.choice(console.environment());
     return what.isOneProject() && !what.noIsolation
         ? common.request(
-            what, what.releaseFolder(), false, OutputLayout.RELEASE, repair.repair(), servers)
+            what, what.releaseFolder(), false, OutputFolderLayout.RELEASE, repair.repair(), servers)
         : common.request(what, repair.repair(), servers);
   }
 

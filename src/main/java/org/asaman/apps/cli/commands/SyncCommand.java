@@ -20,7 +20,7 @@ import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.request.BuildDepsMode;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.SecretRedactor;
@@ -221,7 +221,7 @@ public final class SyncCommand extends ProgramCommand {
                 sources,
                 output.orElseGet(layout::output),
                 false,
-                OutputLayout.WHEELS,
+                OutputFolderLayout.WHEELS,
                 repair.repair(),
                 remote.choice(console.environment())),
             upgrade.choice(buildDeps, List.of(), List.of()),

@@ -27,10 +27,10 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.RemoteServerOptions;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.ResultLabel;
-import org.asaman.formats.config.TrustConfig;
-import org.asaman.formats.config.VerifyFlag;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.VerificationResultLabel;
+import org.asaman.formats.config.TrustedBuildersConfig;
+import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -283,15 +283,15 @@ public class VerifyCommand extends ProgramCommand {
     report.checkUsage(files);
     files.prepare(console);
     throwUsageIf(tries < 1, "--tries " + tries + " is too few", "use 1 or more");
-    Optional<ResultLabel> required =
-        ResultLabel.validForRequire().stream()
+    Optional<VerificationResultLabel> required =
+        VerificationResultLabel.validForRequire().stream()
             .filter(word -> require.equals(Optional.of(word.toString())))
             .findFirst();
     throwUsageIf(
         require.isPresent() && required.isEmpty(),
         "--require " + require.orElse("") + " is not a result",
-        ResultLabel.validForRequire().stream()
-            .map(ResultLabel::toString)
+        VerificationResultLabel.validForRequire().stream()
+            .map(VerificationResultLabel::toString)
             .collect(Collectors.joining(", ", "use ", "")));
     for (String file : requirements) {
       throwUsageIf(
@@ -318,7 +318,7 @@ public class VerifyCommand extends ProgramCommand {
       baseline.ifPresent(named::since);
     }
     Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
-    Config config = FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
+    ProjectConfig config = FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
     throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     throwUsageIf(
         noRebuild && config.trust().isEmpty(),
@@ -334,7 +334,7 @@ public class VerifyCommand extends ProgramCommand {
         "the files have different settings of what is good enough",
         "verify them one by one");
     // Who signs here counts already.
-    Optional<TrustConfig> trust =
+    Optional<TrustedBuildersConfig> trust =
         config
             .trust()
             .map(all -> key.map(own -> all.withoutLocalBuilder(own.verifyingKey())).orElse(all));
@@ -346,8 +346,8 @@ public class VerifyCommand extends ProgramCommand {
                 required,
                 config
                     .verify()
-                    .withFlagIf(VerifyFlag.REPOSITORY, repository)
-                    .withFlagIf(VerifyFlag.STRICT, strict)));
+                    .withFlagIf(VerificationFlag.REPOSITORY, repository)
+                    .withFlagIf(VerificationFlag.STRICT, strict)));
     VerifyOptions options =
         new VerifyOptions(
             ProgramVersion.text(),

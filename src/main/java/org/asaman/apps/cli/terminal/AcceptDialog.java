@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyText;
 import org.asaman.formats.config.AcceptedFinding;
-import org.asaman.formats.config.PathPattern;
-import org.asaman.formats.config.VerifyConfig;
+import org.asaman.formats.config.PathGlob;
+import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -161,7 +161,7 @@ public final class AcceptDialog {
         "A pattern accepts ANY content at these paths, in every later release too. * stands for a part of a name, ** for folders.");
     String text = read("Pattern [" + offer + "]: ");
     try {
-      PathPattern pattern = new PathPattern(text.isEmpty() ? offer : text);
+      PathGlob pattern = new PathGlob(text.isEmpty() ? offer : text);
       List<Objection> covered = open.stream().filter(one -> one.matches(pattern)).toList();
       console.note(
           "It covers "
@@ -188,7 +188,7 @@ public final class AcceptDialog {
   }
 
   private Optional<String> reason() {
-    return Optional.of(read("Reason (empty to go back): ")).filter(VerifyConfig::isValidReason);
+    return Optional.of(read("Reason (empty to go back): ")).filter(VerificationConfig::isValidReason);
   }
 
   private String read(String question) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -23,7 +23,7 @@ import org.asaman.formats.resource.Resource;
 /// @param applicationPackages the application's dependencies, each with its allowed versions
 record BuildFixAdvisor(
     Release release,
-    PackageConfig config,
+    PackageBuildConfig config,
     Map<String, String> environment,
     List<String> declaredRequirements,
     BuildToolSource toolSource,
@@ -115,7 +115,7 @@ record BuildFixAdvisor(
         .libraries()
         .filter(libraries ->
             libraries.isEmpty()
-                || libraries.stream().map(PackageConfig::libraryName).anyMatch(library::equals))
+                || libraries.stream().map(PackageBuildConfig::libraryName).anyMatch(library::equals))
         .isPresent();
   }
 
@@ -125,7 +125,7 @@ record BuildFixAdvisor(
   BuildFailureHint suggestOlderProgram(String requirement) {
     String message = "the build needs " + requirement;
     return distro.equals(DistroPackageNames.CONDA_FORGE)
-            && !isLibraryConfigured(PackageConfig.libraryName(requirement))
+            && !isLibraryConfigured(PackageBuildConfig.libraryName(requirement))
         ? toHint(
             new SuggestedBuildSettings(
                 release.toString(),

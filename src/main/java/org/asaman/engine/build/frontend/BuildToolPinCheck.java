@@ -10,8 +10,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.OnceMap;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Requirement;
@@ -129,14 +129,14 @@ public final class BuildToolPinCheck {
   private List<String> findMarkerDifferences(
       String pythonVersion, SourcePackage source, BuildToolDependencyGraph graph) {
     Map<String, String> otherMarkers =
-        PackageConfig.mergeMaps(
+        PackageBuildConfig.mergeMaps(
             markers,
             Map.of("python_full_version", pythonVersion, "implementation_version", pythonVersion));
-    List<InstallerSettings.Constraint> activeConstraints = source.installer().constraints(markers);
+    List<InstallerBuildSettings.Constraint> activeConstraints = source.installer().constraints(markers);
     Stream<Requirement> droppedConstraints =
         source.installer().constraints(otherMarkers).stream()
             .filter(constraint -> !activeConstraints.contains(constraint))
-            .map(InstallerSettings.Constraint::requirement);
+            .map(InstallerBuildSettings.Constraint::requirement);
     return Stream.concat(graph.requirementsDifferingIn(otherMarkers), droppedConstraints)
         .map(Requirement::toString)
         .distinct()
@@ -145,7 +145,7 @@ public final class BuildToolPinCheck {
 
   /// Returns true if a tool violates a build constraint. Hashes are not compared for a tool built
   /// from source, because its sdist was checked when it was fetched.
-  private boolean forbids(InstallerSettings.Constraint constraint, BuildToolWheel tool) {
+  private boolean forbids(InstallerBuildSettings.Constraint constraint, BuildToolWheel tool) {
     return !constraint.allows(
         tool.toPin().release(),
         hashes ->

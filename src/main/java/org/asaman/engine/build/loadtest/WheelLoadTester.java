@@ -21,8 +21,8 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.archive.ZipArchive;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
@@ -46,7 +46,7 @@ public record WheelLoadTester(
     LoadTestActionFactory actionFactory,
     ActionRunner runner,
     BuildLogs logs,
-    List<Config> configs,
+    List<ProjectConfig> configs,
     ProgressListener listener) {
   /// The size limit for testing a published wheel together with its dependencies, because the test
   /// extracts them into memory.
@@ -259,7 +259,7 @@ public record WheelLoadTester(
                 .defaults(LinuxTargetPlatform.BUILD_HOST)
                 .mergeWithUserConfig(
                     config.forPackage(release.name(), release.version()),
-                    InstallerSettings.NONE,
+                    InstallerBuildSettings.NONE,
                     release))
         .flatMap(config -> config.get(PackageSettings.IMPORTS).stream())
         .findFirst();

@@ -22,7 +22,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.RequirementLine;
@@ -53,7 +53,7 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
         || request.bundle().isPresent()
         || !request.projects().isEmpty()
         || !settings.isolation()
-        || settings.layout() != OutputLayout.WHEELS
+        || settings.layout() != OutputFolderLayout.WHEELS
         || !settings.toolchain().toCommandLine().isEmpty()
         || !settings.repair().isNone()
         || !requirements.stream().allMatch(RequirementLine::isPinnedOrLocal)
@@ -80,7 +80,7 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
                 .map(InstallerConfig::fingerprint)
                 .toList());
     LastRunCache runCache = new LastRunCache(context, key, listener);
-    request.sources().forEach(runCache::watch);
+    request.sdists().forEach(runCache::watch);
     findLinksFolders.forEach(runCache::watch);
     return Optional.of(new LastBuildCache(runCache, context.store(), settings.output()));
   }

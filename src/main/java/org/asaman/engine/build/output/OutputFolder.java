@@ -21,7 +21,7 @@ import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.StaleTempFileCleaner;
 import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -43,10 +43,10 @@ public final class OutputFolder {
   private final UserPrincipal user;
 
   public OutputFolder(Path folder, CacheStore store) {
-    this(folder, OutputLayout.WHEELS, store);
+    this(folder, OutputFolderLayout.WHEELS, store);
   }
 
-  public OutputFolder(Path folder, OutputLayout layout, CacheStore store) {
+  public OutputFolder(Path folder, OutputFolderLayout layout, CacheStore store) {
     this.recordFolder = layout.recordsFolder(folder);
     this.folder = folder;
     this.store = store;

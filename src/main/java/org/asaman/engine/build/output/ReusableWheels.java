@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
@@ -18,7 +18,7 @@ import org.asaman.formats.wheel.WheelTag;
 /// can reuse compatible wheels instead of rebuilding them.
 public final class ReusableWheels {
   /// The inputs of a wheel that do not depend on the interpreter.
-  private record SourceKey(Digest sdist, Digest tree, PackageConfig config) {
+  private record SourceKey(Digest sdist, Digest tree, PackageBuildConfig config) {
     static SourceKey of(SourcePackage source) {
       return new SourceKey(source.sdist().digest(), source.tree(), source.config());
     }

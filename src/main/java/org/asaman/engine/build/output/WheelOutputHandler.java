@@ -24,7 +24,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -42,7 +42,7 @@ import org.asaman.formats.wheel.WheelTag;
 public record WheelOutputHandler(
     CacheStore store,
     OutputFolder output,
-    OutputLayout layout,
+    OutputFolderLayout layout,
     WheelBuilder builder,
     IncompleteWheelCheck incompleteCheck,
     PublishedWheelDownloader wheelDownloader,
@@ -228,7 +228,7 @@ public record WheelOutputHandler(
         .replacementEvent(builtWheel.fileName(), builtWheel.digest())
         .ifPresent(listener::onEvent);
     Path file = output.write(builtWheel.fileName(), builtWheel.digest(), record);
-    if (layout != OutputLayout.WHEELS) {
+    if (layout != OutputFolderLayout.WHEELS) {
       writeSdist(source.sdist());
     }
     ProgressEvent.Outcome outcome =
@@ -249,7 +249,7 @@ public record WheelOutputHandler(
   }
 
   private void writeSdist(SourcePackage.SdistFile sdist) {
-    if (layout == OutputLayout.RELEASE && output.wouldReplace(sdist.fileName(), sdist.digest())) {
+    if (layout == OutputFolderLayout.RELEASE && output.wouldReplace(sdist.fileName(), sdist.digest())) {
       listener.note(
           sdist.fileName()
               + " had different content and is replaced; build all wheels of a release in one run, with --python for each Python");

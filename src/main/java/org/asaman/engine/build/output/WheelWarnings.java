@@ -13,7 +13,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.wheel.WheelName;
@@ -58,7 +58,7 @@ public record WheelWarnings(
           "its build only copied machine code from the sdist, so nobody here compiled it: "
               + ProblemFormatter.abbreviateList(wheel.prebuiltBinaries(), MAX_LISTED_FILES));
     }
-    PackageConfig settings = wheel.source().config();
+    PackageBuildConfig settings = wheel.source().config();
     if (!rules.bundlesExtraFiles()
         && (settings.get(PackageSettings.INCLUDE).isPresent()
             || settings.get(PackageSettings.SYSTEM_LIBRARIES).isPresent())) {

@@ -21,7 +21,7 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.CanonicalSdist;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -129,7 +129,7 @@ public record BackendSdistBuilder(
   /// resolve the same tools.
   private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
-    if (settings.layout() != OutputLayout.RELEASE
+    if (settings.layout() != OutputFolderLayout.RELEASE
         || settings.epoch() != BuildSettings.DEFAULT_EPOCH) {
       return settings.epoch();
     }

@@ -20,7 +20,7 @@ import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.service.request.OutputLayout;
+import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.source.checkout.ProjectCheckout;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -29,7 +29,7 @@ import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ProblemFormatter;
 
 /// Builds an sdist from a project folder. For a release, warns about local changes and settings
@@ -133,14 +133,14 @@ public record ProjectSdistBuilder(
     ProjectPlan plan = pins.plan();
     return toolSelector.select(
         new PackagePlan(
-            new SdistRequest.LocalFile(plan.folder(), Config.NONE, source.kind()),
+            new SdistRequest.LocalFile(plan.folder(), ProjectConfig.NONE, source.kind()),
             pins,
             plan.installer()),
         source);
   }
 
   private boolean isRelease() {
-    return settings.layout() == OutputLayout.RELEASE;
+    return settings.layout() == OutputFolderLayout.RELEASE;
   }
 
   /// Returns the cutoff date for resolving the build tools of a project that has no build lock.
@@ -148,7 +148,7 @@ public record ProjectSdistBuilder(
       ProjectPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
     ExcludeNewerCutoff cutoff =
         settings
-            .asOf()
+            .cutoff()
             .or(() ->
                 isRelease()
                     ? snapshot

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.PackageSetting;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PackageSettingDefinition;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
@@ -22,14 +22,14 @@ public final class ProjectSdistSettings {
 
   private ProjectSdistSettings() {}
 
-  static PackageConfig read(
+  static PackageBuildConfig read(
       Path projectFolder, String directory, Map<String, String> hostEnvironment) {
     Path pyproject = projectFolder.resolve("pyproject.toml");
-    Config config = FileOwnership.readConfigBeside(pyproject);
-    PackageConfig packageConfig =
+    ProjectConfig config = FileOwnership.readConfigBeside(pyproject);
+    PackageBuildConfig packageConfig =
         config.forPackage(
             Optional.of(pyproject)
-                .filter(_ -> !config.entries().isEmpty())
+                .filter(_ -> !config.packageEntries().isEmpty())
                 .filter(Files::isRegularFile)
                 .flatMap(_ ->
                     TomlTableReader.read(pyproject, 1L << 20, "")
@@ -45,7 +45,7 @@ public final class ProjectSdistSettings {
                 name.replaceFirst("_FOR_.*", "")));
     variables.putAll(packageConfig.environment());
     return packageConfig
-        .filterByStage(PackageSetting.Stage.BUILD)
+        .filterByStage(PackageSettingDefinition.Stage.BUILD)
         .reset(PackageSettings.BUILD_REQUIRES)
         .reset(PackageSettings.EXTRA_BUILD_REQUIRES)
         .reset(PackageSettings.CONFIG_SETTINGS)

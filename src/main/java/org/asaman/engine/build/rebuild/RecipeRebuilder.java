@@ -48,8 +48,8 @@ import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.PackageSetting;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PackageSettingDefinition;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
@@ -146,7 +146,7 @@ public record RecipeRebuilder(
 
   /// Reads a folder as the source of a release. Temporary files go to `workDirectory`.
   public SourcePackage readFolder(
-      Path projectFolder, Release release, PackageConfig config, Path workDirectory) {
+      Path projectFolder, Release release, PackageBuildConfig config, Path workDirectory) {
     String archiveName = "repository.tar.gz";
     return sourceFetcher.readArchive(
         new CommitArchive(plan.request().settings().epoch(), GeneratedDirectories::isGenerated)
@@ -157,7 +157,7 @@ public record RecipeRebuilder(
 
   /// Reads a commit, including a `.git` folder, as the source of a release. The archive is cached
   /// by commit ID and tag.
-  public SourcePackage readCommit(CommitTree commit, Release release, PackageConfig config) {
+  public SourcePackage readCommit(CommitTree commit, Release release, PackageBuildConfig config) {
     String archiveName = "commit.tar.gz";
     List<String> tags = List.of(commit.tag().orElse("v" + release.version()));
     Digest key = Digest.ofUtf8("checkout 1\n" + commit.commit() + tags);
@@ -184,7 +184,7 @@ public record RecipeRebuilder(
   }
 
   public SourcePackage readCachedSdist(
-      String filename, Digest sdist, Release release, PackageConfig config) {
+      String filename, Digest sdist, Release release, PackageBuildConfig config) {
     return sourceFetcher.readArchive(
         SourcePackage.Kind.ARCHIVE,
         new SourcePackage.SdistFile(filename, sdist, Optional.empty(), Optional.empty()),
@@ -308,13 +308,13 @@ public record RecipeRebuilder(
   }
 
   private static SourcePackage applyToolSelection(SourcePackage source, ToolSelection tools) {
-    PackageConfig config =
+    PackageBuildConfig config =
         source
             .config()
             .filterByStage(
-                PackageSetting.Stage.FETCH,
-                PackageSetting.Stage.PREPARE,
-                PackageSetting.Stage.BUILD);
+                PackageSettingDefinition.Stage.FETCH,
+                PackageSettingDefinition.Stage.PREPARE,
+                PackageSettingDefinition.Stage.BUILD);
     return source.with(
         switch (tools) {
           case ToolSelection.Resolved(List<String> pins, Instant _) ->
@@ -328,7 +328,7 @@ public record RecipeRebuilder(
 
   /// Returns the cutoff date for build tools, if the user specified one.
   public Optional<Instant> requestedCutoff() {
-    return plan.request().settings().asOf().map(ExcludeNewerCutoff::instant);
+    return plan.request().settings().cutoff().map(ExcludeNewerCutoff::instant);
   }
 
   /// Rewrites a rebuilt wheel in canonical form, with `epoch` as the timestamp of its files.

@@ -240,13 +240,13 @@ public final class BuildToolSelector {
     return new ExcludeNewerDateCandidates() {
       @Override
       public ExcludeNewerCutoff first() {
-        return settings.asOf().orElseGet(() -> defaultCutoffs(source, Optional.empty()).getFirst());
+        return settings.cutoff().orElseGet(() -> defaultCutoffs(source, Optional.empty()).getFirst());
       }
 
       @Override
       public List<ExcludeNewerCutoff> all() {
         return settings
-            .asOf()
+            .cutoff()
             .map(List::of)
             .orElseGet(() -> defaultCutoffs(source, newestUploadTime.get()));
       }

@@ -20,9 +20,9 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaPackage;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.Cooldown;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.DependencyCooldown;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -54,17 +54,17 @@ public record ExcludeNewerCheck(
       return;
     }
     Instant now = Instant.now();
-    InstallerSettings settings = installer.forPackage(source.name());
-    Cooldown currentLimit =
-        configuredLimit(pins, installer.config(), settings.cooldown(tool.name()));
+    InstallerBuildSettings settings = installer.forPackage(source.name());
+    DependencyCooldown currentLimit =
+        configuredLimit(pins, installer.config(), settings.excludeNewer(tool.name()));
     Instant projectCutoff =
         configuredLimit(
                 pins,
                 installer.config(),
-                new InstallerSettings(installer.projectCutoffs()).cooldown(tool.name()))
+                new InstallerBuildSettings(installer.projectCutoffs()).excludeNewer(tool.name()))
             .fixedCutoff();
     Instant lockedCutoff = lockedCutoff(pins.entry(), tool.name(), now);
-    if (currentLimit.equals(Cooldown.NONE)
+    if (currentLimit.equals(DependencyCooldown.NONE)
         && projectCutoff.equals(Instant.MAX)
         && lockedCutoff.equals(Instant.MAX)) {
       return;
@@ -104,7 +104,7 @@ public record ExcludeNewerCheck(
         configuredLimit(
                 pins,
                 installer.config(),
-                new InstallerSettings(installer.projectCutoffs()).cooldown())
+                new InstallerBuildSettings(installer.projectCutoffs()).excludeNewer())
             .fixedCutoff();
     if (cutoff.equals(Instant.MAX)) {
       return;
@@ -145,7 +145,7 @@ public record ExcludeNewerCheck(
   /// The earliest file applies in the two cases where locking accepts later uploads of a release: a
   /// tool with a per-package cutoff, and the sdists for `build-deps = "source"`.
   private static Optional<String> fileForUploadTime(
-      Release release, BuildToolWheel tool, PinSource.Locked pins, InstallerSettings settings) {
+      Release release, BuildToolWheel tool, PinSource.Locked pins, InstallerBuildSettings settings) {
     if (tool.origin() == BuildToolWheel.Origin.SOURCE) {
       return pins.lock().requirement(release).files().stream()
           .map(DistributionFile::filename)
@@ -153,18 +153,18 @@ public record ExcludeNewerCheck(
           .filter(_ -> !pins.lock().fromSource());
     }
     return Optional.of(tool.fileName())
-        .filter(_ -> !settings.cooldownsByTool().containsKey(tool.name()));
+        .filter(_ -> !settings.excludeNewerByTool().containsKey(tool.name()));
   }
 
   private Instant lockedCutoff(LockedPackage entry, ProjectName tool, Instant now) {
     return entry.explicitCutoff().isPresent()
         ? request
             .settings()
-            .asOf()
+            .cutoff()
             .filter(entry.cutoff().orElseThrow()::equals)
             .map(ExcludeNewerCutoff::instant)
             .orElse(Instant.MAX)
-        : entry.installer().cooldown(tool).cutoff(now);
+        : entry.installer().excludeNewer(tool).cutoff(now);
   }
 
   /// Returns the limit from the current settings when verifying, and no limit otherwise. asaman's
@@ -172,10 +172,10 @@ public record ExcludeNewerCheck(
   ///
   /// A date that was passed on the command line and is stored only in the lock overrides both, but
   /// only in a project without `[tool.asaman.sync]`.
-  private Cooldown configuredLimit(PinSource.Locked pins, Config config, Cooldown installerLimit) {
+  private DependencyCooldown configuredLimit(PinSource.Locked pins, ProjectConfig config, DependencyCooldown installerLimit) {
     if (!pins.pinFile().strict()
         || (request.packages().stated().isEmpty() && pins.entry().explicitCutoff().isPresent())) {
-      return Cooldown.NONE;
+      return DependencyCooldown.NONE;
     }
     return ExceptionTranslator.parse(
         () ->
@@ -188,9 +188,9 @@ public record ExcludeNewerCheck(
 
   /// Parses a date or a duration. asaman reads a date as the start of that day, whereas uv includes
   /// the whole day.
-  private static Cooldown parseExcludeNewer(String text) {
-    Optional<Duration> minAge = Cooldown.parseDuration(text);
-    return new Cooldown(
+  private static DependencyCooldown parseExcludeNewer(String text) {
+    Optional<Duration> minAge = DependencyCooldown.parseDuration(text);
+    return new DependencyCooldown(
         minAge.isPresent() ? Instant.MAX : ExcludeNewerCutoff.parse(text).instant(), minAge);
   }
 }

@@ -29,7 +29,7 @@ import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.CommitArchive;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -137,7 +137,7 @@ public record GitDependencyArchiver(
     if (actualVersion.toString().equals(expectedVersion)) {
       return;
     }
-    Config config = request.config();
+    ProjectConfig config = request.config();
     if (config
         .forPackage(target.project(), actualVersion)
         .lockLines()

@@ -16,7 +16,7 @@ import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -115,8 +115,8 @@ public final class LockedBuildTools {
     return Stream.of(
             source.buildSystem().requires().stream(),
             PackagePins.impliedBuildTools(source.pins().switches(), source.name()).stream(),
-            installer.config().entries().stream()
-                .map(Config.PackageEntry::settings)
+            installer.config().packageEntries().stream()
+                .map(ProjectConfig.PackageEntry::settings)
                 .flatMap(packageConfig -> packageConfig.allBuildRequires().stream()))
         .flatMap(Function.identity())
         .toList();

@@ -18,8 +18,8 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.LockOrderSorter;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.SettingsOrderRestorer;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -69,7 +69,7 @@ public record SourcePreparer(
                 && request.line().target() instanceof RequirementTarget.Git git
             ? gitArchiver.fetch(request, git, plan, cachePolicy)
             : sourceFetcher.fetch(plan.sdistRequest());
-    InstallerSettings settings = plan.installerSettings(source.name());
+    InstallerBuildSettings settings = plan.installerSettings(source.name());
     if (plan.sdistRequest() instanceof SdistRequest.BuildTool) {
       checkBuildConstraints(source, settings);
     }
@@ -78,9 +78,9 @@ public record SourcePreparer(
 
   /// Throws if a build tool's sdist violates a build constraint that has hashes. Constraints apply
   /// to sdists as well as wheels.
-  private void checkBuildConstraints(SourcePackage tool, InstallerSettings settings) {
+  private void checkBuildConstraints(SourcePackage tool, InstallerBuildSettings settings) {
     Path sdist = sourceFetcher.store().verifiedPath(tool.sdist().digest());
-    for (InstallerSettings.Constraint constraint :
+    for (InstallerBuildSettings.Constraint constraint :
         settings.constraints(system.toolPython().markers())) {
       if (!constraint.hashes().isEmpty()
           && !constraint.allows(tool.release(), hashes -> FileHasher.matchesAny(sdist, hashes))) {
@@ -130,11 +130,11 @@ public record SourcePreparer(
   private SourcePackage applyLockEntry(
       PinFile pinFile,
       LockedPackage entry,
-      InstallerSettings currentSettings,
+      InstallerBuildSettings currentSettings,
       SourcePackage source) {
     new LockedSettingsCheck(sourceFetcher.store(), pinFile).requireTrusted(entry, currentSettings);
     SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
-    return pinnedSource.with(new LockOrderSorter(entry.settings()).applyTo(pinnedSource.config()));
+    return pinnedSource.with(new SettingsOrderRestorer(entry.settings()).applyTo(pinnedSource.config()));
   }
 
   private SourcePackage applyAndCheckPins(PinFile pinFile, SourcePackage source, PackagePins pins) {

@@ -41,8 +41,8 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.Cooldown;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.DependencyCooldown;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -312,7 +312,7 @@ public final class SourceToolBuilder {
             .findFirst();
     datedSdist.ifPresent(file -> {
       SourcePackage source =
-          sourceFetcher.fetch(new SdistRequest.FromRequirement(line, Config.NONE, datedSdist));
+          sourceFetcher.fetch(new SdistRequest.FromRequirement(line, ProjectConfig.NONE, datedSdist));
       sdistIndexCheck.requireListed(source.toPin(lockedTool.pinFile(), file));
     });
     return datedSdist.isPresent();
@@ -372,7 +372,7 @@ public final class SourceToolBuilder {
       ProjectName name,
       InstallerConfig installer,
       Optional<LockedTool> lockedTool) {
-    InstallerConfig.Place location = Objects.requireNonNull(installer.nonIndexSources().get(name));
+    InstallerConfig.NonIndexSource location = Objects.requireNonNull(installer.nonIndexSources().get(name));
     if (location.folder().isPresent()) {
       Path folder = location.folder().get();
       listener.onEvent(new ProgressEvent.UncacheableRun());
@@ -385,7 +385,7 @@ public final class SourceToolBuilder {
             .orElseThrow(() ->
                 BuildRequirementResolver.resolutionError(
                     requester.subject(),
-                    location.namedBy()
+                    location.declaredIn()
                         + " says that "
                         + name
                         + " is not from an index, and this run has no source of it",
@@ -428,7 +428,7 @@ public final class SourceToolBuilder {
   /// the constraints, and otherwise the newest version before the cutoff date.
   private Optional<SdistRequest> findSdist(
       Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
-    Config config = options.installer().config();
+    ProjectConfig config = options.installer().config();
     SpecifierSet allowedVersions =
         constraints
             .constraintsFor(requirement.name())
@@ -453,7 +453,7 @@ public final class SourceToolBuilder {
                         .filter(allowedVersions::contains)
                         .isPresent())
             .map(line -> new SdistRequest.FromRequirement(line, config, Optional.empty()));
-    Cooldown cooldown = constraints.settings().cooldown(requirement.name());
+    DependencyCooldown cooldown = constraints.settings().excludeNewer(requirement.name());
     return pinnedSdist.or(() ->
         options.cutoffs().all().stream()
             .flatMap(cutoff ->

@@ -138,7 +138,7 @@ public final class BuildRequirementResolver {
     List<ExcludeNewerCutoff> cutoffs = new ArrayList<>(List.of(candidates.first()));
     for (int i = 0; i < cutoffs.size(); i++) {
       ExcludeNewerCutoff cutoff =
-          cutoffs.get(i).applyCooldown(constraints.settings().cooldown(), clock.instant());
+          cutoffs.get(i).applyCooldown(constraints.settings().excludeNewer(), clock.instant());
       switch (resolveCached(
           applicable,
           new Query(

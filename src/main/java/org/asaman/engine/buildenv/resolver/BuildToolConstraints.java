@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.index.IndexClient;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.InstallerSettings.Constraint;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.InstallerBuildSettings.Constraint;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
@@ -23,7 +23,7 @@ import org.asaman.formats.requirements.Requirement;
 ///   wheels
 /// @param asamanConfigRequirements build requirements that the user added in asaman's configuration
 public record BuildToolConstraints(
-    InstallerSettings settings,
+    InstallerBuildSettings settings,
     List<Constraint> constraints,
     List<BuildToolWheel> builtWheels,
     List<String> asamanConfigRequirements) {
@@ -71,10 +71,10 @@ public record BuildToolConstraints(
   SortedMap<ProjectName, Instant> packageCutoffs(ExcludeNewerCutoff cutoff, Instant now) {
     SortedMap<ProjectName, Instant> cutoffs = new TreeMap<>();
     settings
-        .cooldownsByTool()
+        .excludeNewerByTool()
         .forEach(
             (name, cooldown) -> cutoffs.put(name, cutoff.applyCooldown(cooldown, now).instant()));
-    cutoffs.values().removeIf(cutoff.applyCooldown(settings.cooldown(), now).instant()::equals);
+    cutoffs.values().removeIf(cutoff.applyCooldown(settings.excludeNewer(), now).instant()::equals);
     return cutoffs;
   }
 

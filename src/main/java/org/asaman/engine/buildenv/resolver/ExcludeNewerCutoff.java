@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.Cooldown;
+import org.asaman.formats.config.DependencyCooldown;
 
 /// The cutoff date for resolving build requirements, and the reason it was chosen.
 ///
@@ -72,7 +72,7 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
   /// Parses an ISO date or timestamp, or a duration such as `7 days` that counts back from the
   /// start of today (UTC).
   public static ExcludeNewerCutoff parse(String text, Instant now) {
-    return Cooldown.parseDuration(text)
+    return DependencyCooldown.parseDuration(text)
         .map(age -> new ExcludeNewerCutoff(today(now).instant.minus(age), Reason.ASKED))
         .orElseGet(() -> parse(text));
   }
@@ -118,7 +118,7 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
 
   /// Returns this cutoff, moved earlier if the cooldown (minimum release age) requires it. A
   /// user-specified cutoff is never moved.
-  public ExcludeNewerCutoff applyCooldown(Cooldown cooldown, Instant now) {
+  public ExcludeNewerCutoff applyCooldown(DependencyCooldown cooldown, Instant now) {
     // For a git commit, measure the minimum release age from the commit time instead of from today.
     // Rebuilding the commit next week then selects the same tools.
     Instant cutoff = cooldown.cutoff(reason == Reason.COMMIT ? instant : today(now).instant);

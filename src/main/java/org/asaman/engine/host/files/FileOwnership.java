@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Objects;
 import org.asaman.formats.config.AcceptedFindingsFile;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.problem.AsamanException;
 import org.jspecify.annotations.Nullable;
@@ -26,18 +26,18 @@ public final class FileOwnership {
 
   /// Reads the settings next to a file that the user specified. Throws if an untrusted user may
   /// have planted them.
-  public static Config readConfigBeside(Path userPath) {
+  public static ProjectConfig readConfigBeside(Path userPath) {
     return ConfigReader.readForInput(userPath, configFile -> requireTrusted(configFile, userPath));
   }
 
   /// Reads the settings in a project folder. Throws if an untrusted user may have planted them.
-  public static Config readConfigIn(Path folder) {
+  public static ProjectConfig readConfigIn(Path folder) {
     return ConfigReader.readFromFolder(folder, configFile -> requireTrusted(configFile, folder));
   }
 
   /// Like [#readConfigBeside], but also reads the project's file of accepted findings.
-  public static Config readVerifyConfig(Path userPath) {
-    Config config = readConfigBeside(userPath);
+  public static ProjectConfig readVerifyConfig(Path userPath) {
+    ProjectConfig config = readConfigBeside(userPath);
     Path file = AcceptedFindingsFile.pathFor(userPath);
     if (Files.exists(file)) {
       requireTrusted(file, userPath);

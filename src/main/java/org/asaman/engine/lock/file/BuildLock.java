@@ -24,7 +24,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.PackageDefaults;
+import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -130,7 +130,7 @@ public record BuildLock(
         .map(release -> {
           boolean cutoffApplies =
               !entry.undatedTools().contains(release.name())
-                  && !entry.installer().cooldownsByTool().containsKey(release.name());
+                  && !entry.installer().excludeNewerByTool().containsKey(release.name());
           return requirement(release)
               .toPin(entry.cutoff().filter(_ -> cutoffApplies).map(ExcludeNewerCutoff::instant));
         })
@@ -163,7 +163,7 @@ public record BuildLock(
         .orElse(HermeticBuildRules.FIRST);
   }
 
-  public PackageDefaults defaults() {
+  public BuiltInPackageSettings defaults() {
     return toolchain.map(PinnedToolchain::spec).orElse(ToolchainSpec.DEFAULT).defaults();
   }
 

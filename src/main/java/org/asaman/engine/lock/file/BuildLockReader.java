@@ -28,7 +28,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.requirements.ArchiveExtensions;
@@ -290,8 +290,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         table.strings("settings"),
         readCrates(table),
         readPins(table, toolchain),
-        new InstallerSettings(
-            table.parseEach("installer-settings", InstallerSettings.Setting::parse)));
+        new InstallerBuildSettings(
+            table.parseEach("installer-settings", InstallerBuildSettings.Setting::parse)));
   }
 
   private static PackagePins readPins(TomlTableReader table, Optional<PinnedToolchain> toolchain) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.toml.TomlTableReader;
@@ -73,7 +73,7 @@ public record LockHeader(
               ? interpreter
                   .optionalString("version")
                   .map(version ->
-                      new PythonName(version, interpreter.isTrue("free-threaded")).minor())
+                      new PythonVersionName(version, interpreter.isTrue("free-threaded")).minor())
                   .stream()
                   .toList()
               : hermeticSpecs.stream().map(ToolchainSpec::python).distinct().toList();

@@ -10,10 +10,10 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.config.PythonName;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.PythonVersionName;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -77,22 +77,22 @@ public record LockOptions(
   }
 
   /// Returns the options in a sync table of the settings. Throws if they are invalid.
-  public static LockOptions of(SyncTable table, Config settings) {
+  public static LockOptions of(SyncCommandConfig table, ProjectConfig settings) {
     try {
-      Config config = settings.forInput(table.input());
+      ProjectConfig config = settings.forInput(table.input());
       LockOptions options =
           new LockOptions(
               table.pythons().isEmpty() ? configuredPython(config) : table.pythons(),
               table.platforms().stream().map(LinuxTargetPlatform::parse).toList(),
               table.hermetic(),
               table.hermetic()
-                  ? HermeticBuildRules.parse(Long.toString(table.buildRules()))
+                  ? HermeticBuildRules.parse(Long.toString(table.buildRulesRevision()))
                   : HermeticBuildRules.FIRST,
               config.option("--build-deps").equals(Optional.of("source")));
       if (Set.copyOf(options.minorVersions()).size() < options.pythons.size()) {
         throw new IllegalArgumentException("it names two releases of one Python");
       }
-      for (OnlyBinary onlyBinary : table.onlyBinary()) {
+      for (OnlyBinaryEntry onlyBinary : table.onlyBinary()) {
         Optional<LinuxTargetPlatform> _ = onlyBinary.platform().map(LinuxTargetPlatform::parse);
       }
       if (!table.hermetic() && !table.platforms().isEmpty()) {
@@ -107,9 +107,9 @@ public record LockOptions(
 
   /// Returns the settings with the Pythons for `input` in the build lock's order. The first Python
   /// builds the shared wheels, which must not change when a TOML formatter sorts the list.
-  public static Config withLockedOrder(Config settings, Path input) {
+  public static ProjectConfig withLockedOrder(ProjectConfig settings, Path input) {
     return settings
-        .findSyncTable(input)
+        .findSyncConfig(input)
         .filter(table -> table.pythons().size() > 1 && !table.inBuildOrder())
         .map(_ -> settings.withBuildOrder(input, scanLockedPythons(BuildLockFile.pathFor(input))))
         .orElse(settings);
@@ -129,16 +129,16 @@ public record LockOptions(
   }
 
   /// Returns the Python version set in `[tool.asaman]`, or an empty list if there is none.
-  public static List<String> configuredPython(Config config) {
+  public static List<String> configuredPython(ProjectConfig config) {
     return config
         .option("--python")
-        .flatMap(program -> PythonName.parseMinorVersion(program).filter(program::endsWith))
+        .flatMap(program -> PythonVersionName.parseMinorVersion(program).filter(program::endsWith))
         .stream()
         .toList();
   }
 
   public List<String> minorVersions() {
-    return pythons.stream().map(name -> PythonName.of(name).minor()).toList();
+    return pythons.stream().map(name -> PythonVersionName.of(name).minor()).toList();
   }
 
   public LockOptions withPythons(List<String> versions) {
@@ -164,17 +164,17 @@ public record LockOptions(
     return withPythons(
         Stream.concat(
                 pythons.stream()
-                    .filter(version -> versions.contains(PythonName.of(version).minor())),
+                    .filter(version -> versions.contains(PythonVersionName.of(version).minor())),
                 versions.stream()
                     .filter(version -> !minorVersions().contains(version))
-                    .sorted(PythonName.OLDEST_FIRST))
+                    .sorted(PythonVersionName.OLDEST_FIRST))
             .toList());
   }
 
   /// Returns a copy with the oldest Python first, so that it builds the wheels that the others
   /// share.
   public LockOptions oldestFirst() {
-    return withPythons(pythons.stream().sorted(PythonName.OLDEST_FIRST).toList());
+    return withPythons(pythons.stream().sorted(PythonVersionName.OLDEST_FIRST).toList());
   }
 
   @Override

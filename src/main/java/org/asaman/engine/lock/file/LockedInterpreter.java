@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
@@ -38,7 +38,7 @@ public record LockedInterpreter(
   /// Returns a placeholder for a hermetic Python that is not locked yet. Patch version 99 stands
   /// for the newest release.
   public static LockedInterpreter hermetic(PythonBuildTarget target) {
-    PythonName python = PythonName.of(target.python());
+    PythonVersionName python = PythonVersionName.of(target.python());
     return new LockedInterpreter(
         "cpython", python.version() + ".99", target.platform().toString(), python.freeThreaded());
   }
@@ -79,13 +79,13 @@ public record LockedInterpreter(
   }
 
   private Map<String, String> withVersion(Map<String, String> markers) {
-    return PackageConfig.mergeMaps(
+    return PackageBuildConfig.mergeMaps(
         markers,
         Map.of("python_version", name().languageVersion(), "python_full_version", version));
   }
 
-  public PythonName name() {
-    return new PythonName(version, freeThreaded);
+  public PythonVersionName name() {
+    return new PythonVersionName(version, freeThreaded);
   }
 
   /// Returns the minor version, such as `3.14` or `3.14t`.

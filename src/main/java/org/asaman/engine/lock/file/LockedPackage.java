@@ -11,7 +11,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -32,7 +32,7 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// @param buildRequirements every release in the build environment; [BuildLock#requirements] has
 ///   their files
 /// @param settings the package's settings, one per line
-///   ([org.asaman.formats.config.PackageConfig#lockLines])
+///   ([org.asaman.formats.config.PackageBuildConfig#lockLines])
 /// @param pins the package's own additions to the shared toolchain of a hermetic lock
 /// @param installer the uv or pip settings that the build uses, even if the project's have changed
 ///   since
@@ -50,7 +50,7 @@ public record LockedPackage(
     List<String> settings,
     LockedCrates crates,
     PackagePins pins,
-    InstallerSettings installer) {
+    InstallerBuildSettings installer) {
 
   public LockedPackage {
     dynamicRequires = dynamicRequires.stream().sorted().toList();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -27,11 +27,11 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
   /// Throws if the entry has installer settings that did not come from the user. Offline bundles
   /// are exempt: they ship without the user's settings, and `asaman bundle` has already checked
   /// them.
-  public void requireTrusted(LockedPackage entry, InstallerSettings currentSettings) {
+  public void requireTrusted(LockedPackage entry, InstallerBuildSettings currentSettings) {
     AsamanException.throwIfAny(
         findMismatch(file, entry, currentSettings).filter(_ -> file.strict()).stream().toList());
     List<String> untrustedSettings = new ArrayList<>();
-    for (InstallerSettings.Setting setting : entry.installer().additions().entries()) {
+    for (InstallerBuildSettings.Setting setting : entry.installer().addedBuildInputs().entries()) {
       Digest key =
           Digest.ofLines(
               "given setting 1",
@@ -58,13 +58,13 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
   /// ones, or lack one of their build constraints or `no-binary` entries. This fails a
   /// verification, but is only a warning in a build.
   public static Optional<Problem> findMismatch(
-      PinFile file, LockedPackage entry, InstallerSettings currentSettings) {
-    InstallerSettings lockedSettings = entry.installer();
-    InstallerSettings restrictions =
+      PinFile file, LockedPackage entry, InstallerBuildSettings currentSettings) {
+    InstallerBuildSettings lockedSettings = entry.installer();
+    InstallerBuildSettings restrictions =
         currentSettings.filterByKind(
-            InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
-            InstallerSettings.Kind.NO_BINARY_PACKAGE);
-    return lockedSettings.additions().isEquivalentTo(currentSettings.additions())
+            InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES,
+            InstallerBuildSettings.Kind.NO_BINARY_PACKAGE);
+    return lockedSettings.addedBuildInputs().isEquivalentTo(currentSettings.addedBuildInputs())
             && lockedSettings.containsAll(restrictions)
         ? Optional.empty()
         : Optional.of(

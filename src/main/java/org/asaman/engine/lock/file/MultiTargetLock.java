@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.WheelName;
 
@@ -74,6 +74,6 @@ public record MultiTargetLock(List<BuildLock> locks) {
             toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())))
         .filter(ToolchainSpec::isHermetic)
         .map(ToolchainSpec::python)
-        .orElseGet(() -> PythonName.of(inputs.python().version()).minor());
+        .orElseGet(() -> PythonVersionName.of(inputs.python().version()).minor());
   }
 }

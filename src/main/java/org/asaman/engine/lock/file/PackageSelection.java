@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// Selects the packages to use from the application's lock, and those to download instead of build.
@@ -23,7 +23,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param stated the other options stated in the project's sync table, if it has one
 public record PackageSelection(
     GroupAndExtraSelection selection,
-    Set<OnlyBinary> onlyBinary,
+    Set<OnlyBinaryEntry> onlyBinary,
     LockAuthor author,
     Optional<Stated> stated) {
   public static final PackageSelection DEFAULT =
@@ -41,9 +41,9 @@ public record PackageSelection(
   /// Reads the selection for an input file from its sync table in the settings. Without a table,
   /// falls back to the selection that an older `asaman sync` recorded in the build lock.
   public static PackageSelection readFor(Path input) {
-    Config settings = LockOptions.withLockedOrder(FileOwnership.readConfigBeside(input), input);
+    ProjectConfig settings = LockOptions.withLockedOrder(FileOwnership.readConfigBeside(input), input);
     return settings
-        .findSyncTable(input)
+        .findSyncConfig(input)
         .map(table -> of(table, settings))
         .or(() ->
             Optional.of(BuildLockFile.readSelection(BuildLockFile.pathFor(input)))
@@ -51,7 +51,7 @@ public record PackageSelection(
         .orElse(DEFAULT);
   }
 
-  public static PackageSelection of(SyncTable table, Config settings) {
+  public static PackageSelection of(SyncCommandConfig table, ProjectConfig settings) {
     return new PackageSelection(
         table.selection(),
         table.onlyBinary(),
@@ -66,7 +66,7 @@ public record PackageSelection(
     return author != LockAuthor.LOCK;
   }
 
-  public PackageSelection with(GroupAndExtraSelection newSelection, Set<OnlyBinary> newOnlyBinary) {
+  public PackageSelection with(GroupAndExtraSelection newSelection, Set<OnlyBinaryEntry> newOnlyBinary) {
     return new PackageSelection(newSelection, newOnlyBinary, author, stated);
   }
 
@@ -77,7 +77,7 @@ public record PackageSelection(
             options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
         options.stream()
             .filter(option -> option.startsWith(ONLY_BINARY_PREFIX))
-            .map(option -> OnlyBinary.parse(option.substring(ONLY_BINARY_PREFIX.length())))
+            .map(option -> OnlyBinaryEntry.parse(option.substring(ONLY_BINARY_PREFIX.length())))
             .collect(Collectors.toCollection(TreeSet::new)),
         author,
         Optional.empty());
@@ -93,7 +93,7 @@ public record PackageSelection(
 
   /// Returns true if `only-binary` applies to the requirement on this target.
   public boolean usesPublishedWheel(
-      RequirementLine requirement, Config config, PythonBuildTarget target) {
+      RequirementLine requirement, ProjectConfig config, PythonBuildTarget target) {
     return requirement
         .project()
         .filter(name ->
@@ -108,13 +108,13 @@ public record PackageSelection(
   /// package.
   public PackageSelection withOnlyBinaryFrom(
       List<BuildLock> targets, List<RequirementLine> requirements) {
-    Set<OnlyBinary> names = new TreeSet<>(onlyBinary);
+    Set<OnlyBinaryEntry> names = new TreeSet<>(onlyBinary);
     for (RequirementLine requirement : requirements) {
       List<BuildLock> binaryTargets =
           targets.stream()
               .filter(lock ->
                   lock.findPublishedWheel(requirement).isPresent()
-                      && !usesPublishedWheel(requirement, Config.NONE, lock.target()))
+                      && !usesPublishedWheel(requirement, ProjectConfig.NONE, lock.target()))
               .toList();
       boolean isBuiltOnOtherPlatform =
           targets.stream()
@@ -126,7 +126,7 @@ public record PackageSelection(
                       .noneMatch(other -> other.target().platform() == lock.target().platform()));
       binaryTargets.forEach(lock ->
           names.add(
-              new OnlyBinary(
+              new OnlyBinaryEntry(
                   requirement.project().orElseThrow(),
                   Optional.of(lock.target().platform().toString())
                       .filter(_ -> isBuiltOnOtherPlatform))));

@@ -27,9 +27,9 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PrintableText;
@@ -239,20 +239,20 @@ public final class BuildRecordComparison {
   /// tools, because they often come from the builder's own configuration.
   private void compareSettings() {
     BuildRecord.BuildSystem buildSystem = recorded.buildSystem();
-    PackageConfig config = expected.effectiveConfig(recorded);
+    PackageBuildConfig config = expected.effectiveConfig(recorded);
     compareLists(
         "setting",
         buildSystem.settings().stream()
             .filter(setting ->
-                InstallerSettings.Kind.fromLine(setting)
-                    .map(InstallerSettings.Kind::addsBuildInput)
+                InstallerBuildSettings.Kind.fromLine(setting)
+                    .map(InstallerBuildSettings.Kind::addsBuildInput)
                     .orElse(true))
             .toList(),
-        config.lockLinesWith(expected.installerSettings().additions()));
+        config.lockLinesWith(expected.installerSettings().addedBuildInputs()));
     compareMaps(
         "config setting",
         buildSystem.configSettings(),
-        PackageConfig.mergeMaps(
+        PackageBuildConfig.mergeMaps(
             expected.installerSettings().configSettings(), config.configSettings()));
     compare("allow-network", recorded.network(), config.allowsNetwork());
     if (expected.line().isPresent()) {
@@ -267,7 +267,7 @@ public final class BuildRecordComparison {
   /// user's settings. No lock pins these options, so the builder may choose them unless they are
   /// configured.
   List<Mismatch> findOverriddenSettings() {
-    Config config = expected.installer().config();
+    ProjectConfig config = expected.installer().config();
     BuildSettings.readEpoch(config)
         .ifPresent(epoch -> compare("source-date-epoch", recorded.sourceDateEpoch(), epoch));
     if (config.option("--build-deps").equals(Optional.of(BuildDepsMode.SOURCE.toString()))

@@ -15,9 +15,9 @@ import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.LockOrderSorter;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.SettingsOrderRestorer;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -161,9 +161,9 @@ public record ExpectedBuildInputs(
 
   /// Returns the user's package settings merged over asaman's defaults. The defaults depend on the
   /// build rules, which come from the lock or else from the build record.
-  PackageConfig effectiveConfig(BuildRecord.Inputs recorded) {
-    PackageConfig userConfig = installer.config().forDependency(wheel.release(), line);
-    PackageConfig config =
+  PackageBuildConfig effectiveConfig(BuildRecord.Inputs recorded) {
+    PackageBuildConfig userConfig = installer.config().forDependency(wheel.release(), line);
+    PackageBuildConfig config =
         isLocalProject()
             ? userConfig
             : lockedPins
@@ -173,7 +173,7 @@ public record ExpectedBuildInputs(
                 .mergeWithUserConfig(userConfig, installerSettings(), wheel.release());
     return lockedPins
         .filter(_ -> !isLocalProject())
-        .map(pins -> new LockOrderSorter(pins.entry().settings()).applyTo(config))
+        .map(pins -> new SettingsOrderRestorer(pins.entry().settings()).applyTo(config))
         .orElse(config);
   }
 
@@ -190,14 +190,14 @@ public record ExpectedBuildInputs(
   }
 
   /// Returns the pip or uv settings. Locked settings take precedence over the current ones.
-  InstallerSettings installerSettings() {
+  InstallerBuildSettings installerSettings() {
     return lockedPins
         .map(pins -> pins.entry().installer())
         .orElseGet(() -> installer.forPackage(wheel.name()));
   }
 
   SortedMap<String, String> environmentVariables(BuildRecord.Inputs recorded) {
-    return PackageConfig.mergeMaps(
+    return PackageBuildConfig.mergeMaps(
         installerSettings().variables(), effectiveConfig(recorded).environment());
   }
 

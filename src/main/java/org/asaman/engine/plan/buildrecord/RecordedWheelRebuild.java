@@ -11,7 +11,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.RequirementTarget;
 
 /// Describes how to rebuild a wheel that has a build record.
@@ -39,7 +39,7 @@ public record RecordedWheelRebuild(
             .lockedPins()
             .map(pins -> pins.lock().interpreter().version())
             .orElse(recordedInputs.python().version());
-    PythonName lockedPython = new PythonName(version, wheel.name().isFreeThreaded());
+    PythonVersionName lockedPython = new PythonVersionName(version, wheel.name().isFreeThreaded());
     Interpreter python = closestPython(pythons, lockedPython, recordedInputs.python().version());
     return new RecordedWheelRebuild(
         wheel, expected, request.withPython(python.executable()), inputs);
@@ -48,7 +48,7 @@ public record RecordedWheelRebuild(
   /// Returns the best match among `pythons`. Prefers the locked minor version, then the same
   /// free-threading mode, then the exact recorded version.
   public static Interpreter closestPython(
-      List<Interpreter> pythons, PythonName lockedPython, String recordedVersion) {
+      List<Interpreter> pythons, PythonVersionName lockedPython, String recordedVersion) {
     return Collections.min(
         pythons,
         Comparator.comparing((Interpreter python) ->

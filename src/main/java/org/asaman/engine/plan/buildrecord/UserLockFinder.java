@@ -23,7 +23,7 @@ import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
@@ -104,7 +104,7 @@ public final class UserLockFinder {
                 RealPath.of(
                     configuredOutput
                         .map(Path::of)
-                        .orElse(projectFolder.resolve(Config.NONE.output()))));
+                        .orElse(projectFolder.resolve(ProjectConfig.NONE.output()))));
   }
 
   /// Like [#isOutputFolder], but also requires build records or a build lock. Without either, the

@@ -27,7 +27,7 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.buildrecord.BuildRecord;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -202,7 +202,7 @@ public record WheelWithBuildRecord(
                     .stream()
                     .map(MesonWrapArchive::parse)
                     .toList()));
-    Config config =
+    ProjectConfig config =
         expected.line().isPresent()
             ? installer.config()
             : installer.config().withAutoBuildTag(name().hasAutoBuildTag());

@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.InstallerSettings.Setting;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.InstallerBuildSettings.Setting;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -19,20 +19,20 @@ import org.asaman.formats.toml.TomlTableReader;
 /// The build-related configuration of a project's installer, such as uv or pip.
 ///
 /// @param globalSettings the settings that apply to all packages
-/// @param projectCutoffs the `exclude-newer` settings from the project's own files, without those
-///   of the user, the system or the environment
-/// @param requirements the requirements that the project installs
-/// @param nonIndexSources the packages that must never be fetched from an index
-/// @param config the project's asaman settings, which also apply to build tools that are built from
-///   source
-/// @param warnings one message for each installer setting that asaman does not apply
+/// @param projectCutoffs the `exclude-newer` settings from project files only, ignoring
+///   machine-specific configuration
+/// @param requirements the project's dependencies
+/// @param nonIndexSources packages that come from git, a URL or a path, and must never be fetched
+///   from an index
+/// @param config the project's asaman settings, needed when a build tool is built from source
+/// @param warnings one message for each installer setting that asaman ignores
 public record InstallerConfig(
     List<Setting> globalSettings,
     List<Setting> projectCutoffs,
     SortedMap<ProjectName, List<Setting>> settingsByPackage,
     List<RequirementLine> requirements,
-    SortedMap<ProjectName, Place> nonIndexSources,
-    Config config,
+    SortedMap<ProjectName, NonIndexSource> nonIndexSources,
+    ProjectConfig config,
     List<String> warnings) {
   public static final InstallerConfig NONE =
       new InstallerConfig(
@@ -41,18 +41,17 @@ public record InstallerConfig(
           new TreeMap<>(),
           List.of(),
           new TreeMap<>(),
-          Config.NONE,
+          ProjectConfig.NONE,
           List.of());
 
-  /// The origin of a package that does not come from an index. The record and component names are
-  /// part of a cache key.
+  /// The origin of a package that comes from git, a URL or a path instead of an index.
   ///
-  /// @param namedBy the setting or file that declares the origin
+  /// @param declaredIn the setting or file that declares the origin, such as `[tool.uv.sources]`
   /// @param folder the package's folder, if it is a local project
-  public record Place(String namedBy, Optional<Path> folder) {}
+  public record NonIndexSource(String declaredIn, Optional<Path> folder) {}
 
-  public InstallerSettings forPackage(ProjectName name) {
-    return new InstallerSettings(
+  public InstallerBuildSettings forPackage(ProjectName name) {
+    return new InstallerBuildSettings(
         Stream.concat(
                 settingsByPackage.getOrDefault(name, List.of()).stream(), globalSettings.stream())
             .toList());
@@ -65,13 +64,14 @@ public record InstallerConfig(
   }
 
   /// Returns true if a build tool must be built from its sdist, because `no-binary` lists it or the
-  /// settings patch it. Both the resolver and every lock must follow this rule.
+  /// user patches it. This holds for both newly resolved and locked tools.
   ///
-  /// A patch for one of the project's dependencies does not apply to a build tool of the same name.
+  /// If the project also depends on the package at run time, its patches are meant for that
+  /// dependency and are ignored here.
   ///
-  /// @param fromSource whether all build tools are built from source, so that every patch applies
+  /// @param fromSource whether `--build-deps=source` is set, in which case patches are applied
   ///   anyway
-  public boolean needsSourceBuild(Release tool, InstallerSettings settings, boolean fromSource) {
+  public boolean needsSourceBuild(Release tool, InstallerBuildSettings settings, boolean fromSource) {
     return settings.isNoBinary(tool.name())
         || (!fromSource
             && findRequirement(tool.name()).isEmpty()
@@ -83,11 +83,12 @@ public record InstallerConfig(
     return List.of(globalSettings, settingsByPackage, nonIndexSources, warnings).toString();
   }
 
-  /// Returns a copy that adds the non-index entries of a dependency's `[tool.uv.sources]`, so that
-  /// those packages are never fetched from an index either.
+  /// Returns a copy that also honors `[tool.uv.sources]` in a dependency's `pyproject.toml`.
+  /// Packages that the dependency takes from git, a URL or a path must not be fetched from an
+  /// index.
   public InstallerConfig withSourcesOf(TomlTableReader pyproject) {
     TomlTableReader sources = pyproject.tableAt("tool.uv.sources");
-    SortedMap<ProjectName, Place> mergedSources = new TreeMap<>(nonIndexSources);
+    SortedMap<ProjectName, NonIndexSource> mergedSources = new TreeMap<>(nonIndexSources);
     sources.keys().stream()
         .filter(name ->
             ManagerSettingsReader.dependencyTables(sources, name).stream()
@@ -95,7 +96,7 @@ public record InstallerConfig(
         .forEach(name ->
             mergedSources.putIfAbsent(
                 sources.parseValue(name, name, ProjectName::of),
-                new Place("its [tool.uv.sources]", Optional.empty())));
+                new NonIndexSource("its [tool.uv.sources]", Optional.empty())));
     return new InstallerConfig(
         globalSettings,
         projectCutoffs,
@@ -106,10 +107,10 @@ public record InstallerConfig(
         warnings);
   }
 
-  /// Returns a copy that adds the non-index sources and the URL, git and path requirements of
-  /// another input file or project in the same run.
+  /// Returns a copy that also includes the git, URL and path dependencies of `other`. When one run
+  /// builds several projects, none of them may fetch those packages from an index.
   public InstallerConfig withSourcesOf(InstallerConfig other) {
-    SortedMap<ProjectName, Place> mergedSources = new TreeMap<>(other.nonIndexSources);
+    SortedMap<ProjectName, NonIndexSource> mergedSources = new TreeMap<>(other.nonIndexSources);
     mergedSources.putAll(nonIndexSources);
     Stream<RequirementLine> directRequirements =
         other.requirements.stream()

@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.index.settings.PipSettings;
-import org.asaman.engine.plan.packagemanager.InstallerConfig.Place;
-import org.asaman.engine.plan.packagemanager.SettingsAdapter.BuildSettingsKind;
+import org.asaman.engine.plan.packagemanager.InstallerConfig.NonIndexSource;
+import org.asaman.engine.plan.packagemanager.PackageManagerSettingsAdapter.BuildSettingsKind;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings.Constraint;
-import org.asaman.formats.config.InstallerSettings.Kind;
-import org.asaman.formats.config.InstallerSettings.Setting;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings.Constraint;
+import org.asaman.formats.config.InstallerBuildSettings.Kind;
+import org.asaman.formats.config.InstallerBuildSettings.Setting;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScriptMetadata;
@@ -52,11 +52,11 @@ public final class InstallerConfigReader {
   private final List<RequirementLine> requirements;
   private final ManagerSettingsReader settingsReader;
   private final UvConfigFiles uvFiles;
-  private final UnappliedSettings unappliedSettings = new UnappliedSettings();
+  private final IgnoredSettingWarnings ignoredSettings = new IgnoredSettingWarnings();
   private final List<Setting> globalSettings = new ArrayList<>();
   private final List<Setting> projectCutoffs = new ArrayList<>();
   private final SortedMap<ProjectName, List<Setting>> settingsByPackage = new TreeMap<>();
-  private final SortedMap<ProjectName, Place> nonIndexSources = new TreeMap<>();
+  private final SortedMap<ProjectName, NonIndexSource> nonIndexSources = new TreeMap<>();
 
   /// Creates a reader for the settings that apply to one input file.
   ///
@@ -77,8 +77,8 @@ public final class InstallerConfigReader {
   ///
   /// @param nonIndexPackages the packages that the input file takes from a URL, git or a path
   public InstallerConfig read(
-      Config config, List<OptionLine> options, Set<ProjectName> nonIndexPackages) {
-    SettingsAdapter adapter = PackageManagerSettings.adapter(PackageManager.of(input));
+      ProjectConfig config, List<OptionLine> options, Set<ProjectName> nonIndexPackages) {
+    PackageManagerSettingsAdapter adapter = PackageManagerSettings.adapter(PackageManager.of(input));
     Set<BuildSettingsKind> kinds = adapter.buildSettingsKinds();
     PipSettings pip = new PipSettings(Optional.empty(), settingsReader.environment());
     Stream.of(
@@ -94,17 +94,17 @@ public final class InstallerConfigReader {
     if (kinds.contains(BuildSettingsKind.PIP)) {
       readPip(pip, options);
     }
-    adapter.reportUnapplied(settingsReader, unappliedSettings);
+    adapter.warnAboutIgnoredSettings(settingsReader, ignoredSettings);
     readSources();
     Optional<ProjectName> projectName = FirstPartyProjectDetector.readName(uvFiles.findProjectFolder());
     nonIndexPackages.forEach(name ->
         nonIndexSources.putIfAbsent(
             name,
-            new Place(
+            new NonIndexSource(
                 input.toString(),
                 projectName.filter(name::equals).map(_ -> uvFiles.findProjectFolder()))));
-    // A package may come from an index on this platform even though it has a non-index source on
-    // another.
+    // A lock can take a package from git on one platform and from an index on another. Allow the
+    // index if the current platform uses it.
     requirements.stream()
         .filter(line -> line.target() instanceof RequirementTarget.Named)
         .flatMap(line -> line.project().stream())
@@ -117,11 +117,10 @@ public final class InstallerConfigReader {
         requirements,
         nonIndexSources,
         config,
-        unappliedSettings.warnings());
+        ignoredSettings.warnings());
   }
 
-  /// Reads the installer settings for building a local project, and for any sdists that are built
-  /// in its folder.
+  /// Reads the uv and pip settings that apply to builds started in a local project folder.
   public static InstallerConfig readForProject(
       Path folder, Map<String, String> environment, Map<String, String> markers) {
     Path file = folder.resolve("pyproject.toml");
@@ -137,7 +136,7 @@ public final class InstallerConfigReader {
 
   private void readConstraints(String file) {
     if (file.contains("://")) {
-      unappliedSettings.warn(
+      ignoredSettings.warn(
           "the environment",
           "build constraints from a URL",
           "name a file in PIP_BUILD_CONSTRAINT or UV_BUILD_CONSTRAINT");
@@ -155,14 +154,14 @@ public final class InstallerConfigReader {
         addConstraint(new Constraint(requirement, line.hashes()), file);
       } else {
         line.project()
-            .ifPresent(name -> nonIndexSources.put(name, new Place(file, Optional.empty())));
+            .ifPresent(name -> nonIndexSources.put(name, new NonIndexSource(file, Optional.empty())));
       }
     }
   }
 
   private void addConstraint(Constraint constraint, String location) {
     if (constraint.requirement().url().isPresent()) {
-      nonIndexSources.put(constraint.requirement().name(), new Place(location, Optional.empty()));
+      nonIndexSources.put(constraint.requirement().name(), new NonIndexSource(location, Optional.empty()));
     } else {
       addOrWarn(
           globalSettings, location, Kind.BUILD_CONSTRAINT_DEPENDENCIES, constraint.toString());
@@ -171,7 +170,8 @@ public final class InstallerConfigReader {
 
   private void readPip(PipSettings pip, List<OptionLine> options) {
     String location = "pip's configuration";
-    // pip interprets a date as the start of that day, and accepts a timestamp without a time zone.
+    // Convert pip's value to a full timestamp. A bare date means the start of that day, and a
+    // missing time zone is treated as UTC.
     pip.installValue("uploaded-prior-to")
         .map(text ->
             text.replaceFirst("^\\d{4}-..-..$", "$0T00:00:00")
@@ -188,14 +188,14 @@ public final class InstallerConfigReader {
         .flatMap(names -> Stream.of(names.split(",")))
         .filter(name -> isNoBinary.test(ProjectName.normalize(name)))
         .forEach(name -> addNoBinary(name, input.toString()));
-    unappliedSettings.checkPip(pip, options);
+    ignoredSettings.checkPip(pip, options);
   }
 
   private void addNoBinary(String names, String location) {
     for (String name : names.strip().split("[,\\s]+")) {
       switch (name) {
         case ":all:" ->
-            unappliedSettings.warn(
+            ignoredSettings.warn(
                 location, "no-binary to all build tools", "use --build-deps=source");
         case ":none:" ->
             globalSettings.removeIf(setting -> setting.kind() == Kind.NO_BINARY_PACKAGE);
@@ -216,7 +216,8 @@ public final class InstallerConfigReader {
         .ifPresent(names -> addNoBinary(names, "UV_NO_BINARY_PACKAGE"));
     Optional<TomlTableReader> script = readScriptSettings();
     TomlTableReader projectTable = uvFiles.readInheritedSettings();
-    // Verification enforces the project's cutoff dates even if `UV_NO_CONFIG` hides them from uv.
+    // Read the project's `exclude-newer` settings even if `UV_NO_CONFIG` is set, because
+    // verification always enforces them.
     uvTables(script, List.of(projectTable), includePipTables)
         .forEach(file -> projectCutoffs.addAll(readCutoffs(file)));
     List<TomlTableReader> files = uvTables(script, uvFiles.readAll(projectTable), includePipTables);
@@ -225,13 +226,13 @@ public final class InstallerConfigReader {
       if (file.file().equals(projectTable.file()) || script.filter(file::equals).isPresent()) {
         readVariables(file);
       } else if (file.has("extra-build-variables")) {
-        unappliedSettings.warn(
+        ignoredSettings.warn(
             file.file(),
             "your private extra-build-variables",
             "locks and records would show them, so move them into the project");
       }
     }
-    unappliedSettings.checkUv(files, settingsReader);
+    ignoredSettings.checkUv(files, settingsReader);
     // uv reads build constraints from pyproject.toml even if there is a uv.toml next to it.
     TomlTableReader project =
         requireTrustedOwner(
@@ -257,9 +258,11 @@ public final class InstallerConfigReader {
     return InlineScriptMetadata.readForLock(input).map(script -> script.metadata().tableAt("tool.uv"));
   }
 
-  /// Collects the non-index packages from `[tool.uv.sources]` and the workspace members. The
-  /// project itself is included only if a setting declares a source for it, because its build may
-  /// require an earlier release of itself.
+  /// Collects the packages that must not come from an index: workspace members, and the git, URL
+  /// and path entries of `[tool.uv.sources]`.
+  ///
+  /// The current project is left out unless it has an explicit source. It may need an older release
+  /// of itself from the index in order to build.
   private void readSources() {
     List<Path> projects = uvFiles.workspaceProjects();
     readScriptSettings()
@@ -273,7 +276,7 @@ public final class InstallerConfigReader {
           .filter(name ->
               !member.equals(uvFiles.findProjectFolder()) || nonIndexSources.containsKey(name))
           .ifPresent(
-              name -> nonIndexSources.put(name, new Place("the workspace", Optional.of(member))));
+              name -> nonIndexSources.put(name, new NonIndexSource("the workspace", Optional.of(member))));
     }
   }
 
@@ -287,7 +290,7 @@ public final class InstallerConfigReader {
   private List<Setting> readCutoffs(TomlTableReader file) {
     List<Setting> cutoffs = new ArrayList<>();
     if (file.has("exclude-newer")) {
-      addOrWarn(cutoffs, file.file(), Kind.EXCLUDE_NEWER, readCooldownText(file, "exclude-newer"));
+      addOrWarn(cutoffs, file.file(), Kind.EXCLUDE_NEWER, readExcludeNewerText(file, "exclude-newer"));
     }
     TomlTableReader cutoffsByTool = file.tableOrEmpty("exclude-newer-package");
     cutoffsByTool
@@ -297,7 +300,7 @@ public final class InstallerConfigReader {
                 cutoffs,
                 file.file(),
                 Kind.EXCLUDE_NEWER_PACKAGE,
-                name + "=" + readCooldownText(cutoffsByTool, name)));
+                name + "=" + readExcludeNewerText(cutoffsByTool, name)));
     return cutoffs;
   }
 
@@ -346,7 +349,7 @@ public final class InstallerConfigReader {
         .forEach(constraint -> addConstraint(constraint, file.file()));
   }
 
-  private static String readCooldownText(TomlTableReader table, String key) {
+  private static String readExcludeNewerText(TomlTableReader table, String key) {
     return table.isString(key)
         ? table.string(key)
         : table.isBoolean(key)
@@ -409,7 +412,7 @@ public final class InstallerConfigReader {
     if (isProjectBuild
         || requirements.stream()
             .anyMatch(line -> line.project().equals(Optional.of(ProjectName.of(packageName))))) {
-      unappliedSettings.warn(
+      ignoredSettings.warn(
           entry.file(),
           "match-runtime for " + packageName,
           "add " + requirement.name() + " to your dependencies, and lock them");
@@ -429,7 +432,7 @@ public final class InstallerConfigReader {
                   .filter(FileAccessTracker::isDirectory);
           nonIndexSources.put(
               sources.parseValue(name, name, ProjectName::of),
-              new Place("[tool.uv.sources]", folder));
+              new NonIndexSource("[tool.uv.sources]", folder));
         }
       }
     }
@@ -439,15 +442,15 @@ public final class InstallerConfigReader {
     try {
       settings.add(new Setting(kind, value));
     } catch (IllegalArgumentException e) {
-      unappliedSettings.warn(location, "a value of " + kind, String.valueOf(e.getMessage()));
+      ignoredSettings.warn(location, "a value of " + kind, String.valueOf(e.getMessage()));
     }
   }
 
-  /// Reads the installer settings that apply to a lock or requirements file, without parsing that
-  /// file.
+  /// Reads the uv and pip settings that apply to a lock or requirements file. Uses only the path of
+  /// `input`, not the requirements in it.
   public static InstallerConfig readForInput(
       Path input, Map<String, String> environment, Map<String, String> markers) {
     return new InstallerConfigReader(input, List.of(), environment, markers)
-        .read(Config.NONE, List.of(), Set.of());
+        .read(ProjectConfig.NONE, List.of(), Set.of());
   }
 }

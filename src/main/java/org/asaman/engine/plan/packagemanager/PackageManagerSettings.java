@@ -16,11 +16,12 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the settings of the package manager that installs from a given file.
+/// Detects which package manager a lock or requirements file belongs to, and reads that manager's
+/// settings.
 public final class PackageManagerSettings {
   private PackageManagerSettings() {}
 
-  static SettingsAdapter adapter(PackageManager manager) {
+  static PackageManagerSettingsAdapter adapter(PackageManager manager) {
     return switch (manager) {
       case UV -> new UvSettingsAdapter();
       case POETRY -> new PoetrySettingsAdapter();
@@ -30,7 +31,8 @@ public final class PackageManagerSettings {
     };
   }
 
-  /// Returns the indexes for a file, in the order in which its package manager queries them.
+  /// Returns the package indexes configured for a lock or requirements file, in the order in which
+  /// the package manager queries them.
   public static List<ConfiguredIndex> readIndexes(
       Path input,
       Map<String, String> environment,
@@ -42,7 +44,7 @@ public final class PackageManagerSettings {
         InlineScriptMetadata.readForLock(file)
             .map(inlineScript -> inlineScript.metadata().tableAt("tool.uv"));
     if (script.isPresent()) {
-      return UvIndexes.forSync(settings, script).read();
+      return UvIndexConfigReader.forSync(settings, script).read();
     }
     PackageManager manager =
         PackageManager.ofLockName(file).orElseGet(() -> detectFromIndexSettings(settings.folder()));
@@ -56,9 +58,8 @@ public final class PackageManagerSettings {
         .orElse(PackageManager.PIP);
   }
 
-  /// Returns a predicate for the packages that the package manager builds from source even if they
-  /// have a wheel. Only the project's own files are read, so that the result is the same on every
-  /// machine.
+  /// Returns a predicate for the packages that `no-binary` forces to be built from source. Ignores
+  /// user and system configuration, so that the result is the same on every machine.
   public static Predicate<ProjectName> noBinary(RequirementsFile file) {
     return adapter(PackageManager.ofLockName(file.path()).orElse(PackageManager.PIP))
         .noBinary(file);

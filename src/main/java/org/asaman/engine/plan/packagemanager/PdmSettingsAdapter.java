@@ -9,12 +9,12 @@ import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the index and build settings of PDM.
-final class PdmSettingsAdapter implements SettingsAdapter {
+final class PdmSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
   public List<ConfiguredIndex> readIndexes(
       ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
-    return new PdmIndexes(settings).read();
+    return new PdmIndexConfigReader(settings).read();
   }
 
   @Override
@@ -23,10 +23,10 @@ final class PdmSettingsAdapter implements SettingsAdapter {
   }
 
   @Override
-  public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
+  public void warnAboutIgnoredSettings(ManagerSettingsReader settings, IgnoredSettingWarnings ignoredSettings) {
     TomlTableReader resolution =
         ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tableAt("resolution");
-    unappliedSettings.warnIfSet(resolution, "exclude-newer", UnappliedSettings.EXCLUDE_NEWER_HINT);
-    unappliedSettings.warnIfSet(resolution, "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
+    ignoredSettings.warnIfSet(resolution, "exclude-newer", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT);
+    ignoredSettings.warnIfSet(resolution, "only-binary", IgnoredSettingWarnings.ONLY_BINARY_HINT);
   }
 }

@@ -7,14 +7,16 @@ import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 
-/// Reads the index and build settings of pip and `uv pip`. pip's own indexes are added later, as
-/// the fallback for every package manager.
-final class PipSettingsAdapter implements SettingsAdapter {
+/// Reads the settings for projects that install with pip or `uv pip`.
+///
+/// Only the indexes of `uv pip` are read here. The indexes in `pip.conf` are read separately,
+/// because asaman uses them as the fallback for every package manager.
+final class PipSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
   public List<ConfiguredIndex> readIndexes(
       ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
-    return UvIndexes.forPip(settings).read();
+    return UvIndexConfigReader.forPip(settings).read();
   }
 
   @Override

@@ -10,12 +10,12 @@ import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Reads the index and build settings of Pipenv.
-final class PipenvSettingsAdapter implements SettingsAdapter {
+final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
   public List<ConfiguredIndex> readIndexes(
       ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
-    return new PipenvIndexes(settings, publicIndex).read();
+    return new PipenvIndexConfigReader(settings, publicIndex).read();
   }
 
   @Override
@@ -29,10 +29,10 @@ final class PipenvSettingsAdapter implements SettingsAdapter {
   }
 
   @Override
-  public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
+  public void warnAboutIgnoredSettings(ManagerSettingsReader settings, IgnoredSettingWarnings ignoredSettings) {
     ManagerSettingsReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
         .ifPresent(file ->
-            unappliedSettings.warnIfSet(
-                file.tableAt("pipenv"), "cool-down-period", UnappliedSettings.EXCLUDE_NEWER_HINT));
+            ignoredSettings.warnIfSet(
+                file.tableAt("pipenv"), "cool-down-period", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT));
   }
 }

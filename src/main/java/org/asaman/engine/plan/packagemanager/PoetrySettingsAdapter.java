@@ -10,12 +10,12 @@ import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Reads the index and build settings of Poetry.
-final class PoetrySettingsAdapter implements SettingsAdapter {
+final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
   public List<ConfiguredIndex> readIndexes(
       ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
-    return new PoetryIndexes(settings).read();
+    return new PoetryIndexConfigReader(settings).read();
   }
 
   @Override
@@ -24,16 +24,16 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
   }
 
   @Override
-  public void reportUnapplied(ManagerSettingsReader settings, UnappliedSettings unappliedSettings) {
-    unappliedSettings.warnIfSet(
+  public void warnAboutIgnoredSettings(ManagerSettingsReader settings, IgnoredSettingWarnings ignoredSettings) {
+    ignoredSettings.warnIfSet(
         ManagerSettingsReader.readToolTable(settings.folder(), "poetry"),
         "build-constraints",
-        UnappliedSettings.BUILD_REQUIRES_HINT);
+        IgnoredSettingWarnings.BUILD_REQUIRES_HINT);
     TrackedEnvironmentVariables.of(settings.environment())
         .matching("POETRY_(INSTALLER_(BUILD_CONFIG|ONLY_BINARY)|SOLVER_MIN_RELEASE).*")
         .keySet()
         .forEach(name ->
-            unappliedSettings.warn("the environment", name, "use the settings of [tool.asaman]"));
+            ignoredSettings.warn("the environment", name, "use the settings of [tool.asaman]"));
     Stream.concat(
             Stream.of(settings.folder().resolve("poetry.toml")),
             settings
@@ -42,14 +42,14 @@ final class PoetrySettingsAdapter implements SettingsAdapter {
                 .stream())
         .flatMap(path -> ManagerSettingsReader.readTomlIfExists(path).stream())
         .forEach(file -> {
-          unappliedSettings.warnIfSet(
+          ignoredSettings.warnIfSet(
               file.tableAt("installer"),
               "build-config-settings",
               "use config-settings of the package");
-          unappliedSettings.warnIfSet(
-              file.tableAt("installer"), "only-binary", UnappliedSettings.ONLY_BINARY_HINT);
-          unappliedSettings.warnIfSet(
-              file.tableAt("solver"), "min-release-age", UnappliedSettings.EXCLUDE_NEWER_HINT);
+          ignoredSettings.warnIfSet(
+              file.tableAt("installer"), "only-binary", IgnoredSettingWarnings.ONLY_BINARY_HINT);
+          ignoredSettings.warnIfSet(
+              file.tableAt("solver"), "min-release-age", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT);
         });
   }
 }

@@ -63,8 +63,8 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
     return readFromFolder(findWorkspaceRoot());
   }
 
-  /// Returns the uv settings of the workspace root or, if it has none, of its nearest ancestor
-  /// folder that has some.
+  /// Searches upward from the workspace root, and returns the first non-empty `uv.toml` or
+  /// `[tool.uv]` table.
   public TomlTableReader readInheritedSettings() {
     return Stream.iterate(findWorkspaceRoot(), Objects::nonNull, Path::getParent)
         .map(UvConfigFiles::readFromFolder)

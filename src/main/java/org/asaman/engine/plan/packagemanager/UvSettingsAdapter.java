@@ -14,12 +14,12 @@ import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the index and build settings of uv.
-final class UvSettingsAdapter implements SettingsAdapter {
+final class UvSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
   public List<ConfiguredIndex> readIndexes(
       ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
-    return UvIndexes.forSync(settings, Optional.empty()).read();
+    return UvIndexConfigReader.forSync(settings, Optional.empty()).read();
   }
 
   @Override

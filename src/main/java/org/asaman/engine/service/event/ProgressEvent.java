@@ -10,7 +10,7 @@ import org.asaman.formats.requirements.Release;
 /// 1.16.0`.
 public sealed interface ProgressEvent {
 
-  /// A batch of work starts, which will process `subjectCount` items such as packages.
+  /// Announces how many items, usually packages, are about to be processed.
   record WorkPlanned(int subjectCount) implements ProgressEvent {}
 
   /// The whole run enters a new stage, such as `installing`.
@@ -19,11 +19,11 @@ public sealed interface ProgressEvent {
   /// A one-line summary of the work that the run is about to do.
   record Overview(String text) implements ProgressEvent {}
 
-  /// A build starts that will probably compile for several minutes, judging by its source.
+  /// Announces a build that will probably take several minutes. The estimate is based on the
+  /// package's source files.
   record LongBuild(Release release) implements ProgressEvent {}
 
-  /// A package enters a new phase: `fetch`, `pin`, `resolve`, `environment`, `ask`, `build`,
-  /// `check`, `repair` or `load`.
+  /// Reports that a package has entered a new phase, such as `fetch`, `resolve` or `build`.
   record Phase(String subject, String phase) implements ProgressEvent {}
 
   /// The progress of a running build, as parsed from its log.
@@ -41,7 +41,7 @@ public sealed interface ProgressEvent {
   /// A package has left its current phase and is queued for the next one.
   record Waiting(String subject) implements ProgressEvent {}
 
-  /// The work on a package has ended. `detail` gives the location of the result, if there is one.
+  /// Reports that a package is done. `detail` says where to find the output, if there is any.
   record Finished(String subject, Outcome outcome, String detail) implements ProgressEvent {}
 
   /// An informational message that requires no action from the user.
@@ -54,14 +54,15 @@ public sealed interface ProgressEvent {
     }
   }
 
-  /// A wheel overwrites a file with different content in the output folder.
+  /// Reports that a new wheel overwrote a file in the output folder that had the same name but
+  /// different content.
   record WheelReplaced(String fileName) implements ProgressEvent {}
 
-  /// A warning about a problem that weakens the result but does not fail the run.
+  /// A warning for the user. The command continues.
   record Warning(String text) implements ProgressEvent {}
 
-  /// Marks the run's result as not cacheable, because the next run may have a different result even
-  /// if no input file changes.
+  /// Signals that this run's result must not be cached. The next run could give a different result
+  /// even with unchanged input files.
   record UncacheableRun() implements ProgressEvent {}
 
   /// The final status of a package in a [Finished] event.

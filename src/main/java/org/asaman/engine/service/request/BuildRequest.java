@@ -9,29 +9,27 @@ import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 
-/// The inputs and options of one run of the build engine. The component names of this record and
-/// its nested option records are part of the last-run cache key.
+/// The inputs and options of one run of the build engine.
 ///
-/// @param sources the sdist files to build
-/// @param projects project folders, for which the build backend first creates an sdist
-/// @param lockedBy the option or command that requires an up-to-date build lock, such as `--locked`
-/// @param bundle an offline bundle that supplies all inputs, so that the network is not used
-/// @param pythons the interpreters to build for, as names on PATH or as paths; empty if the user
-///   specified none
-/// @param root the root file system to build in instead of the host's: a folder or tar archive that
-///   holds a rootfs or a container image, or the `oci://` URL of an image
+/// @param projects local project folders to build
+/// @param lockRequiredBy the option or command that requires an up-to-date build lock, such as
+///   `--locked`
+/// @param bundle an archive from `asaman bundle` that supplies all downloads for an offline build
+/// @param pythons the `--python` values, as names on PATH or as paths; may be empty
+/// @param rootfs the root file system or container image to build in, given as a folder, a tar
+///   archive or an `oci://` URL; empty to use the host's
 public record BuildRequest(
     List<Path> requirements,
-    List<Path> sources,
+    List<Path> sdists,
     List<Path> projects,
     boolean noHash,
-    Optional<String> lockedBy,
+    Optional<String> lockRequiredBy,
     Optional<Path> bundle,
     BuildSettings settings,
     List<String> pythons,
     SandboxKind sandbox,
-    Optional<String> root,
-    IndexArguments index,
+    Optional<String> rootfs,
+    PackageIndexArguments index,
     RemoteServerOptions servers,
     PackageSelection packages) {
 
@@ -40,14 +38,14 @@ public record BuildRequest(
 
   public BuildRequest {
     requirements = List.copyOf(requirements);
-    sources = List.copyOf(sources);
+    sdists = List.copyOf(sdists);
     pythons = List.copyOf(pythons);
   }
 
-  /// Returns a copy that resolves build requirements as of `cutoff`, unless this request already
-  /// has a cutoff date.
+  /// Returns a copy that ignores build tools published after `cutoff`. If the request already has
+  /// such a date, that date is kept.
   public BuildRequest withDefaultCutoff(ExcludeNewerCutoff cutoff) {
-    return settings.asOf().isPresent()
+    return settings.cutoff().isPresent()
         ? this
         : withRequirementsAndSettings(requirements, settings.withCutoff(cutoff));
   }
@@ -57,23 +55,23 @@ public record BuildRequest(
   public static BuildRequest of(Path requirements, Path output) {
     return new BuildRequest(
         List.of(requirements),
-        /* sources= */ List.of(),
+        /* sdists= */ List.of(),
         /* projects= */ List.of(),
         /* noHash= */ false,
-        /* lockedBy= */ Optional.empty(),
+        /* lockRequiredBy= */ Optional.empty(),
         /* bundle= */ Optional.empty(),
         BuildSettings.defaults(output),
         /* pythons= */ List.of(),
         SandboxKind.AUTO,
-        /* root= */ Optional.empty(),
-        IndexArguments.DEFAULT,
+        /* rootfs= */ Optional.empty(),
+        PackageIndexArguments.DEFAULT,
         RemoteServerOptions.NONE,
         PackageSelection.DEFAULT);
   }
 
   public BuildRequest withRequirementsAndSettings(
       List<Path> requirementsFiles, BuildSettings newSettings) {
-    return copyWith(requirementsFiles, sources, projects, newSettings, pythons);
+    return copyWith(requirementsFiles, sdists, projects, newSettings, pythons);
   }
 
   /// Returns a copy that builds only these requirements files and project folders, and no
@@ -88,17 +86,17 @@ public record BuildRequest(
   }
 
   public BuildRequest withPythons(List<String> pythonNames) {
-    return copyWith(requirements, sources, projects, settings, pythonNames);
+    return copyWith(requirements, sdists, projects, settings, pythonNames);
   }
 
-  /// Returns a copy that builds for the Python versions and platforms of these targets from a
-  /// hermetic lock.
+  /// Returns a copy with `--python` and `--platform` set to the versions and platforms of
+  /// `targets`.
   public BuildRequest withTargets(List<PythonBuildTarget> targets) {
     List<LinuxTargetPlatform> platforms = targets.stream().map(PythonBuildTarget::platform).distinct().toList();
     return withRequirementsAndSettings(
             requirements,
             settings.withCutoffAndToolchain(
-                settings.asOf(), settings.toolchain().withPlatforms(platforms)))
+                settings.cutoff(), settings.toolchain().withPlatforms(platforms)))
         .withPythons(targets.stream().map(PythonBuildTarget::python).distinct().toList());
   }
 
@@ -106,7 +104,6 @@ public record BuildRequest(
     return copyWith(selection, noHash);
   }
 
-  /// Returns a copy with `--no-hash` turned on or off.
   public BuildRequest withNoHash(boolean enabled) {
     return copyWith(packages, enabled);
   }
@@ -114,15 +111,15 @@ public record BuildRequest(
   private BuildRequest copyWith(PackageSelection selection, boolean newNoHash) {
     return new BuildRequest(
         requirements,
-        sources,
+        sdists,
         projects,
         newNoHash,
-        lockedBy,
+        lockRequiredBy,
         bundle,
         settings,
         pythons,
         sandbox,
-        root,
+        rootfs,
         index,
         servers,
         selection);
@@ -130,21 +127,21 @@ public record BuildRequest(
 
   private BuildRequest copyWith(
       List<Path> requirementsFiles,
-      List<Path> sdists,
+      List<Path> newSdists,
       List<Path> projectFolders,
       BuildSettings newSettings,
       List<String> pythonNames) {
     return new BuildRequest(
         requirementsFiles,
-        sdists,
+        newSdists,
         projectFolders,
         noHash,
-        lockedBy,
+        lockRequiredBy,
         bundle,
         newSettings,
         pythonNames,
         sandbox,
-        root,
+        rootfs,
         index,
         servers,
         packages);

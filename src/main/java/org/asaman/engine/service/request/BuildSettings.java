@@ -5,30 +5,29 @@ import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
 /// The build options that apply to every package of a run.
 ///
 /// @param epoch the value of `SOURCE_DATE_EPOCH`, in seconds
-/// @param asOf the cutoff date for resolving build requirements; if empty, each package uses its
-///   own date
+/// @param cutoff ignores build tools published after this date; if empty, a date is chosen per
+///   package
 /// @param raw whether to keep each wheel exactly as the build backend wrote it
-/// @param isolation whether each build gets an isolated environment instead of the interpreter's
-///   installed packages
-/// @param buildDeps how build requirements are obtained; building them from source requires a lock
-///   that pins them
+/// @param isolation whether to use PEP 517 build isolation
+/// @param buildDeps whether build requirements are downloaded as wheels or built from source; the
+///   latter needs a build lock
 public record BuildSettings(
     long epoch,
     Path output,
     int jobs,
-    Optional<ExcludeNewerCutoff> asOf,
+    Optional<ExcludeNewerCutoff> cutoff,
     ActionTimeout timeout,
     boolean raw,
     boolean isolation,
     BuildDepsMode buildDeps,
-    OutputLayout layout,
+    OutputFolderLayout layout,
     WheelRepairSettings repair,
     ToolchainOptions toolchain) {
   /// The default `SOURCE_DATE_EPOCH`, which is 29 June 2011.
@@ -37,18 +36,17 @@ public record BuildSettings(
   /// The end of the year 2107, which is the latest timestamp that a ZIP file can store.
   public static final long MAX_EPOCH = 4_354_819_199L;
 
-  /// Returns the default settings with the given output folder.
   static BuildSettings defaults(Path output) {
     return new BuildSettings(
         DEFAULT_EPOCH,
         output,
         /* jobs= */ Runtime.getRuntime().availableProcessors(),
-        /* asOf= */ Optional.empty(),
+        /* cutoff= */ Optional.empty(),
         ActionTimeout.DEFAULT,
         /* raw= */ false,
         /* isolation= */ true,
         BuildDepsMode.BINARY,
-        OutputLayout.WHEELS,
+        OutputFolderLayout.WHEELS,
         WheelRepairSettings.NONE,
         ToolchainOptions.SYSTEM);
   }
@@ -60,15 +58,15 @@ public record BuildSettings(
         : ExcludeNewerCutoff.parse(text).instant().getEpochSecond();
   }
 
-  /// Returns a copy for rebuilding a wheel in `folder` with the epoch, `--build-deps` mode and
-  /// repair options of its original build.
+  /// Returns a copy for reproducing an existing wheel, with `folder` as the output folder. For the
+  /// other arguments, pass the values that the wheel was originally built with.
   public BuildSettings forRebuild(
       Path folder, long newEpoch, BuildDepsMode newBuildDeps, WheelRepairSettings newRepair) {
     return new BuildSettings(
         newEpoch,
         folder,
         jobs,
-        asOf,
+        cutoff,
         timeout,
         raw,
         isolation,
@@ -78,9 +76,9 @@ public record BuildSettings(
         toolchain);
   }
 
-  /// Returns a copy that takes `source-date-epoch` and the wheel repair options from a project's
+  /// Returns a copy that applies the project's `source-date-epoch`, `repair`, `plat` and `strip`
   /// settings.
-  public BuildSettings withConfig(Config config) {
+  public BuildSettings withConfig(ProjectConfig config) {
     return forRebuild(
         output,
         readEpoch(config).orElse(DEFAULT_EPOCH),
@@ -92,7 +90,7 @@ public record BuildSettings(
             config.option("--strip").isPresent()));
   }
 
-  public static Optional<Long> readEpoch(Config config) {
+  public static Optional<Long> readEpoch(ProjectConfig config) {
     return ExceptionTranslator.parse(
         () -> config.option("--source-date-epoch").map(BuildSettings::parseEpoch),
         _ ->
@@ -110,18 +108,18 @@ public record BuildSettings(
     return buildDeps == BuildDepsMode.SOURCE;
   }
 
-  /// Returns a copy that resolves build requirements as of `cutoff`.
-  public BuildSettings withCutoff(ExcludeNewerCutoff cutoff) {
-    return withCutoffAndToolchain(Optional.of(cutoff), toolchain);
+  /// Returns a copy that ignores build tools published after `newCutoff`.
+  public BuildSettings withCutoff(ExcludeNewerCutoff newCutoff) {
+    return withCutoffAndToolchain(Optional.of(newCutoff), toolchain);
   }
 
   BuildSettings withCutoffAndToolchain(
-      Optional<ExcludeNewerCutoff> cutoff, ToolchainOptions newToolchain) {
+      Optional<ExcludeNewerCutoff> newCutoff, ToolchainOptions newToolchain) {
     return new BuildSettings(
         epoch,
         output,
         jobs,
-        cutoff,
+        newCutoff,
         timeout,
         raw,
         isolation,

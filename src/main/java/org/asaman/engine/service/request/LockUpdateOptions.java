@@ -13,15 +13,15 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.requirements.ProjectName;
 
-/// The options for creating or updating a build lock. Anything that they do not specify is kept
-/// from the existing lock.
+/// The options for creating or updating a build lock. Anything left unspecified is kept from the
+/// existing lock.
 ///
-/// @param seeds build tools whose published wheels break dependency cycles under
-///   `--build-deps=source`
-/// @param allowBinary build tools that come from published wheels despite `--build-deps=source`
+/// @param seeds build tools that may be downloaded as wheels to break a cycle, in which tools need
+///   each other to build
+/// @param allowBinary build tools that may be downloaded as wheels despite `--build-deps=source`
 /// @param upgrades the packages to resolve again, along with everything that depends on them
-/// @param bundledLibraries the libraries in the existing wheels, which determine the wheels that an
-///   upgrade must rebuild
+/// @param bundledLibraries the native libraries inside each existing wheel. Upgrading a library
+///   rebuilds the wheels that contain it
 public record LockUpdateOptions(
     Optional<BuildDepsMode> buildDeps,
     Set<ProjectName> seeds,
@@ -53,13 +53,14 @@ public record LockUpdateOptions(
     return upgradeAll || !upgrades.isEmpty();
   }
 
-  /// An upgrade must see the newest releases, so it ignores cached resolutions.
+  /// Returns `REFRESH` for an upgrade, because cached resolutions could miss the newest releases.
   public CachePolicy cachePolicy() {
     return isUpgrade() ? CachePolicy.REFRESH : CachePolicy.USE;
   }
 
-  /// Returns the pinned toolchain of the existing lock. Returns empty if the upgrade covers
-  /// everything, Python, or another program that all builds share.
+  /// Returns the toolchain that the existing lock pins, unless the user is upgrading it. A bare
+  /// `--upgrade` upgrades the toolchain. So does naming one of its programs, as in `--upgrade
+  /// python`.
   public Optional<PinnedToolchain> findReusableToolchain(Optional<BuildLock> existingLock) {
     return existingLock
         .filter(_ -> !upgradeAll)
@@ -71,8 +72,8 @@ public record LockUpdateOptions(
                             toolchain.spec().isBaseProgram(name) && !lock.hasProject(name))));
   }
 
-  /// Returns a warning for each `--upgrade` name that has no effect, either because it is not in
-  /// the lock (perhaps a typo) or because only build tools use that library.
+  /// Returns a warning for each `--upgrade NAME` that has no effect. Either the name is not in the
+  /// lock, or it is a native library that no wheel bundles.
   public List<String> unusedUpgradeWarnings(MultiTargetLock lock, Path file) {
     List<String> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {

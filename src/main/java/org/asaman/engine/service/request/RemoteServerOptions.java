@@ -16,35 +16,37 @@ import org.asaman.engine.execution.remote.RemoteAddress;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.RemoteConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.RemoteExecutionConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Selects and configures the remote execution server. The server comes from the command line, the
-/// environment or the project's settings, in that order of precedence. Options from the environment
-/// and from a settings file are never mixed, and command-line options override both.
+/// Selects and configures the remote execution server.
 ///
-/// @param addresses the values of `--remote`
-/// @param cache the value of `--remote-cache`, a server that only caches results
-/// @param options the other `--remote-*` options from the command line
-/// @param environment the options from the `ASAMAN_REMOTE*` environment variables
+/// The server URL comes from the command line, or else environment variables, or else the project's
+/// settings. Environment variables and project settings are never combined. Command-line options
+/// override both.
+///
+/// @param executorUrls the values of `--remote`
+/// @param cacheUrl the value of `--remote-cache`
+/// @param commandLine the other `--remote-*` options
+/// @param environment the `ASAMAN_REMOTE*` environment variables
 public record RemoteServerOptions(
-    List<String> addresses,
-    Optional<String> cache,
-    RemoteConfig options,
-    RemoteConfig environment) {
+    List<String> executorUrls,
+    Optional<String> cacheUrl,
+    RemoteExecutionConfig commandLine,
+    RemoteExecutionConfig environment) {
 
-  /// The default number of concurrent remote builds. It is sized for a typical server, because
-  /// waiting for the builds costs the local machine almost nothing.
+  /// The default number of concurrent remote builds. The local CPU count is irrelevant, because the
+  /// server does the work.
   public static final int DEFAULT_JOBS = 16;
 
   public static final RemoteServerOptions NONE =
-      new RemoteServerOptions(List.of(), Optional.empty(), RemoteConfig.NONE, RemoteConfig.NONE);
+      new RemoteServerOptions(List.of(), Optional.empty(), RemoteExecutionConfig.NONE, RemoteExecutionConfig.NONE);
 
   private static final int MAX_JOBS = 10_000;
 
-  /// The REAPI platform properties that asaman sets to describe an action. Users cannot override
-  /// them.
+  /// The platform properties of the Remote Execution API that asaman sets itself. Users cannot
+  /// override them.
   private static final Set<String> RESERVED_PROPERTIES =
       Set.of(
           "chrootRootDigest",
@@ -67,7 +69,7 @@ public record RemoteServerOptions(
       RemoteConnectionOptions connection, boolean executes, int jobs, String origin) {}
 
   public Optional<Server> selectServer(
-      BuildRequest request, TargetSystem system, List<Config> projectConfigs) {
+      BuildRequest request, TargetSystem system, List<ProjectConfig> projectConfigs) {
     List<Server> servers = resolveServers(projectConfigs);
     throwUsageIf(
         servers.size() > 1,
@@ -78,14 +80,14 @@ public record RemoteServerOptions(
     return server;
   }
 
-  /// Returns the servers on which wheels are rebuilt for comparison. Only `--remote` on the command
-  /// line selects them.
+  /// Returns the `--remote` servers on which `asaman stress` rebuilds wheels. Servers from
+  /// environment variables or settings files are not used.
   public List<Server> selectRebuildServers(BuildRequest request, TargetSystem system) {
     throwUsageIf(
-        cache.isPresent(),
+        cacheUrl.isPresent(),
         "--remote-cache cannot be used to compare builds",
         "leave --remote-cache out");
-    if (addresses.isEmpty()) {
+    if (executorUrls.isEmpty()) {
       requireNoServerOptions();
       return List.of();
     }
@@ -94,21 +96,21 @@ public record RemoteServerOptions(
   }
 
   /// Returns the configured servers. Only the command line can specify more than one.
-  private List<Server> resolveServers(List<Config> projectConfigs) {
+  private List<Server> resolveServers(List<ProjectConfig> projectConfigs) {
     throwUsageIf(
-        !addresses.isEmpty() && cache.isPresent(),
+        !executorUrls.isEmpty() && cacheUrl.isPresent(),
         "--remote and --remote-cache cannot be combined",
         "use --remote: such a server shares results too");
-    List<String> urls = addresses.isEmpty() ? cache.stream().toList() : addresses;
+    List<String> urls = executorUrls.isEmpty() ? cacheUrl.stream().toList() : executorUrls;
     if (!urls.isEmpty()) {
       requireSingleServerForCredentials(urls);
       return urls.stream()
           .map(url ->
-              createServer(url, /* executes= */ cache.isEmpty(), environment, /* origin= */ ""))
+              createServer(url, /* executes= */ cacheUrl.isEmpty(), environment, /* origin= */ ""))
           .toList();
     }
-    Set<RemoteConfig> configs =
-        environment.address().or(environment::cache).isPresent()
+    Set<RemoteExecutionConfig> configs =
+        environment.executorUrl().or(environment::cacheUrl).isPresent()
             ? Set.of(environment)
             : projectConfigs.stream()
                 .flatMap(projectConfig -> projectConfig.remote().stream())
@@ -121,17 +123,18 @@ public record RemoteServerOptions(
       requireNoServerOptions();
       return List.of();
     }
-    RemoteConfig config = configs.iterator().next();
+    RemoteExecutionConfig config = configs.iterator().next();
     if (!config.equals(environment)) {
       requireNoEnvironmentCredentials(config);
     }
-    boolean executes = config.address().isPresent();
-    String url = config.address().or(config::cache).orElseThrow();
-    return List.of(createServer(url, executes, config, "from " + config.place()));
+    boolean executes = config.executorUrl().isPresent();
+    String url = config.executorUrl().or(config::cacheUrl).orElseThrow();
+    return List.of(createServer(url, executes, config, "from " + config.origin()));
   }
 
-  /// Rejects options that a remote worker cannot honor, or that would require inspecting the
-  /// worker's own system.
+  /// Rejects options that cannot work on a remote server. `--sandbox none` never works there.
+  /// `--repair` and `--no-isolation` need `--root`, because asaman cannot inspect what is installed
+  /// on the server.
   private static void requireRemoteCompatible(BuildRequest request, TargetSystem system) {
     boolean needsRepair = !request.settings().repair().isNone();
     throwUsageIf(
@@ -146,23 +149,23 @@ public record RemoteServerOptions(
 
   private void requireNoServerOptions() {
     throwUsageIf(
-        !options.equals(RemoteConfig.NONE),
+        !commandLine.equals(RemoteExecutionConfig.NONE),
         "options of a server are given, and no server",
         "name it with --remote");
   }
 
   /// Rejects a server from a settings file if the environment holds credentials. An untrusted
   /// project must not decide who receives the user's credentials.
-  private void requireNoEnvironmentCredentials(RemoteConfig fileConfig) {
+  private void requireNoEnvironmentCredentials(RemoteExecutionConfig fileConfig) {
     String variableSuffix =
         !environment.headers().isEmpty()
             ? "_HEADER"
-            : environment.certificate().isPresent()
+            : environment.clientCertificate().isPresent()
                 ? "_CERT"
-                : environment.key().isPresent() ? "_KEY" : "";
+                : environment.clientKey().isPresent() ? "_KEY" : "";
     throwUsageIf(
         !variableSuffix.isEmpty(),
-        fileConfig.place() + " names a server, and ASAMAN_REMOTE" + variableSuffix + " is set",
+        fileConfig.origin() + " names a server, and ASAMAN_REMOTE" + variableSuffix + " is set",
         "name the server yourself, with --remote or ASAMAN_REMOTE");
   }
 
@@ -170,9 +173,9 @@ public record RemoteServerOptions(
   /// credentials of the others.
   private void requireSingleServerForCredentials(List<String> urls) {
     boolean hasCredentials =
-        !options.headers().isEmpty()
+        !commandLine.headers().isEmpty()
             || !environment.headers().isEmpty()
-            || options.certificate().or(environment::certificate).isPresent();
+            || commandLine.clientCertificate().or(environment::clientCertificate).isPresent();
     throwUsageIf(
         urls.size() > 1 && hasCredentials,
         "credentials are given for several servers, and each would get those of the others",
@@ -180,10 +183,10 @@ public record RemoteServerOptions(
   }
 
   private Server createServer(
-      String url, boolean executes, RemoteConfig baseConfig, String origin) {
+      String url, boolean executes, RemoteExecutionConfig baseConfig, String origin) {
     SortedMap<String, String> headers = new TreeMap<>();
     SortedMap<String, String> properties = new TreeMap<>();
-    for (RemoteConfig config : List.of(baseConfig, options)) {
+    for (RemoteExecutionConfig config : List.of(baseConfig, commandLine)) {
       config.headers().forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
       properties.putAll(config.properties());
     }
@@ -195,9 +198,9 @@ public record RemoteServerOptions(
                 RESERVED_PROPERTIES.contains(name),
                 "the property " + name + " is one that asaman sets",
                 "leave it out"));
-    Optional<Path> caCertificates = options.authorities().or(baseConfig::authorities);
-    Optional<Path> clientCertificate = options.certificate().or(baseConfig::certificate);
-    Optional<Path> clientKey = options.key().or(baseConfig::key);
+    Optional<Path> caCertificates = commandLine.caCertificates().or(baseConfig::caCertificates);
+    Optional<Path> clientCertificate = commandLine.clientCertificate().or(baseConfig::clientCertificate);
+    Optional<Path> clientKey = commandLine.clientKey().or(baseConfig::clientKey);
     Stream.of(caCertificates, clientCertificate, clientKey)
         .flatMap(Optional::stream)
         .forEach(RemoteServerOptions::requireReadable);
@@ -213,7 +216,7 @@ public record RemoteServerOptions(
         !address.tls() && (caCertificates.isPresent() || clientCertificate.isPresent()),
         address + " is not encrypted, and certificates are given",
         "write grpcs://");
-    long jobs = options.jobs().orElse(baseConfig.jobs().orElse(DEFAULT_JOBS));
+    long jobs = commandLine.jobs().orElse(baseConfig.jobs().orElse(DEFAULT_JOBS));
     throwUsageIf(
         jobs < 1 || jobs > MAX_JOBS,
         "--remote-jobs " + jobs + " is not between 1 and " + MAX_JOBS,

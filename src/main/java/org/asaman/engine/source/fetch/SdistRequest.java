@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -31,7 +31,7 @@ public sealed interface SdistRequest {
   ///
   /// @param lockedSdist the exact file, if a lock pins one
   record FromRequirement(
-      RequirementLine line, Config config, Optional<DistributionFile> lockedSdist)
+      RequirementLine line, ProjectConfig config, Optional<DistributionFile> lockedSdist)
       implements SdistRequest {
     @Override
     public String subject() {
@@ -51,8 +51,8 @@ public sealed interface SdistRequest {
   }
 
   /// Requests a local sdist, either given on the command line or built from a project folder.
-  record LocalFile(Path path, Config config, SourcePackage.Kind kind) implements SdistRequest {
-    public LocalFile(Path path, Config config) {
+  record LocalFile(Path path, ProjectConfig config, SourcePackage.Kind kind) implements SdistRequest {
+    public LocalFile(Path path, ProjectConfig config) {
       this(path, config, SourcePackage.Kind.ARCHIVE);
     }
 
@@ -72,7 +72,7 @@ public sealed interface SdistRequest {
   /// @param hashes the allowed file hashes of the release, which must include the sdist's
   /// @param lockedSdist the exact file, if a lock pins one
   record BuildTool(
-      Release release, List<Hash> hashes, Config config, Optional<DistributionFile> lockedSdist)
+      Release release, List<Hash> hashes, ProjectConfig config, Optional<DistributionFile> lockedSdist)
       implements SdistRequest {
     @Override
     public String subject() {

@@ -17,9 +17,9 @@ import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTarball;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTreeEditor;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.PackageConfig.ExtraSource;
-import org.asaman.formats.config.PackageConfig.Patch;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
+import org.asaman.formats.config.PackageBuildConfig.Patch;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -36,7 +36,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
   /// earlier.
   ///
   /// @param settingsFile the file that `config` came from, for error messages
-  SdistMetadata loadMetadata(SdistFile sdist, PackageConfig config, String settingsFile) {
+  SdistMetadata loadMetadata(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
     return JsonCache.find(store, metadataKey(sdist, config), SdistMetadata.class)
         .filter(metadata ->
             metadata.cargo().isEmpty() || MerkleTreeBuilder.isFullyCached(metadata.tree(), store))
@@ -91,11 +91,11 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
         .map(tarball -> {
           Digest treeDigest = SourceFetcher.toMerkleTree(tarball.files()).storeTopLevel(store);
           store.putValue(tarKey(treeDigest), tarball.tar());
-          return parseAndCacheMetadata(sdist, PackageConfig.NONE, tarball.files(), treeDigest);
+          return parseAndCacheMetadata(sdist, PackageBuildConfig.NONE, tarball.files(), treeDigest);
         });
   }
 
-  private static Digest metadataKey(SdistFile sdist, PackageConfig config) {
+  private static Digest metadataKey(SdistFile sdist, PackageBuildConfig config) {
     return Digest.ofUtf8(
         config.changesSource()
             ? "changed source 5\n"
@@ -105,7 +105,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
             : "source 6\n" + sdist.digest());
   }
 
-  private SdistMetadata unpack(SdistFile sdist, PackageConfig config, String settingsFile) {
+  private SdistMetadata unpack(SdistFile sdist, PackageBuildConfig config, String settingsFile) {
     SourceTreeEditor editor =
         new SourceTreeEditor(readTree(sdist.fileName(), sdist.digest()), store);
     config.sources().forEach(source -> addExtraSource(editor, source, sdist, settingsFile));
@@ -115,7 +115,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
   }
 
   private SdistMetadata parseAndCacheMetadata(
-      SdistFile sdist, PackageConfig config, SourceTree tree, Digest treeDigest) {
+      SdistFile sdist, PackageBuildConfig config, SourceTree tree, Digest treeDigest) {
     SdistMetadata metadata =
         new SdistMetadata(
             treeDigest,

@@ -25,10 +25,10 @@ import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.source.sdist.SourceTree.Entry;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.PackageConfig.ExtraSource;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -62,7 +62,7 @@ public record SourceFetcher(
 
   private SourcePackage fetchAndRead(SdistRequest request) {
     return switch (request) {
-      case SdistRequest.LocalFile(Path path, Config config, Kind kind) ->
+      case SdistRequest.LocalFile(Path path, ProjectConfig config, Kind kind) ->
           readPackage(
               kind,
               importLocalFile(path, List.of()),
@@ -72,7 +72,7 @@ public record SourceFetcher(
               Optional.empty());
       case SdistRequest.FromRequirement(
               RequirementLine line,
-              Config config,
+              ProjectConfig config,
               Optional<DistributionFile> lockedSdist) -> {
         Optional<Version> pinnedVersion =
             line.target() instanceof RequirementTarget.Named(Requirement requirement)
@@ -87,7 +87,7 @@ public record SourceFetcher(
       case SdistRequest.BuildTool(
               Release release,
               List<Hash> hashes,
-              Config config,
+              ProjectConfig config,
               Optional<DistributionFile> lockedSdist) -> {
         Optional<ProjectName> name = Optional.of(release.name());
         SdistFile file =
@@ -102,12 +102,12 @@ public record SourceFetcher(
   }
 
   /// Reads an archive of a repository. The project may be in a subdirectory.
-  public SourcePackage readArchive(Path archive, Release release, PackageConfig config) {
+  public SourcePackage readArchive(Path archive, Release release, PackageBuildConfig config) {
     return readArchive(Kind.ARCHIVE, importLocalFile(archive, List.of()), release, config);
   }
 
   public SourcePackage readArchive(
-      Kind kind, SdistFile file, Release release, PackageConfig config) {
+      Kind kind, SdistFile file, Release release, PackageBuildConfig config) {
     return createPackage(kind, release, file, unpacker().loadMetadata(file, config, ""), config);
   }
 
@@ -116,7 +116,7 @@ public record SourceFetcher(
   /// @param folder the project path that the user gave, for messages
   /// @param packageConfig the package's settings, whose `directory` locates the project within
   ///   `files`
-  public SourcePackage readFolder(SourceTree files, Path folder, PackageConfig packageConfig) {
+  public SourcePackage readFolder(SourceTree files, Path folder, PackageBuildConfig packageConfig) {
     Digest tree = storeTree(files, store);
     String displayName =
         folder.normalize().toString().isEmpty()
@@ -322,9 +322,9 @@ public record SourceFetcher(
       SdistFile file,
       Optional<ProjectName> name,
       Optional<Version> version,
-      Config config,
+      ProjectConfig config,
       Optional<RequirementLine> line) {
-    SdistMetadata metadata = unpacker().loadMetadata(file, PackageConfig.NONE, "");
+    SdistMetadata metadata = unpacker().loadMetadata(file, PackageBuildConfig.NONE, "");
     // Without PKG-INFO, the version comes from the file name. Prefer the name in the requirement,
     // so that a lock cannot change the version by renaming the file.
     String fileName =
@@ -332,7 +332,7 @@ public record SourceFetcher(
             .flatMap(SourceFetcher::archiveName)
             .orElse(file.fileName());
     Release release = identifyRelease(file, parseFileName(fileName), metadata, name, version);
-    PackageConfig packageConfig = config.forDependency(release, line);
+    PackageBuildConfig packageConfig = config.forDependency(release, line);
     SdistMetadata patchedMetadata =
         packageConfig.changesSource()
             ? unpacker().loadMetadata(file, packageConfig, config.file())
@@ -351,7 +351,7 @@ public record SourceFetcher(
       Release release,
       SdistFile file,
       SdistMetadata metadata,
-      PackageConfig packageConfig) {
+      PackageBuildConfig packageConfig) {
     return new SourcePackage(
         release.name(),
         release.version(),
@@ -364,7 +364,7 @@ public record SourceFetcher(
         /* lockedUploadTime= */ Optional.empty(),
         kind,
         PackagePins.NONE,
-        InstallerSettings.NONE);
+        InstallerBuildSettings.NONE);
   }
 
   /// Returns the sdist's name and version. Throws if PKG-INFO, the request and the file name

@@ -15,9 +15,9 @@ import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTextReader;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.PackageDefaults;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Hash;
@@ -44,11 +44,11 @@ public record SourcePackage(
     Optional<String> requiresPython,
     BuildSystemTable buildSystem,
     CargoFilePaths cargo,
-    PackageConfig config,
+    PackageBuildConfig config,
     Optional<Instant> lockedUploadTime,
     Kind kind,
     PackagePins pins,
-    InstallerSettings installer) {
+    InstallerBuildSettings installer) {
   /// The origin of a package's source code.
   public enum Kind {
     /// An archive supplied by the user or downloaded from an index.
@@ -79,7 +79,7 @@ public record SourcePackage(
     return copyWith(release(), config, lockedUpload, pins, installer);
   }
 
-  public SourcePackage with(PackageConfig newConfig) {
+  public SourcePackage with(PackageBuildConfig newConfig) {
     return copyWith(release(), newConfig, lockedUploadTime, pins, installer);
   }
 
@@ -92,16 +92,16 @@ public record SourcePackage(
     return copyWith(release, config, lockedUploadTime, pins, installer);
   }
 
-  public SourcePackage with(InstallerSettings newInstaller) {
+  public SourcePackage with(InstallerBuildSettings newInstaller) {
     return copyWith(release(), config, lockedUploadTime, pins, newInstaller);
   }
 
   private SourcePackage copyWith(
       Release release,
-      PackageConfig newConfig,
+      PackageBuildConfig newConfig,
       Optional<Instant> newUploadTime,
       PackagePins newPins,
-      InstallerSettings newInstaller) {
+      InstallerBuildSettings newInstaller) {
     return new SourcePackage(
         release.name(),
         release.version(),
@@ -131,13 +131,13 @@ public record SourcePackage(
   /// Returns the configured environment variables for the build. asaman's settings override those
   /// of uv or pip.
   public SortedMap<String, String> environment() {
-    return PackageConfig.mergeMaps(installer.variables(), config.environment());
+    return PackageBuildConfig.mergeMaps(installer.variables(), config.environment());
   }
 
   /// Returns the PEP 517 `config_settings` for the backend. asaman's settings override those of uv
   /// or pip.
   public SortedMap<String, List<String>> configSettings() {
-    return PackageConfig.mergeMaps(installer.configSettings(), config.configSettings());
+    return PackageBuildConfig.mergeMaps(installer.configSettings(), config.configSettings());
   }
 
   /// A cached sdist archive and its origin. The component names are stored as JSON.
@@ -249,7 +249,7 @@ public record SourcePackage(
 
   /// Returns a copy with asaman's default package settings added. The user's own project is
   /// returned unchanged.
-  public SourcePackage withDefaults(PackageDefaults defaults) {
+  public SourcePackage withDefaults(BuiltInPackageSettings defaults) {
     return isOwnProject() ? this : with(defaults.mergeWithUserConfig(config, installer, release()));
   }
 }

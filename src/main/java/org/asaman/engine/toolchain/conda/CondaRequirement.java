@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 
 /// A requirement for the conda solver.
 ///
@@ -38,7 +38,7 @@ public record CondaRequirement(Kind kind, String requirement) {
   /// Returns the names of the packages that can satisfy this requirement.
   public Stream<String> names() {
     return (kind == Kind.GUESSED ? Stream.of(requirement.split("\\|")) : Stream.of(requirement))
-        .map(PackageConfig::libraryName);
+        .map(PackageBuildConfig::libraryName);
   }
 
   /// Returns what to request from the solver for `platform`. For example, a cross-build requests
@@ -54,7 +54,7 @@ public record CondaRequirement(Kind kind, String requirement) {
 
   /// Returns the text after the package name, such as `>=3.50`; empty if any version is allowed.
   public String versionConstraint() {
-    return requirement.substring(PackageConfig.libraryName(requirement).length());
+    return requirement.substring(PackageBuildConfig.libraryName(requirement).length());
   }
 
   boolean isTool() {

@@ -34,7 +34,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -511,7 +511,7 @@ public final class CondaToolchainProvider {
         .flatMap(CondaRequirement::namesWithHeaders)
         .forEach(queue::add);
     while (!queue.isEmpty()) {
-      String name = PackageConfig.libraryName(queue.remove());
+      String name = PackageBuildConfig.libraryName(queue.remove());
       if (reachableNames.add(name)) {
         queue.addAll(dependencies.getOrDefault(name, List.of()));
       }

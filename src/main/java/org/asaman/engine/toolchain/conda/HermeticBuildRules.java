@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.PackageDefaults;
+import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.resource.Resource;
 
 /// A numbered revision of the compiler flags, default settings and post-processing that asaman
@@ -37,14 +37,14 @@ public enum HermeticBuildRules {
   public static final HermeticBuildRules NEWEST = THIRD;
 
   @SuppressWarnings("ImmutableEnumChecker") // only lazily loaded, never modified
-  private final Map<LinuxTargetPlatform, Supplier<PackageDefaults>> defaults = new EnumMap<>(LinuxTargetPlatform.class);
+  private final Map<LinuxTargetPlatform, Supplier<BuiltInPackageSettings>> defaults = new EnumMap<>(LinuxTargetPlatform.class);
 
   HermeticBuildRules(String... defaultsFiles) {
     for (LinuxTargetPlatform platform : LinuxTargetPlatform.values()) {
       defaults.put(
           platform,
           new Lazy<>(() ->
-              new PackageDefaults(
+              new BuiltInPackageSettings(
                   Stream.of(defaultsFiles)
                       .map(file -> Resource.text("engine/toolchain/" + file))
                       .toList(),
@@ -135,7 +135,7 @@ public enum HermeticBuildRules {
     return variables;
   }
 
-  public PackageDefaults defaults(LinuxTargetPlatform platform) {
+  public BuiltInPackageSettings defaults(LinuxTargetPlatform platform) {
     return Objects.requireNonNull(defaults.get(platform)).get();
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import tools.jackson.core.JacksonException;
@@ -72,7 +72,7 @@ final class LibraryVersionCheck {
   /// if the required package is not pinned at all.
   Stream<String> findViolations(CondaRequirement requirement) {
     Set<CondaPackage> subpackages =
-        findSubpackages(PackageConfig.libraryName(requirement.requirement()));
+        findSubpackages(PackageBuildConfig.libraryName(requirement.requirement()));
     // Test only the first subpackage of each version. The constraint may include a conda build
     // string, which the other subpackages would not match.
     Set<Optional<String>> versions = new HashSet<>();
@@ -166,7 +166,7 @@ final class LibraryVersionCheck {
               Pattern.compile("\\S+ (==)?" + Pattern.quote(pin.version().orElse("")) + "( .*)?");
           return readDependencies(pin)
               .filter(sameVersion.asMatchPredicate())
-              .map(PackageConfig::libraryName)
+              .map(PackageBuildConfig::libraryName)
               .collect(Collectors.toSet());
         });
   }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.PackageDefaults;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.BuiltInPackageSettings;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.ProjectName;
 
 /// The requested compiler versions, such as `gcc=14.2,rust=1.89`.
@@ -79,7 +79,7 @@ public record ToolchainSpec(
       throw new IllegalArgumentException("only hermetic builds have build rules or a platform");
     }
     versions.forEach((component, version) -> {
-      if (!isVersion(component == Component.PYTHON ? PythonName.of(version).version() : version)) {
+      if (!isVersion(component == Component.PYTHON ? PythonVersionName.of(version).version() : version)) {
         throw new IllegalArgumentException(
             "'"
                 + version
@@ -154,7 +154,7 @@ public record ToolchainSpec(
   }
 
   /// Returns asaman's built-in build settings for well-known packages, such as numpy and lxml.
-  public PackageDefaults defaults() {
+  public BuiltInPackageSettings defaults() {
     return rules.defaults(platform);
   }
 
@@ -201,7 +201,7 @@ public record ToolchainSpec(
     List<String> requirements =
         new ArrayList<>(baseComponents().stream().map(this::requirement).toList());
     if (isHermetic()) {
-      requirements.add("python_abi * *_" + PythonName.of(python()).abi());
+      requirements.add("python_abi * *_" + PythonVersionName.of(python()).abi());
       requirements.addAll(BASE_TOOLS);
     }
     if (rules.requiresLoadTest()) {
@@ -225,7 +225,7 @@ public record ToolchainSpec(
   /// version is allowed.
   String versionPrefix(Component component) {
     return component == Component.PYTHON
-        ? PythonName.of(python()).version()
+        ? PythonVersionName.of(python()).version()
         : versions.getOrDefault(component, "");
   }
 

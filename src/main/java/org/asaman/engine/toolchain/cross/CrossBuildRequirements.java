@@ -3,7 +3,7 @@ package org.asaman.engine.toolchain.cross;
 import java.util.List;
 import java.util.Set;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 
 /// The conda packages that a cross-build installs for one requirement, split by platform. Programs
 /// are installed for the build machine, and libraries for the target.
@@ -16,7 +16,7 @@ record CrossBuildRequirements(List<String> forBuildHost, List<String> forTarget)
               .split(" "));
 
   static CrossBuildRequirements of(LinuxTargetPlatform target, String requirement, boolean isTool) {
-    String name = PackageConfig.libraryName(requirement);
+    String name = PackageBuildConfig.libraryName(requirement);
     String constraint = requirement.substring(name.length());
     String buildHostSuffix = LinuxTargetPlatform.BUILD_HOST.condaPackage("");
     String crossName = name.replace(buildHostSuffix, target.condaPackage(""));

@@ -9,7 +9,7 @@ import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.Resource;
@@ -41,7 +41,7 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
 
   /// Reads a helper script. For a free-threaded Python, adds the `t` to the paths in the script, as
   /// in `python3.14t`.
-  private static String readResource(String name, PythonName python) {
+  private static String readResource(String name, PythonVersionName python) {
     return python.freeThreaded()
         ? readResource(name)
             .replace("_sysconfigdata__", "_sysconfigdata_t_")
@@ -65,7 +65,7 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
     for (String name : HELPER_FILES) {
       overlay.addExecutable(
           HELPER_FOLDER + name,
-          treeStore.store().putText(readResource(name, PythonName.of(python))));
+          treeStore.store().putText(readResource(name, PythonVersionName.of(python))));
     }
     return List.of(
             linkTargetGlibc(noarchTree),

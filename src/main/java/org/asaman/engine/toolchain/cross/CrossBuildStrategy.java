@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
@@ -84,8 +84,8 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
   }
 
   @Override
-  public OnlyBinary onlyBinary(ProjectName project) {
-    return new OnlyBinary(project, Optional.of(platform.toString()));
+  public OnlyBinaryEntry onlyBinary(ProjectName project) {
+    return new OnlyBinaryEntry(project, Optional.of(platform.toString()));
   }
 
   @Override

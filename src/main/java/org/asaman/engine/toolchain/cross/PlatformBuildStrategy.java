@@ -9,7 +9,7 @@ import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.OnlyBinary;
+import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
@@ -98,8 +98,8 @@ public interface PlatformBuildStrategy {
   }
 
   /// Returns the `--only-binary` value that avoids building `project` for the target platform.
-  default OnlyBinary onlyBinary(ProjectName project) {
-    return OnlyBinary.of(project);
+  default OnlyBinaryEntry onlyBinary(ProjectName project) {
+    return OnlyBinaryEntry.of(project);
   }
 
   /// Returns the hint shown after a failed build: use the published wheel with `--only-binary`.

@@ -22,7 +22,7 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -189,7 +189,7 @@ public record CondaPinResolver(
     Version version = source.release().version().withoutLocal();
     PlatformBuildStrategy strategy = sharedToolchain.spec().buildStrategy();
     for (CondaRequirement requirement : requirements) {
-      String library = PackageConfig.libraryName(requirement.requirement());
+      String library = PackageBuildConfig.libraryName(requirement.requirement());
       if (!requirement.requirement().equals(library + "==" + version)) {
         continue;
       }

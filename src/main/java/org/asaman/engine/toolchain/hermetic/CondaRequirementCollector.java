@@ -16,7 +16,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -44,7 +44,7 @@ record CondaRequirementCollector(
   List<String> excludedLibraries() {
     return librariesSetting()
         .filter(entry -> entry.startsWith("!"))
-        .map(PackageConfig::libraryName)
+        .map(PackageBuildConfig::libraryName)
         .toList();
   }
 
@@ -68,7 +68,7 @@ record CondaRequirementCollector(
   boolean needsRust() {
     return scanner.hasRust()
         || scanner.readExternalRequirements(markers).orElse(List.of()).stream()
-            .map(PackageConfig::libraryName)
+            .map(PackageBuildConfig::libraryName)
             .anyMatch("rust"::equals);
   }
 
@@ -175,7 +175,7 @@ record CondaRequirementCollector(
   }
 
   private static Stream<CondaRequirement> applyLibraryMapping(CondaRequirement requirement) {
-    String name = PackageConfig.libraryName(requirement.requirement());
+    String name = PackageBuildConfig.libraryName(requirement.requirement());
     String constraint =
         requirement.kind() == CondaRequirement.Kind.FOUND
             ? requirement.requirement().substring(name.length())
@@ -195,7 +195,7 @@ record CondaRequirementCollector(
   /// `libraries = []` drops everything.
   private List<CondaRequirement> removeOverridden(Stream<CondaRequirement> requirements) {
     Set<String> configuredNames =
-        librariesSetting().map(PackageConfig::libraryName).collect(Collectors.toSet());
+        librariesSetting().map(PackageBuildConfig::libraryName).collect(Collectors.toSet());
     return source.config().libraries().filter(List::isEmpty).isPresent()
         ? List.of()
         : requirements

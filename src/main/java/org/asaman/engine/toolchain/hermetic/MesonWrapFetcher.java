@@ -20,7 +20,7 @@ import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.sdist.SourceTextReader;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -111,7 +111,7 @@ public record MesonWrapFetcher(
         return new MesonWrapArchive(
             download.name(),
             sourceFetcher.fetchExtraSource(
-                new PackageConfig.ExtraSource(
+                new PackageBuildConfig.ExtraSource(
                     download.name(),
                     new URI(url).parseServerAuthority(),
                     List.of(Hash.sha256(download.sha256())),

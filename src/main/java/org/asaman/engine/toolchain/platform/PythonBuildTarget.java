@@ -1,8 +1,8 @@
 package org.asaman.engine.toolchain.platform;
 
 import java.util.List;
-import org.asaman.formats.config.OnlyBinary;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.OnlyBinaryEntry;
+import org.asaman.formats.config.PythonVersionName;
 
 /// A Python version and a platform to build wheels for. `asaman lock --hermetic` pins the build
 /// tools for each such pair.
@@ -21,11 +21,11 @@ public record PythonBuildTarget(String python, LinuxTargetPlatform platform) {
   /// Returns true if both targets have the same environment marker values, as 3.14 and 3.14t do.
   public boolean hasSameMarkersAs(PythonBuildTarget other) {
     return platform == other.platform
-        && PythonName.of(python).version().equals(PythonName.of(other.python).version());
+        && PythonVersionName.of(python).version().equals(PythonVersionName.of(other.python).version());
   }
 
   /// Returns true if the `only-binary` entry applies to this Python version and platform.
-  public boolean isCoveredBy(OnlyBinary entry) {
+  public boolean isCoveredBy(OnlyBinaryEntry entry) {
     return entry.platform().map(platform.toString()::equals).orElse(true)
         && entry.python().map(python::equals).orElse(true);
   }

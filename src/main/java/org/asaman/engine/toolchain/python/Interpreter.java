@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ExecutionContext;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.WheelTag;
@@ -122,8 +122,8 @@ public record Interpreter(
     return markers.getOrDefault("python_full_version", "");
   }
 
-  public PythonName name() {
-    return new PythonName(version(), isFreeThreaded());
+  public PythonVersionName name() {
+    return new PythonVersionName(version(), isFreeThreaded());
   }
 
   /// Returns true for a final release, and false for a pre-release such as `3.14.0rc1`.

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The Python version requested by a project file such as `.python-version`. These files are
@@ -66,8 +66,8 @@ public record PythonRequest(
     return (implementation.equals(CPYTHON) ? "Python" : implementation) + " " + minor();
   }
 
-  public PythonName pythonName() {
-    return new PythonName(version, freeThreaded);
+  public PythonVersionName pythonName() {
+    return new PythonVersionName(version, freeThreaded);
   }
 
   /// Returns the version without its patch number, such as `3.14` or `3.14t`.

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.wheel.WheelTag;
 
 /// Computes the wheel tags that an interpreter supports, most preferred first (PEP 425, 600 and
@@ -44,19 +44,19 @@ public record SupportedTags(
   }
 
   /// Returns the tags of a CPython on Linux, which need not be installed.
-  public static SupportedTags ofCPython(PythonName python, String platform, String glibc) {
+  public static SupportedTags ofCPython(PythonVersionName python, String platform, String glibc) {
     return new SupportedTags("cpython", "", platform, "glibc " + glibc, Map.of(), Map.of())
         .withPython(python);
   }
 
   /// Returns the tags of another Python version on the same platform.
-  public SupportedTags withPython(PythonName python) {
+  public SupportedTags withPython(PythonVersionName python) {
     return new SupportedTags(
         implementation,
         python.languageVersion(),
         sysconfigPlatform,
         libc,
-        PackageConfig.mergeMaps(
+        PackageBuildConfig.mergeMaps(
             configVars, Map.of("Py_GIL_DISABLED", python.freeThreaded() ? "1" : "0")),
         markers);
   }
@@ -71,7 +71,7 @@ public record SupportedTags(
                 sysconfigPlatform,
                 GLIBC_PATTERN.matcher(libc).matches() ? "glibc 2." + release : libc,
                 configVars,
-                PackageConfig.mergeMaps(
+                PackageBuildConfig.mergeMaps(
                     markers, Map.of("platform_release", Integer.toString(release)))));
   }
 

@@ -10,7 +10,7 @@ import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.SyncTable;
+import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
@@ -41,8 +41,8 @@ public record LockedPackages(
     List<Path> files =
         Stream.concat(
                 DependencyFileFinder.findForAllGroups(project).stream(),
-                FileOwnership.readConfigIn(project).syncTables().stream()
-                    .map(SyncTable::input)
+                FileOwnership.readConfigIn(project).syncConfigs().stream()
+                    .map(SyncCommandConfig::input)
                     .filter(Files::isRegularFile))
             .distinct()
             .filter(file -> !DependencyFileReader.isWrittenByAsaman(file))

@@ -10,7 +10,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.PythonName;
+import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.recipe.HermeticBuild;
 
@@ -43,7 +43,7 @@ final class HermeticRelease {
     // uv ignores a sign and zeros before a number.
     String python = pinned.spec().python();
     String abis =
-        (PythonName.of(python).freeThreaded() ? "abi3t" : "abi3")
+        (PythonVersionName.of(python).freeThreaded() ? "abi3t" : "abi3")
             + "|none|cp3\\+?0*"
             + python.substring("3.".length());
     String platforms = pinned.spec().platform().wheelTagRegex() + (hasMachineCode ? "|any" : "");

@@ -24,7 +24,7 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.wheel.CanonicalWheel;
@@ -118,11 +118,11 @@ record RecipeSearch(
                     found, wheel.name(), wheel.facts().hasMachineCode(), canonicalTime))
             .orElse(List.of());
     if (!hermetic.isEmpty()) {
-      InstallerSettings limits =
+      InstallerBuildSettings limits =
           lock.orElseThrow()
               .projectEntry()
               .installer()
-              .filterByKind(InstallerSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
+              .filterByKind(InstallerBuildSettings.Kind.BUILD_CONSTRAINT_DEPENDENCIES);
       return nearest(hermetic, task.source().with(limits), date.moment());
     }
 

@@ -12,7 +12,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -98,7 +98,7 @@ public record Reproducer(
                             project,
                             files.sdist().version(project).orElse(original.release().version())),
                         List.of(),
-                        Config.NONE,
+                        ProjectConfig.NONE,
                         Optional.of(files.sdist()))));
     SdistListing listing =
         siblings.listings.computeIfAbsent(

@@ -20,7 +20,7 @@ import org.asaman.engine.source.git.GitCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.formats.config.RepositoryConfig;
+import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -40,7 +40,7 @@ import org.asaman.proof.tree.ReleaseFiles;
 /// Threads may share it. It remembers no outcome: branches and tags can change at any time.
 public final class RepositoryCheck {
   private final IndexClient index;
-  private final RepositoryConfig config;
+  private final GitRepositoryConfig config;
   private final GitCache git;
   private final ProgressListener listener;
 
@@ -67,7 +67,7 @@ public final class RepositoryCheck {
   public RepositoryCheck(
       CacheStore store,
       IndexClient index,
-      RepositoryConfig config,
+      GitRepositoryConfig config,
       Map<String, String> environment,
       ProgressListener listener) {
 

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.PackageConfig;
-import org.asaman.formats.config.PackageSetting;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.PackageBuildConfig;
+import org.asaman.formats.config.PackageSettingDefinition;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -40,7 +40,7 @@ record CommitBuild(
     RecipeRebuilder builds,
     Leftovers left) {
 
-  void run(Config config) throws InterruptedException {
+  void run(ProjectConfig config) throws InterruptedException {
     Path work = builds.store().createTempFolder("commit");
     try {
 
@@ -101,9 +101,9 @@ record CommitBuild(
 
   /// Keeps the user's tools and variables for the package. Patches and extra sources are not the
   /// commit's.
-  static PackageConfig settings(Config config, Release release, String folder) {
-    PackageConfig own = config.forPackage(release.name(), release.version());
-    return own.filterByStage(PackageSetting.Stage.BUILD)
+  static PackageBuildConfig settings(ProjectConfig config, Release release, String folder) {
+    PackageBuildConfig own = config.forPackage(release.name(), release.version());
+    return own.filterByStage(PackageSettingDefinition.Stage.BUILD)
         .with(PackageSettings.DIRECTORY, FilePaths.normal(folder));
   }
 

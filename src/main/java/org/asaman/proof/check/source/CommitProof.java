@@ -15,9 +15,9 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.git.CommitTree;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -53,10 +53,10 @@ public record CommitProof(
     Supplier<SourcePackage> commit,
     ScreenedFiles screened,
     List<RecipeRebuilder> pythons,
-    Config config) {
+    ProjectConfig config) {
   /// Reads a commit while its repository is open.
   public static Supplier<SourcePackage> read(
-      CommitTree tree, String folder, Release release, RecipeRebuilder builds, Config config) {
+      CommitTree tree, String folder, Release release, RecipeRebuilder builds, ProjectConfig config) {
     try {
       SourcePackage source =
           builds.readCommit(tree, release, CommitBuild.settings(config, release, folder));
@@ -182,7 +182,7 @@ public record CommitProof(
         ? ReleaseBuild.ofSdist(sdist(file, content), plain)
         : ReleaseBuild.ofRebuild(
             attempt,
-            first.readCachedSdist(file, content, release, PackageConfig.NONE),
+            first.readCachedSdist(file, content, release, PackageBuildConfig.NONE),
             plain,
             pythons);
   }
@@ -221,7 +221,7 @@ public record CommitProof(
         source.with(
             source
                 .installer()
-                .plus(InstallerSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
+                .plus(InstallerBuildSettings.Kind.EXTRA_BUILD_VARIABLES, List.of("SECOND_BUILD=1")));
     try (WheelTree second = open(built.way().build(again));
         WheelTree first = open(built.wheel());
         WheelTree released =

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.Resource;
@@ -70,7 +70,7 @@ record CythonRun(
       Path out = Files.createTempDirectory(work, "out");
       Path archive =
           builds.buildSdist(
-              builds.readFolder(wrapper, release, PackageConfig.NONE, out),
+              builds.readFolder(wrapper, release, PackageBuildConfig.NONE, out),
               tools,
               BuildVariant.NONE,
               out);

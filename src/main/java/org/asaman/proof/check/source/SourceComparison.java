@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.engine.build.rebuild.RecipeRebuilder;
 import org.asaman.engine.source.git.CommitTree;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
@@ -53,7 +53,7 @@ public final class SourceComparison {
       CommitTree tree,
       String folder,
       List<RecipeRebuilder> builds,
-      Config config)
+      ProjectConfig config)
       throws InterruptedException {
     CommitFiles commit = new CommitFiles(tree, folder, files);
     Project project = read(commit, files.files(), release);

@@ -16,7 +16,7 @@ import org.asaman.engine.service.request.RemoteServerOptions.Server;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +36,7 @@ final class RemoteOptionsTest {
     return options;
   }
 
-  private List<Config> settings(String toml) throws Exception {
+  private List<ProjectConfig> settings(String toml) throws Exception {
     Path requirements = Files.writeString(folder.resolve("requirements.txt"), "");
     Path _ = Files.writeString(folder.resolve("asaman.toml"), toml);
     return List.of(FileOwnership.readConfigBeside(requirements));
@@ -153,7 +153,7 @@ final class RemoteOptionsTest {
   @Test
   void workersCannotDoWhatNeedsALookIntoTheirSystem() throws Exception {
     RemoteOptions options = options("--remote=grpc://a:1");
-    List<Config> none = settings("");
+    List<ProjectConfig> none = settings("");
     assertThatThrownBy(
             () -> options.choice(Map.of()).selectServer(request("--no-isolation"), system(), none))
         .hasMessageContaining("--no-isolation on a server needs --root");

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.asaman.engine.build.frontend.BuildFixAdvisor.BuildToolSource;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +28,7 @@ final class BuildFailureExplanationTest {
         log,
         new BuildFixAdvisor(
             Release.parse("demo==1.0"),
-            PackageConfig.NONE,
+            PackageBuildConfig.NONE,
             Map.of(),
             List.of(),
             toolSource,

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.formats.config.ConfigReader;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
@@ -27,7 +27,7 @@ final class BuildFixAdvisorTest {
 
   private static Optional<SuggestedBuildSettings> suggestFix(
       String log, String settings, String... declaredRequirements) {
-    PackageConfig config =
+    PackageBuildConfig config =
         ConfigReader.parse(SETTINGS_FILE, settings)
             .forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version());
     Map<ProjectName, SpecifierSet> applicationPackages =

@@ -12,8 +12,8 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -33,11 +33,11 @@ final class ReusableWheelsTest {
         Optional.empty(),
         new BuildSystemTable(List.of(), "own", List.of(), /* canonical= */ false),
         new CargoFilePaths(List.of(), List.of(), List.of()),
-        PackageConfig.NONE,
+        PackageBuildConfig.NONE,
         Optional.empty(),
         SourcePackage.Kind.ARCHIVE,
         PackagePins.NONE,
-        InstallerSettings.NONE);
+        InstallerBuildSettings.NONE);
   }
 
   private static PackageOutcome.Wheel wheel(String tags) {

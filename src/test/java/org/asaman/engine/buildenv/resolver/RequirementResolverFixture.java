@@ -28,7 +28,7 @@ import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.settings.IndexRouter;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.Needed;
 
@@ -161,5 +161,5 @@ public final class RequirementResolverFixture {
   }
 
   public static final BuildToolConstraints NO_CONSTRAINTS =
-      new BuildToolConstraints(InstallerSettings.NONE, List.of(), List.of(), List.of());
+      new BuildToolConstraints(InstallerBuildSettings.NONE, List.of(), List.of(), List.of());
 }

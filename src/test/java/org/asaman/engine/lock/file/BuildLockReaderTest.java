@@ -26,7 +26,7 @@ import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
@@ -76,7 +76,7 @@ final class BuildLockReaderTest {
             List.of(new Crate("itoa", "1.0.1", "ab".repeat(32))),
             new TreeMap<>(Map.of("rust/Cargo.lock", "version = 4\n\n[[package]]\nname = \"p\"\n"))),
         PackagePins.NONE,
-        InstallerSettings.NONE);
+        InstallerBuildSettings.NONE);
   }
 
   private static LockedRequirement lockedTool(String pin, String... binaryOrigin) {
@@ -154,7 +154,7 @@ final class BuildLockReaderTest {
                     List.of(),
                     LockedCrates.NONE,
                     PackagePins.NONE,
-                    InstallerSettings.NONE)),
+                    InstallerBuildSettings.NONE)),
             List.of());
     String text =
         BuildLockWriter.render(

@@ -19,7 +19,7 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.InstallerSettings;
+import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.testing.LockField;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,7 +83,7 @@ final class LockFieldsTest {
         "packages.wraps",
         componentNames(MesonWrapArchive.class),
         "packages.installer-settings",
-        Stream.of(InstallerSettings.Kind.values()));
+        Stream.of(InstallerBuildSettings.Kind.values()));
   }
 
   private static Stream<String> componentNames(Class<?> type) {

@@ -14,8 +14,8 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.formats.config.Config;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -88,7 +88,7 @@ class SourceFetcherTest {
             new SdistRequest.BuildTool(
                 new Release(ProjectName.of("foo"), Version.parse("1.0")),
                 List.of(new Hash("sha256", FakeIndex.sha256(sdist))),
-                Config.NONE,
+                ProjectConfig.NONE,
                 Optional.empty())));
   }
 
@@ -103,11 +103,11 @@ class SourceFetcherTest {
     var file =
         new SourcePackage.SdistFile(
             "foo-1.0.tar.gz", store.put(sdist), Optional.empty(), Optional.empty());
-    Digest tree = unpacker.loadMetadata(file, PackageConfig.NONE, "").tree();
+    Digest tree = unpacker.loadMetadata(file, PackageBuildConfig.NONE, "").tree();
     for (Digest prunedBlob :
         List.of(tree, new MerkleTreeStore(store).findFile(tree, "pyproject.toml").orElseThrow())) {
       Files.delete(store.verifiedPath(prunedBlob));
-      assertThat(unpacker.loadMetadata(file, PackageConfig.NONE, "").tree()).isEqualTo(tree);
+      assertThat(unpacker.loadMetadata(file, PackageBuildConfig.NONE, "").tree()).isEqualTo(tree);
       assertThat(store.has(prunedBlob)).isTrue();
     }
   }

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.formats.config.InstallerSettings;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HermeticBuildRulesTest {
   @TempDir Path folder;
 
-  private PackageConfig effectiveSettings(
+  private PackageBuildConfig effectiveSettings(
       HermeticBuildRules rules, String releaseSpec, String userSettings) throws IOException {
     Release release = Release.parse(releaseSpec);
     Files.writeString(
@@ -34,7 +34,7 @@ final class HermeticBuildRulesTest {
         .mergeWithUserConfig(
             FileOwnership.readConfigBeside(folder.resolve("r.txt"))
                 .forPackage(release.name(), release.version()),
-            InstallerSettings.NONE,
+            InstallerBuildSettings.NONE,
             release);
   }
 

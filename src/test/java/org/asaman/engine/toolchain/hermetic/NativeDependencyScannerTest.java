@@ -16,7 +16,7 @@ import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
-import org.asaman.formats.config.PackageConfig;
+import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.Version;
@@ -39,7 +39,7 @@ class NativeDependencyScannerTest {
             _ -> PrereleaseMode.IF_NEEDED,
             Version.parse("3.11"));
     return new NativeDependencyScanner(
-        sourceFetcher.readFolder(new SourceTree(entries), folder, PackageConfig.NONE), store);
+        sourceFetcher.readFolder(new SourceTree(entries), folder, PackageBuildConfig.NONE), store);
   }
 
   @Test

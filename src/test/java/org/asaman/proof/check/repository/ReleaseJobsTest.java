@@ -23,7 +23,7 @@ import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.IndexProjectListing;
 import org.asaman.engine.source.git.GitFixtures;
 import org.asaman.engine.source.git.GitRunner;
-import org.asaman.formats.config.RepositoryConfig;
+import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.rebuild.Chain;
@@ -483,8 +483,8 @@ class ReleaseJobsTest {
           new IndexClient(
               IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(pages.index()), Map.of());
       IndexProjectListing project = index.findProject(release.name()).orElseThrow();
-      RepositoryConfig config =
-          new RepositoryConfig(
+      GitRepositoryConfig config =
+          new GitRepositoryConfig(
               listed.isEmpty() ? Map.of(release.name(), repository.toString()) : Map.of(),
               List.of("example.org"));
       Path settings =

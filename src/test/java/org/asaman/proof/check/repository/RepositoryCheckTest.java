@@ -22,7 +22,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.source.git.FakeGitServer;
-import org.asaman.formats.config.RepositoryConfig;
+import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -54,7 +54,7 @@ class RepositoryCheckTest {
   private CacheStore store;
   private final List<ProgressEvent> events = new ArrayList<>();
   private final FakeIndex served = new FakeIndex();
-  private RepositoryConfig config = RepositoryConfig.NONE;
+  private GitRepositoryConfig config = GitRepositoryConfig.NONE;
 
   @BeforeEach
   void start() throws Exception {
@@ -281,7 +281,7 @@ class RepositoryCheckTest {
     assertThat(fails("1.1", Status.DIFFERS).source().orElseThrow().claimedBy())
         .isEqualTo(ClaimedBy.ATTESTATION);
     config =
-        new RepositoryConfig(
+        new GitRepositoryConfig(
             Map.of(ProjectName.of("demo"), folder.resolve(REPO).toString()), List.of());
     assertThat(verified("1.0").claimedBy()).isEqualTo(ClaimedBy.SETTINGS);
   }

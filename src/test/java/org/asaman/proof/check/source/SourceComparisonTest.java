@@ -26,7 +26,7 @@ import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.applock.GroupAndExtraSelection;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.source.SourceComparison.Outcome;
 import org.asaman.proof.model.Fact;
@@ -489,7 +489,7 @@ class SourceComparisonTest {
             wheel ? "tool-1.0-py3-none-any.whl" : "tool-1.0.zip", archive, service.store());
     return builds.isPresent()
         ? SourceComparison.compare(
-            RELEASE, files, tree.orElseThrow(), "project", List.of(builds.get()), Config.NONE)
+            RELEASE, files, tree.orElseThrow(), "project", List.of(builds.get()), ProjectConfig.NONE)
         : SourceScreen.compare(RELEASE, files, tree.orElseThrow(), "project");
   }
 

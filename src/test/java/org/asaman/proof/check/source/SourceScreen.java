@@ -2,7 +2,7 @@ package org.asaman.proof.check.source;
 
 import java.util.List;
 import org.asaman.engine.source.git.CommitTree;
-import org.asaman.formats.config.Config;
+import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.tree.ReleaseFiles;
 
@@ -13,6 +13,6 @@ public final class SourceScreen {
   public static SourceComparison.Outcome compare(
       Release release, ReleaseFiles files, CommitTree tree, String folder)
       throws InterruptedException {
-    return SourceComparison.compare(release, files, tree, folder, List.of(), Config.NONE);
+    return SourceComparison.compare(release, files, tree, folder, List.of(), ProjectConfig.NONE);
   }
 }

@@ -1,0 +1,52 @@
+package org.asaman.engine.plan.packagemanager;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.RequirementsFile;
+import org.asaman.formats.requirements.RequirementsFileOptions;
+
+/// Reads the index and build settings of one package manager, such as uv or Poetry.
+interface PackageManagerSettingsAdapter {
+  /// The tool configurations from which asaman can read build settings.
+  enum BuildSettingsKind {
+    UV,
+    /// The settings of `uv pip`, in `[tool.uv.pip]`. An adapter that lists this constant must also
+    /// list [#UV].
+    UV_PIP,
+    PIP
+  }
+
+  /// Returns the indexes with their credentials, in the order in which the manager queries them.
+  List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex);
+
+  /// Returns true if the project configures indexes for this package manager, as in
+  /// `[[tool.poetry.source]]`. asaman then also uses those indexes for a `requirements.txt` in the
+  /// project.
+  default boolean declaresIndexes(Path project) {
+    return false;
+  }
+
+  /// Returns which tools' build settings this package manager honors. For example, Pipenv honors
+  /// pip's settings.
+  default Set<BuildSettingsKind> buildSettingsKinds() {
+    return Set.of();
+  }
+
+  /// Adds a warning for each build setting of this package manager that asaman does not apply.
+  default void warnAboutIgnoredSettings(
+      ManagerSettingsReader settings, IgnoredSettingWarnings ignoredSettings) {}
+
+  /// Returns a predicate for the packages that the project's `no-binary` setting forces to be built
+  /// from source.
+  default Predicate<ProjectName> noBinary(RequirementsFile file) {
+    Predicate<String> isNoBinary = RequirementsFileOptions.noBinary(file.optionLines());
+    return name -> isNoBinary.test(name.value());
+  }
+}

@@ -1,0 +1,138 @@
+package org.asaman.engine.plan.packagemanager;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.engine.index.settings.IndexAuthPolicy;
+import org.asaman.engine.index.settings.IndexUrl;
+import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Reads uv's package indexes. In order of precedence, they come from environment variables and
+/// from the project, user and system settings.
+///
+/// @param includePipTables whether to also read the `[pip]` tables, which configure `uv pip`
+/// @param script the inline `[tool.uv]` table, if the lock belongs to a script
+public record UvIndexConfigReader(
+    ManagerSettingsReader settings, boolean includePipTables, Optional<TomlTableReader> script) {
+  /// Returns a reader for the indexes that `uv sync` uses for a project or script.
+  public static UvIndexConfigReader forSync(
+      ManagerSettingsReader settings, Optional<TomlTableReader> script) {
+    return new UvIndexConfigReader(settings, /* includePipTables= */ false, script);
+  }
+
+  /// Returns a reader for the indexes that `uv pip` uses.
+  public static UvIndexConfigReader forPip(ManagerSettingsReader settings) {
+    return new UvIndexConfigReader(settings, /* includePipTables= */ true, Optional.empty());
+  }
+
+  public List<ConfiguredIndex> read() {
+    List<ConfiguredIndex> candidates = new ArrayList<>();
+    candidates.addAll(readFromVariable("UV_INDEX", Role.EXTRA));
+    candidates.addAll(readFromVariable("UV_DEFAULT_INDEX", Role.MAIN));
+    candidates.addAll(readFromVariable("UV_EXTRA_INDEX_URL", Role.EXTRA));
+    candidates.addAll(readFromVariable("UV_INDEX_URL", Role.MAIN));
+    script.ifPresent(scriptTable -> candidates.addAll(readFromTable(scriptTable)));
+    UvConfigFiles uvFiles = new UvConfigFiles(settings);
+    for (TomlTableReader file : uvFiles.readAll(uvFiles.readProjectSettings())) {
+      if (includePipTables) {
+        file.optionalTable("pip").ifPresent(table -> candidates.addAll(readFromTable(table)));
+      }
+      candidates.addAll(readFromTable(file));
+    }
+    List<TomlTableReader> projects =
+        script
+            .map(List::of)
+            .orElseGet(() ->
+                uvFiles.workspaceProjects().stream()
+                    .map(folder -> ManagerSettingsReader.readToolTable(folder, "uv"))
+                    .toList());
+    projects.forEach(project ->
+        readFromTable(project).forEach(index -> candidates.add(index.credentialsOnly())));
+    List<TomlTableReader> sourceTables =
+        projects.stream().flatMap(project -> project.optionalTable("sources").stream()).toList();
+    Set<String> seenNames = new HashSet<>();
+    List<ConfiguredIndex> indexes = new ArrayList<>();
+    Optional<ConfiguredIndex> defaultIndex = Optional.empty();
+    for (ConfiguredIndex index : candidates) {
+      if (index.name().isEmpty() || seenNames.add(index.name())) {
+        // `[tool.uv.sources]` can tie a package to an index for just one extra or group. Skip such
+        // entries for `uv sync`, because only uv.lock shows whether they apply.
+        List<String> pinnedPackages =
+            settings.findPinnedPackages(
+                sourceTables,
+                "index",
+                index.name(),
+                pin -> includePipTables || !(pin.has("extra") || pin.has("group")));
+        if (index.role() != Role.MAIN) {
+          indexes.add(index.withPinnedPackages(pinnedPackages));
+        } else if (defaultIndex.isEmpty()) {
+          defaultIndex = Optional.of(index.withPinnedPackages(pinnedPackages));
+        } else {
+          indexes.add(index.credentialsOnly().withPinnedPackages(pinnedPackages));
+        }
+      }
+    }
+    indexes.add(defaultIndex.orElse(ConfiguredIndex.FALLBACK));
+    return indexes;
+  }
+
+  private List<ConfiguredIndex> readFromVariable(String name, Role role) {
+    return settings.environmentVariable(name).stream()
+        .flatMap(value -> Stream.of(value.strip().split("\\s+")))
+        .map(entry -> {
+          int separator = entry.matches("[\\w.-]+=.*") ? entry.indexOf('=') : -1;
+          return createIndex(
+              entry.substring(0, Math.max(0, separator)),
+              ManagerSettingsReader.parseIndexUrl(
+                  entry.substring(separator + 1), Path.of(""), name),
+              role);
+        })
+        .toList();
+  }
+
+  private List<ConfiguredIndex> readFromTable(TomlTableReader table) {
+    Function<String, IndexUrl> parseUrl =
+        url ->
+            ManagerSettingsReader.parseIndexUrl(
+                url, Path.of(table.file()).resolveSibling(""), table.file());
+    List<ConfiguredIndex> indexes = new ArrayList<>();
+    for (TomlTableReader entry : table.tables("index")) {
+      Role role =
+          entry.isTrue("default")
+              ? Role.MAIN
+              : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
+      boolean flat = entry.optionalString("format").equals(Optional.of("flat"));
+      IndexUrl index =
+          ManagerSettingsReader.parseIndexUrl(
+              entry.string("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
+      indexes.add(
+          createIndex(entry.optionalString("name").orElse(""), index, role)
+              .withAuthPolicy(IndexAuthPolicy.parse(entry)));
+    }
+    table
+        .strings("extra-index-url")
+        .forEach(url -> indexes.add(createIndex("", parseUrl.apply(url), Role.EXTRA)));
+    table
+        .optionalString("index-url")
+        .ifPresent(url -> indexes.add(createIndex("", parseUrl.apply(url), Role.MAIN)));
+    return indexes;
+  }
+
+  private ConfiguredIndex createIndex(String name, IndexUrl index, Role role) {
+    return new ConfiguredIndex(
+        name,
+        Optional.of(
+            index.withCredentials(
+                settings.environmentVariable("UV_INDEX_" + name + "_USERNAME"),
+                settings.environmentVariable("UV_INDEX_" + name + "_PASSWORD"))),
+        role);
+  }
+}

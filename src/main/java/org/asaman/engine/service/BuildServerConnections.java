@@ -1,0 +1,116 @@
+package org.asaman.engine.service;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteConnectionOptions;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.index.PipConfiguration;
+import org.asaman.engine.service.event.ProgressListener;
+import org.asaman.engine.service.request.BuildRequest;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.formats.problem.AsamanException;
+import org.asaman.formats.problem.ProblemFormatter;
+
+/// The connections to the remote execution and cache servers of one run. They are opened before any
+/// build starts.
+final class BuildServerConnections implements AutoCloseable {
+  private final List<RemoteCluster> clusters = new ArrayList<>();
+  private final ProgressListener listener;
+
+  private BuildServerConnections(ProgressListener listener) {
+    this.listener = listener;
+  }
+
+  /// Connects to all given servers.
+  ///
+  /// @param cachePolicy whether the servers may return cached results, or must execute each action
+  ///   again
+  static BuildServerConnections open(
+      List<RemoteServerOptions.Server> servers,
+      CachePolicy cachePolicy,
+      ProcessWideBuildContext context,
+      ProgressListener listener)
+      throws InterruptedException {
+    BuildServerConnections connections = new BuildServerConnections(listener);
+    try {
+      for (RemoteServerOptions.Server server : servers) {
+        connections.connect(server, cachePolicy, context);
+      }
+      return connections;
+    } catch (RuntimeException | InterruptedException e) {
+      connections.disconnect();
+      throw e;
+    }
+  }
+
+  /// Connects to one server. If a cache-only server fails, the run continues without it after a
+  /// warning.
+  private void connect(
+      RemoteServerOptions.Server server, CachePolicy cachePolicy, ProcessWideBuildContext context)
+      throws InterruptedException {
+    try {
+      clusters.add(
+          RemoteCluster.connect(
+              withDefaultCaCertificates(server.connection(), context.environment()),
+              new RemoteCluster.Usage(server.executes(), cachePolicy, server.jobs()),
+              context.program(),
+              context.store(),
+              listener::warn));
+      String prefix = server.executes() ? "builds run on " : "results are shared over ";
+      String originSuffix = server.origin().isEmpty() ? "" : " (" + server.origin() + ")";
+      listener.note(prefix + server.connection() + originSuffix);
+    } catch (AsamanException e) {
+      if (server.executes()) {
+        throw e;
+      }
+      listener.warn("building without shared results: " + ProblemFormatter.oneLine(e.problem()));
+    }
+  }
+
+  /// If a TLS connection has no `--remote-ca`, falls back to the CA certificates that pip uses for
+  /// package indexes.
+  private static RemoteConnectionOptions withDefaultCaCertificates(
+      RemoteConnectionOptions options, Map<String, String> environment) {
+    return options.address().tls() && options.caCertificates().isEmpty()
+        ? options.withCaCertificates(
+            PipConfiguration.of(BuildRequest.DEFAULT_PYTHON, environment)
+                .caCertificates()
+                .findBundle(environment))
+        : options;
+  }
+
+  Optional<RemoteCluster> firstCluster() {
+    return clusters.stream().findFirst();
+  }
+
+  List<RemoteCluster> clusters() {
+    return List.copyOf(clusters);
+  }
+
+  /// Reports the amount of data transferred to and from each server, and disconnects. Further calls
+  /// have no effect.
+  @Override
+  public void close() {
+    for (RemoteCluster cluster : clusters) {
+      String transferSummary =
+          String.format(
+              Locale.ROOT,
+              "%s: %.1f MB sent, %.1f MB received",
+              cluster.name(),
+              cluster.bytesSent() / 1e6,
+              cluster.bytesReceived() / 1e6);
+      listener.note(transferSummary);
+    }
+    disconnect();
+  }
+
+  private void disconnect() {
+    clusters.forEach(RemoteCluster::close);
+    clusters.clear();
+  }
+}

@@ -1,0 +1,258 @@
+package org.asaman.formats.config;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Requirement;
+
+/// The uv or pip settings that apply to the build of one package. Build locks and build records
+/// store them as one line per setting.
+public record InstallerBuildSettings(List<Setting> entries) {
+  public static final InstallerBuildSettings NONE = new InstallerBuildSettings(List.of());
+
+  /// The supported uv and pip settings, named after uv's configuration keys. Do not rename the
+  /// constants: their names are written to build lock files.
+  public enum Kind {
+    /// Restricts the versions of a build tool. The value is a requirement such as `setuptools<70`,
+    /// optionally followed by `--hash=` options.
+    BUILD_CONSTRAINT_DEPENDENCIES,
+    EXTRA_BUILD_DEPENDENCIES,
+    /// Sets an environment variable for the build. The value is `NAME=VALUE`.
+    EXTRA_BUILD_VARIABLES,
+    /// Passes a PEP 517 config setting to the build backend. The value is `KEY=VALUE`.
+    CONFIG_SETTINGS_PACKAGE,
+    EXCLUDE_NEWER,
+    /// Excludes recent releases of one build tool. An example value is `setuptools=1 week`.
+    EXCLUDE_NEWER_PACKAGE,
+    NO_BINARY_PACKAGE;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /// Returns true if the setting adds something to a build: a requirement, an environment
+    /// variable or a config setting. All other settings only restrict the choice of build tools.
+    public boolean addsBuildInput() {
+      return this == EXTRA_BUILD_DEPENDENCIES
+          || this == EXTRA_BUILD_VARIABLES
+          || this == CONFIG_SETTINGS_PACKAGE;
+    }
+
+    /// Parses the first word of a line from the build lock. For example, `exclude-newer 1 week`
+    /// gives `EXCLUDE_NEWER`. Returns empty for an unknown word.
+    public static Optional<Kind> fromLine(String line) {
+      return Stream.of(values()).filter(kind -> line.startsWith(kind + " ")).findFirst();
+    }
+  }
+
+  /// One uv or pip setting, such as `exclude-newer 1 week`. The constructor throws
+  /// IllegalArgumentException for an invalid value.
+  public record Setting(Kind kind, String value) {
+    public Setting {
+      switch (kind) {
+        case BUILD_CONSTRAINT_DEPENDENCIES -> Constraint.parse(value);
+        case EXTRA_BUILD_DEPENDENCIES -> Requirement.parse(value);
+        case EXTRA_BUILD_VARIABLES ->
+            ConfigReader.validateVariable(pairKey(value), pairValue(value));
+        case CONFIG_SETTINGS_PACKAGE -> pairKey(value);
+        case EXCLUDE_NEWER -> DependencyCooldown.parse(value);
+        case EXCLUDE_NEWER_PACKAGE -> {
+          ProjectName.of(pairKey(value));
+          DependencyCooldown.parse(pairValue(value));
+        }
+        case NO_BINARY_PACKAGE -> ProjectName.of(value);
+      }
+    }
+
+    /// Returns true if both settings configure the same thing, even with different values. Examples
+    /// are `CC=gcc` and `CC=clang`, or `cython<3` and `cython>=3`.
+    public boolean hasSameName(Setting other) {
+      return kind == other.kind && name().equals(other.name());
+    }
+
+    private String name() {
+      return kind == Kind.EXTRA_BUILD_DEPENDENCIES
+          ? Requirement.parse(value).name().value() + Requirement.parse(value).extras()
+          : pairKey(value);
+    }
+
+    /// Returns the key by which settings are sorted before comparison. Settings whose order matters
+    /// get the same key, so a stable sort never swaps them. An example is `CC=gcc` followed by
+    /// `CC=clang`, where the first wins.
+    private String sortKey() {
+      return switch (kind) {
+        case BUILD_CONSTRAINT_DEPENDENCIES, EXTRA_BUILD_DEPENDENCIES, NO_BINARY_PACKAGE -> value;
+        case EXTRA_BUILD_VARIABLES, CONFIG_SETTINGS_PACKAGE -> pairKey(value);
+        case EXCLUDE_NEWER_PACKAGE -> ProjectName.normalize(pairKey(value));
+        case EXCLUDE_NEWER -> "";
+      };
+    }
+
+    private Setting withSortedHashes() {
+      if (kind != Kind.BUILD_CONSTRAINT_DEPENDENCIES) {
+        return this;
+      }
+      Constraint constraint = Constraint.parse(value);
+      List<Hash> hashes = constraint.hashes().stream().sorted().toList();
+      return new Setting(kind, new Constraint(constraint.requirement(), hashes).toString());
+    }
+
+    public static Setting parse(String line) {
+      return new Setting(
+          Kind.fromLine(line)
+              .orElseThrow(() ->
+                  new IllegalArgumentException("'" + line + "' is not a setting of an installer")),
+          line.substring(line.indexOf(' ') + 1));
+    }
+
+    @Override
+    public String toString() {
+      return kind + " " + value;
+    }
+  }
+
+  /// A build constraint: the allowed versions of a build tool and, if `hashes` is not empty, its
+  /// allowed files.
+  public record Constraint(Requirement requirement, List<Hash> hashes) {
+    private static final String HASH_OPTION = " --hash=";
+
+    static Constraint parse(String text) {
+      String[] parts = text.split(HASH_OPTION, -1);
+      return new Constraint(
+          Requirement.parse(parts[0]), Stream.of(parts).skip(1).map(Hash::parse).toList());
+    }
+
+    /// Returns true if a wheel or sdist of `tool` satisfies this constraint. A constraint on a
+    /// different package is always satisfied.
+    ///
+    /// @param matchesAnyHash tests whether the wheel or sdist has one of the given hashes
+    public boolean allows(Release tool, Predicate<List<Hash>> matchesAnyHash) {
+      return !tool.name().equals(requirement.name())
+          || (requirement.specifier().contains(tool.version())
+              && (hashes.isEmpty() || matchesAnyHash.test(hashes)));
+    }
+
+    @Override
+    public String toString() {
+      return requirement
+          + hashes.stream().map(hash -> HASH_OPTION + hash).collect(Collectors.joining());
+    }
+  }
+
+  /// Returns the build constraints that apply to an interpreter with these marker values.
+  public List<Constraint> constraints(Map<String, String> markers) {
+    return values(Kind.BUILD_CONSTRAINT_DEPENDENCIES)
+        .map(Constraint::parse)
+        .filter(constraint -> constraint.requirement().appliesTo(markers, Set.of()))
+        .toList();
+  }
+
+  public List<String> extraRequires() {
+    return values(Kind.EXTRA_BUILD_DEPENDENCIES).toList();
+  }
+
+  /// Returns the extra environment variables for the build. If a variable is set twice, the first
+  /// value wins.
+  public Map<String, String> variables() {
+    return values(Kind.EXTRA_BUILD_VARIABLES)
+        .collect(
+            Collectors.toMap(
+                InstallerBuildSettings::pairKey, InstallerBuildSettings::pairValue, (first, _) -> first));
+  }
+
+  /// Returns the general `exclude-newer` limit. If there are several, the first one wins.
+  public DependencyCooldown excludeNewer() {
+    return values(Kind.EXCLUDE_NEWER).findFirst().map(DependencyCooldown::parse).orElse(DependencyCooldown.NONE);
+  }
+
+  /// Returns the `exclude-newer-package` limit of a build tool, falling back to the general
+  /// `exclude-newer`.
+  public DependencyCooldown excludeNewer(ProjectName tool) {
+    return excludeNewerByTool().getOrDefault(tool, excludeNewer());
+  }
+
+  /// Returns the `exclude-newer-package` limits by build tool. If a tool has several, the first one
+  /// wins.
+  public Map<ProjectName, DependencyCooldown> excludeNewerByTool() {
+    return values(Kind.EXCLUDE_NEWER_PACKAGE)
+        .collect(
+            Collectors.toMap(
+                pair -> ProjectName.of(pairKey(pair)),
+                pair -> DependencyCooldown.parse(pairValue(pair)),
+                (first, _) -> first));
+  }
+
+  public Map<String, List<String>> configSettings() {
+    return values(Kind.CONFIG_SETTINGS_PACKAGE)
+        .collect(
+            Collectors.groupingBy(
+                InstallerBuildSettings::pairKey,
+                Collectors.mapping(InstallerBuildSettings::pairValue, Collectors.toList())));
+  }
+
+  /// Returns true if `no-binary` requires this build tool to be built from source.
+  public boolean isNoBinary(ProjectName tool) {
+    return values(Kind.NO_BINARY_PACKAGE).map(ProjectName::of).anyMatch(tool::equals);
+  }
+
+  /// Returns true if `other` has the same settings, ignoring their order where it has no effect.
+  public boolean isEquivalentTo(InstallerBuildSettings other) {
+    return equals(other) || sorted().equals(other.sorted());
+  }
+
+  public boolean containsAll(InstallerBuildSettings other) {
+    return sorted().containsAll(other.sorted());
+  }
+
+  private List<Setting> sorted() {
+    return entries.stream()
+        .map(Setting::withSortedHashes)
+        .sorted(Comparator.comparing(Setting::kind).thenComparing(Setting::sortKey))
+        .toList();
+  }
+
+  public InstallerBuildSettings filterByKind(Kind... kinds) {
+    return new InstallerBuildSettings(
+        entries.stream().filter(setting -> List.of(kinds).contains(setting.kind())).toList());
+  }
+
+  public InstallerBuildSettings addedBuildInputs() {
+    return new InstallerBuildSettings(
+        entries.stream().filter(setting -> setting.kind().addsBuildInput()).toList());
+  }
+
+  public InstallerBuildSettings plus(Kind kind, List<String> values) {
+    return new InstallerBuildSettings(
+        Stream.concat(entries.stream(), values.stream().map(value -> new Setting(kind, value)))
+            .toList());
+  }
+
+  public List<String> lockLines() {
+    return entries.stream().map(Setting::toString).toList();
+  }
+
+  private Stream<String> values(Kind kind) {
+    return filterByKind(kind).entries.stream().map(Setting::value);
+  }
+
+  private static String pairKey(String pair) {
+    if (!pair.contains("=")) {
+      throw new IllegalArgumentException("'" + pair + "' is not KEY=VALUE");
+    }
+    return pair.substring(0, pair.indexOf('='));
+  }
+
+  private static String pairValue(String pair) {
+    return pair.substring(pair.indexOf('=') + 1);
+  }
+}

@@ -1,0 +1,275 @@
+package org.asaman.formats.config;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.config.PackageSettingDefinition.Stage;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.RequirementTarget;
+import org.asaman.formats.snapshot.FileAccessTracker;
+
+/// The user's build settings for one package, from `[packages.NAME]`.
+///
+/// @param values the non-default values by TOML key; read them with [#get]
+/// @param autoBuildTag whether `build-tag = "auto"` is set, which derives the wheel's build tag
+///   from its content. The tag is added after the build, so the build lock does not store this flag
+public record PackageBuildConfig(
+    SortedMap<String, Object> values, boolean autoBuildTag, PackageSettingsFile file) {
+
+  /// A unified diff that is applied to the source before the build.
+  ///
+  /// @param name the path as written in the settings
+  /// @param digest the digest of the patch at the time when the settings were read
+  public record Patch(String name, Path file, Digest digest) {
+    /// Reads a patch file, undoing git's CRLF conversion on Windows. A converted patch would not
+    /// apply to source files with LF endings. The conversion is detected by a `+++` header line
+    /// that ends in CRLF.
+    public static byte[] read(Path file) throws IOException {
+      String text = new String(FileAccessTracker.read(file, Integer.MAX_VALUE), ISO_8859_1);
+      boolean hasCrlfHeaders =
+          file.getFileSystem().getSeparator().equals("\\")
+              && Pattern.compile("\n\\+\\+\\+ [^\n]*\r\n").matcher(text).find();
+      return (hasCrlfHeaders ? text.replace("\r\n", "\n") : text).getBytes(ISO_8859_1);
+    }
+
+    String lockLine() {
+      return "patch " + name + " sha256:" + digest.hash();
+    }
+  }
+
+  /// An additional file that is downloaded, verified and added to the source tree before the build.
+  ///
+  /// @param destination the path inside the source tree
+  /// @param hashes the accepted hashes, sorted and never empty; the file must match one of them
+  /// @param unpack whether the file is an archive whose top-level folder is extracted as
+  ///   `destination`
+  public record ExtraSource(String destination, URI url, List<Hash> hashes, boolean unpack) {
+    String lockLine() {
+      return "source "
+          + destination
+          + (unpack ? " unpacked from " : " from ")
+          + hashes.stream().map(Hash::toString).collect(Collectors.joining(" "));
+    }
+  }
+
+  /// The configuration in which every setting has its default value.
+  public static final PackageBuildConfig NONE = empty(PackageSettingsFile.DEFAULT);
+
+  static PackageBuildConfig empty(PackageSettingsFile file) {
+    return new PackageBuildConfig(Collections.emptySortedMap(), /* autoBuildTag= */ false, file);
+  }
+
+  /// Returns the value of a setting, or its default.
+  @SuppressWarnings("unchecked") // with(setting, value) stores only values of the setting's type.
+  public <T> T get(PackageSettingDefinition<T> setting) {
+    return (T) values.getOrDefault(setting.key(), setting.defaultValue());
+  }
+
+  public Optional<List<String>> buildRequires() {
+    return get(PackageSettings.BUILD_REQUIRES);
+  }
+
+  public List<String> extraBuildRequires() {
+    return get(PackageSettings.EXTRA_BUILD_REQUIRES);
+  }
+
+  public SortedMap<String, String> environment() {
+    return get(PackageSettings.ENVIRONMENT);
+  }
+
+  public SortedMap<String, List<String>> configSettings() {
+    return get(PackageSettings.CONFIG_SETTINGS);
+  }
+
+  public List<Patch> patches() {
+    return get(PackageSettings.PATCHES);
+  }
+
+  public List<ExtraSource> sources() {
+    return get(PackageSettings.SOURCES);
+  }
+
+  public String directory() {
+    return get(PackageSettings.DIRECTORY);
+  }
+
+  public Optional<Duration> timeout() {
+    return get(PackageSettings.TIMEOUT);
+  }
+
+  public boolean allowsNetwork() {
+    return get(PackageSettings.ALLOW_NETWORK);
+  }
+
+  public Optional<List<String>> libraries() {
+    return get(PackageSettings.LIBRARIES);
+  }
+
+  public SortedMap<String, String> includedPaths() {
+    return get(PackageSettings.INCLUDE).orElseGet(TreeMap::new);
+  }
+
+  /// Returns the settings that differ from their defaults, in declaration order.
+  List<PackageSettingDefinition<?>> nonDefaultSettings() {
+    return PackageSettings.all().stream()
+        .filter(setting -> values.containsKey(setting.key()))
+        .toList();
+  }
+
+  public <T> PackageBuildConfig with(PackageSettingDefinition<T> setting, T value) {
+    SortedMap<String, Object> copy = new TreeMap<>(values);
+    if (value.equals(setting.defaultValue())) {
+      copy.remove(setting.key());
+    } else {
+      copy.put(setting.key(), value);
+    }
+    return new PackageBuildConfig(Collections.unmodifiableSortedMap(copy), autoBuildTag, file);
+  }
+
+  /// Returns a copy with `overrides` applied on top, using the merge function of each setting.
+  PackageBuildConfig mergedWith(PackageBuildConfig overrides) {
+    PackageBuildConfig result =
+        new PackageBuildConfig(values, autoBuildTag || overrides.autoBuildTag, overrides.file);
+    for (PackageSettingDefinition<?> setting : overrides.nonDefaultSettings()) {
+      result = result.merge(setting, overrides);
+    }
+    return result;
+  }
+
+  private <T> PackageBuildConfig merge(PackageSettingDefinition<T> setting, PackageBuildConfig overrides) {
+    return with(setting, setting.merge().apply(get(setting), overrides.get(setting)));
+  }
+
+  /// Returns a copy with only the settings that affect these build stages. The copy has
+  /// `autoBuildTag` turned off.
+  public PackageBuildConfig filterByStage(Stage... stages) {
+    PackageBuildConfig result = empty(file);
+    for (PackageSettingDefinition<?> setting : nonDefaultSettings()) {
+      if (List.of(stages).contains(setting.stage())) {
+        result = result.merge(setting, this);
+      }
+    }
+    return result;
+  }
+
+  /// Returns a copy in which a setting has its default value.
+  public <T> PackageBuildConfig reset(PackageSettingDefinition<T> setting) {
+    return with(setting, setting.defaultValue());
+  }
+
+  /// Removes the built-in defaults that the user has overridden, and returns the rest.
+  ///
+  /// @param userConfig the user's asaman settings, which override libraries of the same name
+  /// @param installer the user's uv or pip settings, which override environment variables and
+  ///   config settings
+  PackageBuildConfig withoutOverridden(PackageBuildConfig userConfig, InstallerBuildSettings installer) {
+    SortedMap<String, String> variables = new TreeMap<>(environment());
+    variables.keySet().removeAll(installer.variables().keySet());
+    SortedMap<String, List<String>> settings = new TreeMap<>(configSettings());
+    settings.keySet().removeAll(installer.configSettings().keySet());
+    List<String> userLibraries =
+        userConfig.libraries().orElse(List.of()).stream().map(PackageBuildConfig::libraryName).toList();
+    return with(PackageSettings.ENVIRONMENT, variables)
+        .with(PackageSettings.CONFIG_SETTINGS, settings)
+        .with(
+            PackageSettings.LIBRARIES,
+            libraries()
+                .map(libraries ->
+                    libraries.stream()
+                        .filter(library -> !userLibraries.contains(libraryName(library)))
+                        .toList()));
+  }
+
+  PackageBuildConfig mapLibraries(UnaryOperator<String> mapper) {
+    return with(
+        PackageSettings.LIBRARIES,
+        libraries().map(libraries -> libraries.stream().map(mapper).toList()));
+  }
+
+  /// Returns the package name of a conda requirement such as `libpq=17` or `!libavif`.
+  public static String libraryName(String requirement) {
+    return requirement.replaceFirst("^!?([a-z0-9_.+-]+).*", "$1");
+  }
+
+  /// Returns a copy that applies the options on a requirement line: `--config-settings`, and the
+  /// `#subdirectory=` of a git URL.
+  PackageBuildConfig withRequirementOptions(RequirementLine line) {
+    return mergedWith(
+        empty(file)
+            .with(PackageSettings.CONFIG_SETTINGS, new TreeMap<>(line.configSettings()))
+            .with(
+                PackageSettings.DIRECTORY,
+                line.target() instanceof RequirementTarget.Git git
+                    ? git.source().subdirectory()
+                    : ""));
+  }
+
+  PackageBuildConfig withAutoBuildTag(boolean enabled) {
+    return new PackageBuildConfig(values, enabled, file);
+  }
+
+  /// Returns the requirements from both `build-requires` and `extra-build-requires`.
+  public List<String> allBuildRequires() {
+    return Stream.concat(buildRequires().orElse(List.of()).stream(), extraBuildRequires().stream())
+        .toList();
+  }
+
+  /// Returns true if these settings patch the sdist, add files to it, or select a subdirectory of
+  /// it.
+  public boolean changesSource() {
+    return !sourceLockLines().isEmpty();
+  }
+
+  /// Formats the `sources`, `patches` and `directory` settings as lines for the build lock. Compare
+  /// these lines to tell whether two builds modify an sdist in the same way.
+  public List<String> sourceLockLines() {
+    return filterByStage(Stage.FETCH, Stage.PREPARE).lockLines();
+  }
+
+  /// Formats every setting that can affect the wheel as a line of text, such as `environment
+  /// CC=gcc`. Build locks and build records store these lines to detect changed settings.
+  public List<String> lockLines() {
+    return nonDefaultSettings().stream()
+        .sorted(Comparator.comparing(PackageSettingDefinition::stage))
+        .flatMap(setting -> setting.lockLines(this))
+        .toList();
+  }
+
+  public List<String> libraryLockLines() {
+    return NONE.with(PackageSettings.LIBRARIES, libraries()).lockLines();
+  }
+
+  /// Formats the settings that post-process the built wheel, such as `build-tag`, as lines for the
+  /// build lock.
+  public List<String> wheelLockLines() {
+    return filterByStage(Stage.WHEEL).lockLines();
+  }
+
+  public static <T> SortedMap<String, T> mergeMaps(Map<String, T> first, Map<String, T> second) {
+    SortedMap<String, T> result = new TreeMap<>(first);
+    result.putAll(second);
+    return result;
+  }
+
+  /// Formats these settings, followed by the uv or pip settings, as lines for a wheel's build
+  /// record.
+  public List<String> lockLinesWith(InstallerBuildSettings installer) {
+    return Stream.concat(lockLines().stream(), installer.lockLines().stream()).toList();
+  }
+}

@@ -1,0 +1,66 @@
+package org.asaman.formats.config;
+
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Defines one key of a `[packages.NAME]` table, such as `patches`: how its value is parsed, merged
+/// and stored in the build lock.
+///
+/// @param merge combines the earlier and the later value when two tables for a package set this key
+public record PackageSettingDefinition<T>(
+    String key,
+    Stage stage,
+    T defaultValue,
+    Parser<T> parser,
+    BinaryOperator<T> merge,
+    Locking<T> locking) {
+
+  /// The step of a build that a setting affects. Locks list settings in this order.
+  public enum Stage {
+    /// The setting downloads extra files into the source tree.
+    FETCH,
+    /// The setting patches the source tree, or selects the subdirectory to build.
+    PREPARE,
+    /// The setting configures the build backend or its environment.
+    BUILD,
+    /// The setting applies to the wheel after the build backend has written it.
+    WHEEL
+  }
+
+  /// Parses and validates the value of one setting. Runs only for keys that are present in the TOML
+  /// table.
+  @FunctionalInterface
+  public interface Parser<T> {
+    T parse(PackageSettingsParser settingsParser, String key);
+  }
+
+  /// Describes whether and how a setting is stored in build locks and build records.
+  public sealed interface Locking<T> {}
+
+  /// Marks a setting that can affect the wheel, and is therefore stored in build locks and build
+  /// records. Default values are not stored, so adding a setting to asaman keeps existing locks
+  /// valid.
+  ///
+  /// @param lines formats the value as lines for the build lock
+  /// @param reorder sorts a list value back into the order that the build lock recorded
+  record Locked<T>(Function<T, Stream<String>> lines, BiFunction<SettingsOrderRestorer, T, T> reorder)
+      implements Locking<T> {
+    /// Creates the lock format for a setting whose value is never reordered.
+    Locked(Function<T, Stream<String>> lines) {
+      this(lines, (_, value) -> value);
+    }
+  }
+
+  /// Marks a setting that locks and build records omit.
+  ///
+  /// @param reason explains why the setting cannot affect the wheel
+  record NotLocked<T>(String reason) implements Locking<T> {}
+
+  Stream<String> lockLines(PackageBuildConfig config) {
+    return locking instanceof Locked<T> lockFormat
+        ? lockFormat.lines().apply(config.get(this))
+        : Stream.empty();
+  }
+}

@@ -1,0 +1,177 @@
+package org.asaman.formats.config;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.asaman.formats.digest.Digest;
+import org.asaman.formats.problem.PrintableText;
+import org.asaman.formats.problem.ProblemFormatter;
+import org.asaman.formats.requirements.Hash;
+import org.asaman.formats.requirements.Requirement;
+import org.asaman.formats.toml.TomlTableReader;
+import org.asaman.formats.wheel.BuildTag;
+
+/// Parses and validates the values of one `[packages.NAME]` table.
+///
+/// @param reader resolves paths relative to the settings file
+public record PackageSettingsParser(TomlTableReader toml, ConfigReader reader) {
+  private static final long MAX_PATCH_BYTES = 16L << 20;
+
+  PackageBuildConfig parse() {
+    PackageBuildConfig config = PackageBuildConfig.empty(PackageSettingsFile.withTable(toml.file()));
+    for (PackageSettingDefinition<?> setting : PackageSettings.all()) {
+      if (toml.has(setting.key())) {
+        config = parseInto(config, setting);
+      }
+    }
+    return config;
+  }
+
+  private <T> PackageBuildConfig parseInto(PackageBuildConfig config, PackageSettingDefinition<T> setting) {
+    return config.with(setting, setting.parser().parse(this, setting.key()));
+  }
+
+  /// Returns the strings under `key` unchanged, after checking that each is a valid PEP 508
+  /// requirement.
+  List<String> parseRequirements(String key) {
+    List<Requirement> _ = toml.parseEach(key, Requirement::parse);
+    return toml.strings(key);
+  }
+
+  SortedMap<String, String> parseEnvironment(String key) {
+    TomlTableReader variables = toml.tableOrEmpty(key);
+    SortedMap<String, String> environment = new TreeMap<>(variables.toStringMap());
+    environment.forEach((name, value) -> {
+      try {
+        ConfigReader.validateVariable(name, value);
+      } catch (IllegalArgumentException e) {
+        throw variables.error(name, String.valueOf(e.getMessage()), "leave it out");
+      }
+    });
+    return environment;
+  }
+
+  SortedMap<String, List<String>> parseConfigSettings(String key) {
+    TomlTableReader values = toml.tableOrEmpty(key);
+    SortedMap<String, List<String>> settings = new TreeMap<>();
+    values.keys().forEach(name -> settings.put(name, values.stringOrStrings(name)));
+    return settings;
+  }
+
+  List<PackageBuildConfig.Patch> parsePatches(String key) {
+    return toml.parseEach(key, this::readPatch);
+  }
+
+  private PackageBuildConfig.Patch readPatch(String name) {
+    Path file = reader.resolvePath(name);
+    try {
+      if (!Files.isRegularFile(file) || Files.size(file) > MAX_PATCH_BYTES) {
+        throw toml.error("patches", "'" + name + "' is not a file that can be a patch", "");
+      }
+      return new PackageBuildConfig.Patch(name, file, Digest.of(PackageBuildConfig.Patch.read(file)));
+    } catch (IOException e) {
+      throw toml.error(
+          "patches", "'" + name + "' cannot be read (" + ProblemFormatter.describe(e) + ")", "");
+    }
+  }
+
+  List<PackageBuildConfig.ExtraSource> parseSources(String key) {
+    return toml.tables(key).stream().map(this::parseSource).toList();
+  }
+
+  private PackageBuildConfig.ExtraSource parseSource(TomlTableReader table) {
+    table.rejectUnknownKeys("to url path hashes unpack", "");
+    if (table.has("url") == table.has("path")) {
+      throw table.error("url", "a source has either a 'url' or a 'path'", "");
+    }
+    URI url =
+        table.has("url")
+            ? table.httpUrl("url")
+            : table.parseRequired("path", reader::resolvePath).toUri();
+    List<Hash> hashes = table.hashes();
+    if (hashes.stream().noneMatch(hash -> hash.algorithm().equals("sha256"))) {
+      throw table.error("hashes", "a source without a sha256 is not taken", "add it");
+    }
+    return new PackageBuildConfig.ExtraSource(
+        parseSourcePath(table, "to"), url, hashes, table.isTrue("unpack"));
+  }
+
+  String parseSourcePath(String key) {
+    return parseSourcePath(toml, key);
+  }
+
+  private static String parseSourcePath(TomlTableReader table, String key) {
+    String text = table.string(key);
+    if (!ConfigReader.isSafeRelativePath(text)) {
+      throw table.error(key, "'" + text + "' is not a plain path inside the source", "");
+    }
+    return text;
+  }
+
+  List<String> parseLibraries(String key) {
+    return toml.parseEach(key, PackageSettingsParser::validateLibrary);
+  }
+
+  /// Accepts only a package name with an optional version constraint, because conda's full syntax
+  /// could also select a channel or a URL.
+  private static String validateLibrary(String text) {
+    if (text.length() > 200 || !text.matches("!?[a-z0-9][a-z0-9_.+-]*( ?[<>=!][\\w.*,<>=!]+)?")) {
+      throw new IllegalArgumentException(
+          "'"
+              + text
+              + "' is not a package of conda-forge; write a name such as \"libpq\" or \"libpq=17\"");
+    }
+    return text;
+  }
+
+  SortedMap<String, String> parseIncludedPaths(String key) {
+    TomlTableReader table = toml.tableOrEmpty(key);
+    SortedMap<String, String> paths = new TreeMap<>(table.toStringMap());
+    paths.forEach((from, to) -> {
+      if (!ConfigReader.isSafeRelativePath(from) || !ConfigReader.isSafeRelativePath(to)) {
+        throw table.error(
+            from, "'include' takes plain relative paths", "write \"share/proj\" = \"pyproj/data\"");
+      }
+    });
+    return paths;
+  }
+
+  List<String> parseSystemLibraries(String key) {
+    return toml.parseEach(
+        key, text -> requireMatch(text, "\\w[\\w.+*-]{0,100}", "a library such as \"libodbc\""));
+  }
+
+  BuildTag parseBuildTag(String key) {
+    return toml.parseRequired(
+        key,
+        text ->
+            BuildTag.parse(
+                requireMatch(
+                    text,
+                    "(0|[1-9][0-9]{0,17})([a-z_][a-z0-9_]{0,40})?",
+                    "a build tag such as \"1\" or \"2_openssl\""
+                        + (text.equals("auto")
+                            ? "; set that for the whole project, outside the table of a package"
+                            : ""))));
+  }
+
+  List<String> parseModules(String key) {
+    return toml.parseEach(
+        key,
+        text ->
+            requireMatch(
+                text, "(?U)\\w{1,100}(\\.\\w{1,100}){0,20}", "a module such as \"lxml.etree\""));
+  }
+
+  private static String requireMatch(String text, String regex, String description) {
+    if (!text.matches(regex)) {
+      throw new IllegalArgumentException(
+          "'" + PrintableText.truncate(text, 100) + "' is not " + description);
+    }
+    return text;
+  }
+}

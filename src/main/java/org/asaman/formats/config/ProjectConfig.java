@@ -1,0 +1,212 @@
+package org.asaman.formats.config;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.asaman.formats.project.ProjectRootFinder;
+import org.asaman.formats.project.RealPath;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.Version;
+
+/// The parsed asaman settings of a project, from `asaman.toml` or `[tool.asaman]`.
+///
+/// @param packageEntries the `[packages.NAME]` tables
+/// @param seeds build tools that may be downloaded as wheels to break a cycle, in which tools need
+///   each other to build
+/// @param allowBinary build tools that may be downloaded as wheels despite `--build-deps=source`
+/// @param onlyBinary packages to download as wheels instead of building them
+/// @param options defaults for command-line options, such as `--output=wheels`
+public record ProjectConfig(
+    String file,
+    List<PackageEntry> packageEntries,
+    Set<ProjectName> seeds,
+    Set<ProjectName> allowBinary,
+    Set<ProjectName> onlyBinary,
+    VerificationConfig verify,
+    Optional<TrustedBuildersConfig> trust,
+    List<String> options,
+    Optional<RemoteExecutionConfig> remote,
+    List<SyncCommandConfig> syncConfigs) {
+
+  private static final String AUTO_BUILD_TAG = "--build-tag=auto";
+
+  public static final ProjectConfig NONE = empty("");
+
+  /// Returns a configuration without any settings. Hints tell the user to add settings to `file`.
+  static ProjectConfig empty(String file) {
+    return new ProjectConfig(
+        file,
+        List.of(),
+        Set.of(),
+        Set.of(),
+        Set.of(),
+        VerificationConfig.NONE,
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        List.of());
+  }
+
+  /// Returns this configuration if its settings file exists. Otherwise returns an empty
+  /// configuration that points to a new `asaman.toml` in the same folder.
+  public ProjectConfig orNewFile() {
+    return Files.exists(Path.of(file))
+        ? this
+        : empty(Path.of(file).resolveSibling(ConfigReader.ASAMAN_TOML).toString());
+  }
+
+  /// One `[packages.NAME]` table, with the versions of the package that it applies to.
+  public record PackageEntry(ProjectName name, SpecifierSet versions, PackageBuildConfig settings) {
+    public boolean appliesTo(ProjectName project, Version version) {
+      return name.equals(project) && versions.contains(version);
+    }
+  }
+
+  /// Merges all `[packages.NAME]` tables that match this package version. Later tables override
+  /// earlier ones.
+  public PackageBuildConfig forPackage(ProjectName name, Version version) {
+    return packageEntries.stream()
+        .filter(entry -> entry.appliesTo(name, version))
+        .map(PackageEntry::settings)
+        .reduce(
+            file.isEmpty()
+                ? PackageBuildConfig.NONE
+                : PackageBuildConfig.empty(PackageSettingsFile.withoutTable(file)),
+            PackageBuildConfig::mergedWith);
+  }
+
+  /// Returns the build settings for a release. For a dependency, also applies the options on its
+  /// requirement line and `build-tag = "auto"`.
+  ///
+  /// @param line the dependency's requirement; empty when building the user's project itself
+  public PackageBuildConfig forDependency(Release release, Optional<RequirementLine> line) {
+    PackageBuildConfig packageConfig = forPackage(release.name(), release.version());
+    return line.map(dependency ->
+            packageConfig.withRequirementOptions(dependency).withAutoBuildTag(hasAutoBuildTag()))
+        .orElse(packageConfig);
+  }
+
+  public boolean hasAutoBuildTag() {
+    return options.contains(AUTO_BUILD_TAG);
+  }
+
+  public ProjectConfig withAutoBuildTag(boolean enabled) {
+    List<String> newOptions = new ArrayList<>(options);
+    newOptions.remove(AUTO_BUILD_TAG);
+    if (enabled) {
+      newOptions.add(AUTO_BUILD_TAG);
+    }
+    return withOptionsAndSyncConfigs(newOptions, syncConfigs);
+  }
+
+  /// Returns the configured value of an option such as `--output`. The value of a boolean flag is
+  /// the empty string.
+  public Optional<String> option(String name) {
+    return options.stream()
+        .filter(option -> option.equals(name) || option.startsWith(name + "="))
+        .map(option -> option.replaceFirst("[^=]*=?", ""))
+        .findFirst();
+  }
+
+  /// Returns the `[tool.asaman.sync."FILE"]` table for a lock or requirements file, if there is
+  /// one.
+  public Optional<SyncCommandConfig> findSyncConfig(Path input) {
+    return syncConfigs.stream()
+        .filter(
+            syncConfig -> RealPath.resolveParent(syncConfig.input()).equals(RealPath.resolveParent(input)))
+        .findFirst();
+  }
+
+  /// Applies the `[tool.asaman.sync."FILE"]` table for `input` on top of these settings. If neither
+  /// sets `output`, wheels go to `wheels` in the project root. Changes nothing if `input` has no
+  /// such table.
+  public ProjectConfig forInput(Path input) {
+    return findSyncConfig(input)
+        .map(syncConfig -> {
+          List<String> newOptions = new ArrayList<>(options);
+          newOptions.removeIf(syncConfig::overrides);
+          newOptions.addAll(syncConfig.options());
+          if (newOptions.stream().noneMatch(option -> option.startsWith("--output="))) {
+            newOptions.add("--output=" + ProjectRootFinder.find(input).resolve("wheels"));
+          }
+          return withOptionsAndSyncConfigs(newOptions, syncConfigs);
+        })
+        .orElse(this);
+  }
+
+  /// Returns a copy that changes the order in which `asaman sync` builds for each Python version.
+  ///
+  /// @param input the lock or requirements file whose settings to change
+  /// @param minorVersions the new order, such as 3.13 followed by 3.12
+  public ProjectConfig withBuildOrder(Path input, List<String> minorVersions) {
+    Optional<SyncCommandConfig> inputSyncConfig = findSyncConfig(input);
+    return withOptionsAndSyncConfigs(
+        options,
+        syncConfigs.stream()
+            .map(syncConfig ->
+                inputSyncConfig.equals(Optional.of(syncConfig)) ? syncConfig.withBuildOrder(minorVersions) : syncConfig)
+            .toList());
+  }
+
+  ProjectConfig withOptionsAndSyncConfigs(List<String> newOptions, List<SyncCommandConfig> newSyncConfigs) {
+    return new ProjectConfig(
+        file, packageEntries, seeds, allowBinary, onlyBinary, verify, trust, newOptions, remote, newSyncConfigs);
+  }
+
+  /// Returns the folder to which `asaman build` writes its wheels.
+  public Path output() {
+    return Path.of(option("--output").orElse("./wheels"));
+  }
+
+  /// Returns true if `other` has equivalent `verify` and `trust` tables, so that both
+  /// configurations accept the same wheels.
+  public boolean hasSameVerifyPolicy(ProjectConfig other) {
+    return verify.comparisonKey().equals(other.verify.comparisonKey())
+        && trust
+            .map(TrustedBuildersConfig::comparisonKey)
+            .equals(other.trust.map(TrustedBuildersConfig::comparisonKey));
+  }
+
+  public ProjectConfig withVerify(VerificationConfig newVerify) {
+    return new ProjectConfig(
+        file,
+        packageEntries,
+        seeds,
+        allowBinary,
+        onlyBinary,
+        newVerify,
+        trust,
+        options,
+        remote,
+        syncConfigs);
+  }
+
+  /// Returns a copy that also includes the packages from the `--seed` and `--allow-binary` options.
+  public ProjectConfig withSeedsAndAllowBinary(
+      Set<ProjectName> extraSeeds, Set<ProjectName> extraAllowBinary) {
+    return new ProjectConfig(
+        file,
+        packageEntries,
+        union(seeds, extraSeeds),
+        union(allowBinary, extraAllowBinary),
+        onlyBinary,
+        verify,
+        trust,
+        options,
+        remote,
+        syncConfigs);
+  }
+
+  private static Set<ProjectName> union(Set<ProjectName> first, Set<ProjectName> second) {
+    Set<ProjectName> union = new TreeSet<>(first);
+    union.addAll(second);
+    return union;
+  }
+}

@@ -1,0 +1,60 @@
+package org.asaman.formats.config;
+
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.asaman.formats.requirements.Version;
+
+/// A Python version in uv's notation: `3.14`, `3.14.2`, or `3.14t` for the free-threaded build.
+///
+/// @param version the version without the `t` suffix
+public record PythonVersionName(String version, boolean freeThreaded) {
+  /// Sorts names by ascending version. The standard build comes before the free-threaded build of
+  /// the same version.
+  public static final Comparator<String> OLDEST_FIRST =
+      Comparator.comparing((String name) -> Version.parse(of(name).version))
+          .thenComparing(name -> of(name).freeThreaded);
+
+  private static final Pattern EXECUTABLE_NAME_PATTERN =
+      Pattern.compile("(?:python)?(3\\.\\d{1,2}(?:\\.\\d+)?t?)");
+
+  public static PythonVersionName of(String name) {
+    boolean freeThreaded = name.endsWith("t");
+    return new PythonVersionName(freeThreaded ? name.substring(0, name.length() - 1) : name, freeThreaded);
+  }
+
+  /// Returns true if `name` is a valid Python version for a settings file, such as `3.12`,
+  /// `3.14.0rc1` or `3.14t`.
+  public static boolean isValid(String name) {
+    return name.matches("3\\.[1-9]\\d?(\\.\\d{1,2}((a|b|rc)\\d)?)?t?");
+  }
+
+  /// Returns `3.13` for a `--python` value such as `python3.13` or `3.13.1`, and empty for a path.
+  public static Optional<String> parseMinorVersion(String executable) {
+    return Optional.of(EXECUTABLE_NAME_PATTERN.matcher(executable))
+        .filter(Matcher::matches)
+        .map(match -> of(match.group(1)).minor());
+  }
+
+  /// Returns the value of the `python_version` marker, such as `3.14` for both `3.14.2` and
+  /// `3.14t`.
+  public String languageVersion() {
+    return version.replaceFirst("^([^.]*\\.[^.]*)\\..*", "$1");
+  }
+
+  /// Returns the version without its patch number. For example, `3.14.2t` becomes `3.14t`.
+  public String minor() {
+    return new PythonVersionName(languageVersion(), freeThreaded).toString();
+  }
+
+  /// Returns the ABI tag of this Python's extension modules, such as `cp314t`.
+  public String abi() {
+    return "cp" + minor().replace(".", "");
+  }
+
+  @Override
+  public String toString() {
+    return version + (freeThreaded ? "t" : "");
+  }
+}

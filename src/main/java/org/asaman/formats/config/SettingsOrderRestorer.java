@@ -1,0 +1,93 @@
+package org.asaman.formats.config;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.asaman.formats.toml.TomlLiterals;
+
+/// Puts the values of list settings back into the order that the build lock recorded.
+///
+/// A TOML formatter may turn `libraries = ["b", "a"]` into `["a", "b"]`. The build is the same, but
+/// the settings would no longer match the stored build records and verification results.
+///
+/// Values are only reordered, so a tampered lock cannot add, drop or change one. Lists whose order
+/// matters, such as `patches` and `config-settings` values, are left alone.
+///
+/// @param lockLines the package's settings as stored in the build lock
+public record SettingsOrderRestorer(List<String> lockLines) {
+  public PackageBuildConfig applyTo(PackageBuildConfig config) {
+    if (config.lockLines().equals(lockLines)) {
+      return config;
+    }
+    PackageBuildConfig result = config;
+    for (PackageSettingDefinition<?> setting : config.nonDefaultSettings()) {
+      result = reorder(result, setting);
+    }
+    return result;
+  }
+
+  private <T> PackageBuildConfig reorder(PackageBuildConfig config, PackageSettingDefinition<T> setting) {
+    return setting.locking() instanceof PackageSettingDefinition.Locked<T> locking
+        ? config.with(setting, locking.reorder().apply(this, config.get(setting)))
+        : config;
+  }
+
+  /// Sorts `values` into the order of a comma-separated line in the build lock, such as
+  /// `build-requires b, a`.
+  List<String> sortCommaSeparated(String key, List<String> values) {
+    return sortByPosition(values, ", " + lockedValue(key) + ", ", text -> ", " + text + ", ");
+  }
+
+  /// Sorts `values` into the order of an array in the build lock, such as `libraries ["b", "a"]`.
+  List<String> sortArray(String key, List<String> values) {
+    return sortByPosition(values, lockedValue(key), TomlLiterals::string);
+  }
+
+  /// Sorts `values` into the order in which the build lock lists them, one value per line.
+  <T> List<T> sortLines(List<T> values, Function<T, String> formatLine) {
+    return sortByPosition(
+        values,
+        "\n" + String.join("\n", lockLines) + "\n",
+        value -> "\n" + formatLine.apply(value) + "\n");
+  }
+
+  List<PackageBuildConfig.ExtraSource> sortSources(List<PackageBuildConfig.ExtraSource> sources) {
+    return hasOverlappingPaths(sources)
+        ? sources
+        : sortLines(sources, PackageBuildConfig.ExtraSource::lockLine);
+  }
+
+  private String lockedValue(String key) {
+    return lockLines.stream()
+        .filter(line -> line.startsWith(key + " "))
+        .map(line -> line.substring(key.length() + 1))
+        .findFirst()
+        .orElse("");
+  }
+
+  /// Sorts `values` by where they appear in `text`, searching for `format.apply(value)`. Keeps the
+  /// original order if any value is not found.
+  private static <T> List<T> sortByPosition(
+      List<T> values, String text, Function<T, String> format) {
+    Map<T, Integer> lastPositions = new HashMap<>();
+    List<Map.Entry<Integer, T>> positions = new ArrayList<>();
+    for (T value : values) {
+      int position = text.indexOf(format.apply(value), lastPositions.getOrDefault(value, -1) + 1);
+      if (position < 0) {
+        return values;
+      }
+      lastPositions.put(value, position);
+      positions.add(Map.entry(position, value));
+    }
+    return positions.stream().sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).toList();
+  }
+
+  /// Returns true if two `sources` entries write to overlapping paths, such as `vendor` and
+  /// `vendor/zlib`. Their order then matters, because one can overwrite the other's files.
+  private static boolean hasOverlappingPaths(List<PackageBuildConfig.ExtraSource> sources) {
+    List<String> paths = sources.stream().map(source -> source.destination() + "/").toList();
+    return paths.stream().anyMatch(path -> paths.stream().filter(path::startsWith).count() > 1);
+  }
+}

@@ -1,0 +1,115 @@
+package org.asaman.formats.config;
+
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.asaman.formats.applock.GroupAndExtraSelection;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// The settings of `asaman sync` for one lock or requirements file, from
+/// `[tool.asaman.sync."FILE"]`.
+///
+/// @param name the `FILE` in the table header
+/// @param pythons the Python versions to build for. A full version such as `3.12.4` is also used to
+///   evaluate `python_full_version` markers
+/// @param inBuildOrder whether [#withBuildOrder] has sorted `pythons`
+/// @param keys the keys that the table sets; they override the same keys in `[tool.asaman]`
+/// @param options defaults for command-line options, such as `--output=wheels`
+
+public record SyncCommandConfig(
+    String name,
+    Path input,
+    GroupAndExtraSelection selection,
+    Set<OnlyBinaryEntry> onlyBinary,
+    List<String> pythons,
+    boolean inBuildOrder,
+    List<String> platforms,
+    boolean hermetic,
+    long buildRulesRevision,
+    List<String> keys,
+    List<String> options) {
+
+  /// The default for `build-rules`, which selects a version of asaman's build behavior. Never
+  /// change this value: projects that omit the setting would get different wheels.
+  private static final long DEFAULT_BUILD_RULES_REVISION = 2;
+
+  static SyncCommandConfig read(
+      Path folder,
+      TomlTableReader syncTables,
+      String name,
+      Function<TomlTableReader, List<String>> optionParser) {
+    TomlTableReader table = syncTables.table(name);
+    if (!ConfigReader.isSafeRelativePath(name)) {
+      throw syncTables.error(
+          name,
+          "'" + name + "' is no file of this project",
+          "write a path such as \"requirements/prod.txt\"");
+    }
+    table.rejectUnknownKeys(
+        "python platform groups extras all-groups all-extras only-binary hermetic build-rules output wheels-from no-hash build-deps source-date-epoch repair plat strip",
+        name.contains(".") ? "" : "put the file's name in quotes, as in sync.\"uv.lock\"");
+    Optional<Path> _ = table.parseOptional("output", Path::of);
+    return new SyncCommandConfig(
+        name,
+        folder.resolve(name),
+        new GroupAndExtraSelection(
+            false,
+            new TreeSet<>(table.strings("groups")),
+            new TreeSet<>(table.strings("extras")),
+            table.isTrue("all-groups"),
+            table.isTrue("all-extras")),
+        new TreeSet<>(table.parseEach("only-binary", OnlyBinaryEntry::parse)),
+        table.stringOrStrings("python").stream()
+            .map(text -> table.parseValue("python", text, SyncCommandConfig::validatePython))
+            .distinct()
+            .toList(),
+        /* inBuildOrder= */ false,
+        table.stringOrStrings("platform"),
+        !table.has("hermetic") || table.isTrue("hermetic"),
+        table.optionalNumber("build-rules").orElse(DEFAULT_BUILD_RULES_REVISION),
+        table.keys(),
+        optionParser.apply(table));
+  }
+
+  /// Returns a copy with `pythons` sorted in the order of `minorVersions`. Unlisted versions come
+  /// last.
+  SyncCommandConfig withBuildOrder(List<String> minorVersions) {
+    Comparator<String> order =
+        Comparator.comparingInt(python -> {
+          int position = minorVersions.indexOf(PythonVersionName.of(python).minor());
+          return position < 0 ? minorVersions.size() : position;
+        });
+    return new SyncCommandConfig(
+        name,
+        input,
+        selection,
+        onlyBinary,
+        pythons.stream().sorted(order).toList(),
+        /* inBuildOrder= */ true,
+        platforms,
+        hermetic,
+        buildRulesRevision,
+        keys,
+        options);
+  }
+
+  private static String validatePython(String text) {
+    if (!PythonVersionName.isValid(text)) {
+      throw new IllegalArgumentException("'" + text + "' is no version such as \"3.12\"");
+    }
+    return text;
+  }
+
+  /// Returns true if this table replaces a project-wide option such as `--output=wheels`.
+  ///
+  /// With `hermetic = false`, the project-wide `--python` is never replaced. It is still needed to
+  /// select an installed interpreter.
+  boolean overrides(String option) {
+    String key = option.replaceAll("(?s)^--|=.*", "");
+    return keys.contains(key) && (hermetic || !key.equals("python"));
+  }
+}

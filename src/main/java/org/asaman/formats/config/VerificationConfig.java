@@ -1,0 +1,109 @@
+package org.asaman.formats.config;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.Version;
+
+/// A project's verification policy for the wheels that it installs, from `[tool.asaman.verify]`.
+///
+/// @param require how closely a rebuilt wheel must match the published one, such as `equivalent`
+/// @param flags the boolean settings that are true
+/// @param acceptedFindings the entries of `asaman-accepted.toml`
+public record VerificationConfig(
+    Optional<VerificationResultLabel> require,
+    Set<VerificationFlag> flags,
+    List<AllowEntry> allow,
+    GitRepositoryConfig repository,
+    List<AcceptedFinding> acceptedFindings) {
+  public static final VerificationConfig NONE =
+      new VerificationConfig(Optional.empty(), Set.of(), List.of(), GitRepositoryConfig.NONE, List.of());
+
+  /// A `[[tool.asaman.verify.allow]]` entry, which lets a package pass verification despite a
+  /// result such as `differs`.
+  ///
+  /// @param version empty for entries that list generated files, and for git, URL or path
+  ///   dependencies
+  /// @param sha256 if present, limits the entry to the wheel with this hash
+  /// @param paths generated files that need not be in the package's git repository
+  public record AllowEntry(
+      ProjectName name,
+      Optional<Version> version,
+      VerificationResultLabel result,
+      Optional<String> sha256,
+      String reason,
+      List<PathGlob> paths) {
+
+    /// Returns the package and version as a requirement, such as `six==1.16.0`.
+    public String requirement() {
+      return name + version.map(exactVersion -> "==" + exactVersion).orElse("");
+    }
+  }
+
+  /// Finds the user's `allow` entry that lets a wheel pass verification despite `result`.
+  public Optional<AllowEntry> findAllowEntry(Release release, VerificationResultLabel result, String sha256) {
+    return findAllowEntry(release.name(), Optional.of(release.version()), result, sha256);
+  }
+
+  private Optional<AllowEntry> findAllowEntry(
+      ProjectName name, Optional<Version> version, VerificationResultLabel result, String sha256) {
+    return allow.stream()
+        .filter(entry ->
+            entry.name.equals(name) && entry.version.equals(version) && entry.result == result)
+        .filter(entry -> entry.sha256.map(sha256::equals).orElse(true))
+        .findFirst();
+  }
+
+  /// Finds the user's `allow` entry that names this package without a version. Such entries exempt
+  /// git, URL and path dependencies from verification.
+  public Optional<AllowEntry> findUnversionedAllowEntry(ProjectName name) {
+    return findAllowEntry(name, Optional.empty(), VerificationResultLabel.UNKNOWN, "");
+  }
+
+  /// Returns a copy with `flag` enabled if `condition` is true. Never disables a flag, so
+  /// command-line options can only make verification stricter.
+  public VerificationConfig withFlagIf(VerificationFlag flag, boolean condition) {
+    return condition
+        ? new VerificationConfig(
+            require,
+            Stream.concat(flags.stream(), Stream.of(flag)).collect(Collectors.toSet()),
+            allow,
+            repository,
+            acceptedFindings)
+        : this;
+  }
+
+  public VerificationConfig withAcceptedFindings(List<AcceptedFinding> findings) {
+    return new VerificationConfig(require, flags, allow, repository, findings);
+  }
+
+  /// Returns a value for equality checks that ignores `acceptedFindings` and the order of arrays.
+  List<?> comparisonKey() {
+    Set<List<?>> allowEntries =
+        allow.stream()
+            .map(entry ->
+                List.of(
+                    entry.name,
+                    entry.version,
+                    entry.result,
+                    entry.sha256,
+                    entry.reason,
+                    Set.copyOf(entry.paths)))
+            .collect(Collectors.toSet());
+    return List.of(
+        require, flags, allowEntries, repository.repositories(), Set.copyOf(repository.hosts()));
+  }
+
+  public boolean isEnabled(VerificationFlag flag) {
+    return flags.contains(flag);
+  }
+
+  /// Returns true if `text` is neither blank nor the placeholder `...`.
+  public static boolean isValidReason(String text) {
+    return !text.isBlank() && !text.equals("...");
+  }
+}

@@ -1,0 +1,111 @@
+package org.asaman.formats.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.toml.TomlTableReader;
+
+/// Parses and validates the `[tool.asaman.verify]` table.
+///
+/// @param folder the folder against which relative paths are resolved
+record VerificationConfigReader(Path folder) {
+  VerificationConfig read(TomlTableReader table) {
+    table.rejectUnknownKeys(
+        Stream.of(VerificationFlag.values())
+            .map(VerificationFlag::toString)
+            .collect(Collectors.joining(" ", "require allow ", " repositories repository-hosts")),
+        "");
+    return new VerificationConfig(
+        table.parseOptional(
+            "require", text -> ConfigReader.parseChoice(text, VerificationResultLabel.validForRequire())),
+        Stream.of(VerificationFlag.values())
+            .filter(flag -> table.isTrue(flag.toString()))
+            .collect(Collectors.toSet()),
+        table.tables("allow").stream().map(VerificationConfigReader::parseAllowEntry).toList(),
+        new GitRepositoryConfig(
+            parseRepositories(table.tableOrEmpty("repositories")),
+            table.parseEach("repository-hosts", VerificationConfigReader::parseHost)),
+        List.of());
+  }
+
+  private static VerificationConfig.AllowEntry parseAllowEntry(TomlTableReader table) {
+    if (table.optionalString("result").equals(Optional.of(VerificationResultLabel.GENERATED.toString()))) {
+      return parseGeneratedPathsEntry(table);
+    }
+    table.rejectUnknownKeys("package result sha256 reason", "");
+    Optional<Release> release =
+        table.string("package").contains("=") || !table.string("result").equals("unknown")
+            ? Optional.of(table.parseRequired("package", Release::parse))
+            : Optional.empty();
+    return new VerificationConfig.AllowEntry(
+        release.map(Release::name).orElseGet(() -> table.parseRequired("package", ProjectName::of)),
+        release.map(Release::version),
+        table.parseRequired(
+            "result", text -> ConfigReader.parseChoice(text, VerificationResultLabel.validForAllow())),
+        table.optionalString("sha256"),
+        table.parseRequired("reason", VerificationConfigReader::validateReason),
+        List.of());
+  }
+
+  private static VerificationConfig.AllowEntry parseGeneratedPathsEntry(TomlTableReader table) {
+    table.rejectUnknownKeys("package result paths reason", "");
+    if (table.string("package").contains("=")) {
+      throw table.error("package", "generated paths hold for every version", "write only the name");
+    }
+    List<PathGlob> paths = table.parseEach("paths", PathGlob::new);
+    if (paths.isEmpty()) {
+      throw table.error("result", "the exception has no 'paths'", "list the generated files");
+    }
+    return new VerificationConfig.AllowEntry(
+        table.parseRequired("package", ProjectName::of),
+        Optional.empty(),
+        VerificationResultLabel.GENERATED,
+        Optional.empty(),
+        table.parseRequired("reason", VerificationConfigReader::validateReason),
+        paths);
+  }
+
+  private Map<ProjectName, String> parseRepositories(TomlTableReader table) {
+    Map<ProjectName, String> repositories = new TreeMap<>();
+    for (String key : table.keys()) {
+      ProjectName name = table.parseRequired(key, _ -> ProjectName.of(key));
+      if (repositories.put(name, table.parseRequired(key, this::parseRepositoryLocation)) != null) {
+        throw table.error(key, name + " has two repositories", "keep one");
+      }
+    }
+    return repositories;
+  }
+
+  /// Returns a repository URL unchanged, or a folder as an absolute path. Rejects git remote
+  /// helpers such as `ext::`, because the settings may be untrusted.
+  private String parseRepositoryLocation(String text) {
+    if (text.matches("(https?|ssh|file)://[^-\\s]\\S*|\\w[\\w.-]*@\\w[\\w.-]*:[^-:\\s]\\S*")) {
+      return text;
+    }
+    if (text.isBlank() || text.contains("://") || text.contains("::")) {
+      throw new IllegalArgumentException("use a folder, or an https, http, ssh or file URL");
+    }
+    return folder.resolve(text).toAbsolutePath().normalize().toString();
+  }
+
+  private static String parseHost(String text) {
+    if (!text.matches("[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?")) {
+      throw new IllegalArgumentException("write a host name such as git.example.org");
+    }
+    return text.toLowerCase(Locale.ROOT);
+  }
+
+  static String validateReason(String text) {
+    if (!VerificationConfig.isValidReason(text)) {
+      throw new IllegalArgumentException("say why you accept it");
+    }
+    return text;
+  }
+}

@@ -1,0 +1,24 @@
+package org.asaman.formats.config;
+
+import java.util.Locale;
+
+/// The boolean settings of `[tool.asaman.verify]`. Enabling one makes verification stricter.
+public enum VerificationFlag {
+  /// Makes verification fail even on minor findings, which are normally only printed.
+  STRICT,
+  ALL_GROUPS,
+  ALL_EXTRAS,
+  REPOSITORY;
+
+  /// Returns true if this flag changes which packages are verified, rather than how strictly each
+  /// one is checked.
+  public boolean selectsPackages() {
+    return this == ALL_GROUPS || this == ALL_EXTRAS;
+  }
+
+  /// Returns the flag's key in the settings file, such as `all-groups`.
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

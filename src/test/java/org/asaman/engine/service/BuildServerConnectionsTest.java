@@ -1,0 +1,64 @@
+package org.asaman.engine.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.TlsServerCredentials;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.asaman.engine.execution.remote.RemoteConnectionOptions;
+import org.asaman.engine.host.cache.CachePolicy;
+import org.asaman.engine.host.cache.CacheStore;
+import org.asaman.engine.service.event.ProgressEvent;
+import org.asaman.engine.service.request.RemoteServerOptions;
+import org.asaman.engine.toolchain.ProcessWideBuildContext;
+import org.asaman.testing.FakeServer;
+import org.asaman.testing.Tls;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BuildServerConnectionsTest {
+  @TempDir Path folder;
+
+  private final List<ProgressEvent> events = new ArrayList<>();
+
+  private static ProcessWideBuildContext buildContext(CacheStore store, Map<String, String> environment) {
+    return new ProcessWideBuildContext("asaman", Path.of("uv"), store, environment);
+  }
+
+  private boolean canConnect(FakeServer server, Map<String, String> environment) throws Exception {
+    RemoteConnectionOptions options = FakeServer.access("grpcs://127.0.0.1:" + server.port());
+    RemoteServerOptions.Server cacheServer =
+        new RemoteServerOptions.Server(
+            options, /* executes= */ false, /* jobs= */ 1, /* origin= */ "");
+    try (CacheStore store = CacheStore.open(folder.resolve("store"));
+        BuildServerConnections connections =
+            BuildServerConnections.open(
+                List.of(cacheServer),
+                CachePolicy.USE,
+                buildContext(store, environment),
+                events::add)) {
+      return connections.firstCluster().isPresent();
+    }
+  }
+
+  @Test
+  void usesPipCaCertificatesByDefault() throws Exception {
+    Tls tls = Tls.create(folder);
+    try (FakeServer server =
+        new FakeServer(
+            TlsServerCredentials.create(tls.identity().toFile(), tls.identity().toFile()))) {
+      String path = System.getenv("PATH");
+      String certificate = tls.certificate().toString();
+
+      assertThat(
+              canConnect(
+                  server, Map.of("SSL_CERT_FILE", certificate, "PIP_CONFIG_FILE", "/dev/null")))
+          .isTrue();
+      assertThat(canConnect(server, Map.of("PATH", path, "PIP_CERT", certificate))).isTrue();
+      assertThat(canConnect(server, Map.of())).isFalse();
+      assertThat(events).last().asString().contains("no trusted connection", "--remote-ca");
+    }
+  }
+}
