@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.CrateProvider;
-import org.asaman.engine.build.repair.RepairTools;
+import org.asaman.engine.build.frontend.RustCrateProvider;
+import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
-import org.asaman.engine.build.wheel.SourcePreparer;
+import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
@@ -44,20 +44,20 @@ public final class BundleCreator {
   private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
 
   private final BuildPlan plan;
-  private final SourcePreparer sourcePreparer;
+  private final PackageSourcePreparer sourcePreparer;
   private final BuildToolSelector toolSelector;
   private final PublishedWheelDownloader wheelDownloader;
-  private final RepairTools repairTools;
-  private final CrateProvider crateProvider;
+  private final AuditwheelDownloader repairTools;
+  private final RustCrateProvider crateProvider;
   private final ProgressListener listener;
 
   public BundleCreator(
       BuildPlan plan,
-      SourcePreparer sourcePreparer,
+      PackageSourcePreparer sourcePreparer,
       BuildToolSelector toolSelector,
       PublishedWheelDownloader wheelDownloader,
-      RepairTools repairTools,
-      CrateProvider crateProvider,
+      AuditwheelDownloader repairTools,
+      RustCrateProvider crateProvider,
       ProgressListener listener) {
     this.plan = plan;
     this.sourcePreparer = sourcePreparer;

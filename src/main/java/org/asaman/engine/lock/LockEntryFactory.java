@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.engine.build.wheel.SourceToolBuilder;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
@@ -31,7 +31,7 @@ public record LockEntryFactory(
     SourceFetcher sourceFetcher,
     IndexClient buildIndex,
     BuildToolWheelProvider wheelProvider,
-    SourceToolBuilder sourceToolBuilder,
+    BuildDependencyBuilder sourceToolBuilder,
     Interpreter interpreter) {
   /// Returns the lock entry for an sdist. Its location is a public URL or a local path. It is
   /// hashed with SHA-256 and with every algorithm that the requirement's own hashes use.

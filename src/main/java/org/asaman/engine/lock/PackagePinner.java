@@ -13,14 +13,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.PackagePipeline;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
@@ -278,7 +278,7 @@ public final class PackagePinner {
         attempt.dynamicRequirements(),
         resolution.pins().stream().map(PinnedBuildRequirement::release).toList(),
         source.config().lockLines(),
-        CrateProvider.toLockedCrates(attempt.crates(), entryFactory.sourceFetcher().store()),
+        RustCrateProvider.toLockedCrates(attempt.crates(), entryFactory.sourceFetcher().store()),
         source.pins(),
         source.installer());
   }

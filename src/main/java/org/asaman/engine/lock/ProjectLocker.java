@@ -10,8 +10,8 @@ import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
 import org.asaman.engine.build.wheel.LockedBuildTools;
-import org.asaman.engine.build.wheel.SourceToolBuilder;
-import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
@@ -68,7 +68,7 @@ public record ProjectLocker(
                 Stream.concat(requires.stream(), requirements.dynamicRequires().stream())
                     .map(Requirement::parse)
                     .toList(),
-                new SourceToolBuilder.ResolveOptions(
+                new BuildDependencyBuilder.ResolveOptions(
                     () -> List.of(cutoff), plan.installer(), OnMissingWheel.BUILD));
     tools.cutoffWarnings(entryFactory.sourceFetcher().index()).forEach(listener::warn);
     SortedMap<Release, LockedRequirement> lockedTools = new TreeMap<>();

@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.ActionRunner;
+import org.asaman.engine.build.frontend.BuildActionRunner;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildLogs;
-import org.asaman.engine.build.frontend.BuildToolPinCheck;
-import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.frontend.PinnedBuildToolValidator;
+import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.loadtest.CompletedWheels;
 import org.asaman.engine.build.loadtest.LoadTestActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadTester;
@@ -23,13 +23,13 @@ import org.asaman.engine.build.output.ReusableWheels;
 import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.output.WheelWarnings;
 import org.asaman.engine.build.output.YankedReleaseCheck;
-import org.asaman.engine.build.project.BackendSdistBuilder;
+import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.project.ProjectSdistBuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.VariantRebuilder;
-import org.asaman.engine.build.repair.RepairActionRunner;
-import org.asaman.engine.build.repair.RepairTools;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.StressTestRebuilder;
+import org.asaman.engine.build.repair.AuditwheelRunner;
+import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.build.scheduler.BuildRunner;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
@@ -37,12 +37,12 @@ import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.engine.build.wheel.BuildRecordFactory;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.CanonicalWheelCache;
+import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.build.wheel.ExcludeNewerCheck;
 import org.asaman.engine.build.wheel.GitDependencyArchiver;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
-import org.asaman.engine.build.wheel.SourcePreparer;
-import org.asaman.engine.build.wheel.SourceToolBuilder;
+import org.asaman.engine.build.wheel.PackageSourcePreparer;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
@@ -92,17 +92,17 @@ final class BuildComponentFactory {
   private final IndexClients indexes;
   private final SourceFetcher sourceFetcher;
   private final BuildToolDownloader toolDownloader;
-  private final ActionRunner actionRunner;
+  private final BuildActionRunner actionRunner;
   private final BuildActionFactory actionFactory;
   private final BuildLogs logs;
-  private final CrateProvider crateProvider;
+  private final RustCrateProvider crateProvider;
   private final BuildFrontend frontend;
   private final PublishedWheelDownloader wheelDownloader;
-  private final SourceToolBuilder sourceToolBuilder;
+  private final BuildDependencyBuilder sourceToolBuilder;
   private final BuildToolSelector toolSelector;
-  private final SourcePreparer sourcePreparer;
+  private final PackageSourcePreparer sourcePreparer;
   private final WheelBuilder wheelBuilder;
-  private final BackendSdistBuilder sdistBuilder;
+  private final ReproducibleSdistBuilder sdistBuilder;
 
   BuildComponentFactory(
       ProcessWideBuildContext context,
@@ -152,7 +152,7 @@ final class BuildComponentFactory {
         new PublishedWheelDownloader(sourceFetcher, sdistPinCheck, plan.python(), listener);
 
     BuildEnvironmentFactory environmentFactory = new BuildEnvironmentFactory(indexes.uv(), python);
-    actionRunner = new ActionRunner(system, cluster, sourceFetcher, environmentFactory, listener);
+    actionRunner = new BuildActionRunner(system, cluster, sourceFetcher, environmentFactory, listener);
     actionFactory = new BuildActionFactory(context, system, settings, plan.request().sandbox());
     logs =
         new BuildLogs(
@@ -162,14 +162,14 @@ final class BuildComponentFactory {
             new Lazy<>(plan::specifiersByProject),
             system.buildStrategy());
     crateProvider =
-        new CrateProvider(
+        new RustCrateProvider(
             store, this::newCrateVendorer, plan.request().packages().isSynced(), listener);
     frontend =
         new BuildFrontend(
             store,
             python.markers(),
             environmentFactory,
-            new BuildToolPinCheck(store, python.markers(), plan.configuredPythonVersions()),
+            new PinnedBuildToolValidator(store, python.markers(), plan.configuredPythonVersions()),
             crateProvider,
             actionFactory,
             actionRunner,
@@ -180,7 +180,7 @@ final class BuildComponentFactory {
         new BuildRequirementResolver(
             indexes.uv(), indexes.toolIndex(), python, Clock.systemUTC(), cachePolicy);
     sourceToolBuilder =
-        new SourceToolBuilder(
+        new BuildDependencyBuilder(
             python,
             resolver,
             sourceFetcher,
@@ -211,7 +211,7 @@ final class BuildComponentFactory {
             toolSelector,
             frontend);
     sourcePreparer =
-        new SourcePreparer(
+        new PackageSourcePreparer(
             sourceFetcher,
             gitArchiver,
             system,
@@ -220,8 +220,8 @@ final class BuildComponentFactory {
             excludeNewerCheck,
             cachePolicy,
             listener);
-    RepairActionRunner repairRunner =
-        new RepairActionRunner(store, system, actionFactory, actionRunner, settings.timeout());
+    AuditwheelRunner repairRunner =
+        new AuditwheelRunner(store, system, actionFactory, actionRunner, settings.timeout());
     WheelRepairer repairer =
         new WheelRepairer(system, newRepairTools(), environmentFactory, repairRunner, listener);
     wheelBuilder =
@@ -231,7 +231,7 @@ final class BuildComponentFactory {
             toolSelector,
             frontend,
             logs,
-            new CanonicalWheelCache(store, settings.epoch()),
+            new CachingWheelCanonicalizer(store, settings.epoch()),
             repairer,
             new BuildRecordFactory(
                 context,
@@ -242,13 +242,13 @@ final class BuildComponentFactory {
             system,
             settings.raw(),
             listener);
-    sdistBuilder = new BackendSdistBuilder(store, system, settings, frontend, logs);
+    sdistBuilder = new ReproducibleSdistBuilder(store, system, settings, frontend, logs);
   }
 
-  /// Lets [SourceToolBuilder] call [WheelBuilder], which is constructed later. The two depend on
-  /// each other: building a wheel needs build tools, and a build tool may have to be built as a
+  /// Lets [BuildDependencyBuilder] call [WheelBuilder], which is constructed later. The two depend
+  /// on each other: building a wheel needs build tools, and a build tool may have to be built as a
   /// wheel.
-  private final class DelegatingToolBuilder implements SourceToolBuilder.BuildCallback {
+  private final class DelegatingToolBuilder implements BuildDependencyBuilder.BuildCallback {
     @Override
     public BuiltWheel build(PackagePlan tool) throws InterruptedException {
       return wheelBuilder.requireUsableAsTool(wheelBuilder.build(tool));
@@ -278,8 +278,8 @@ final class BuildComponentFactory {
                 .map(Supplier::get));
   }
 
-  private RepairTools newRepairTools() {
-    return new RepairTools(store, system, toolDownloader, plan.request().offlineSource());
+  private AuditwheelDownloader newRepairTools() {
+    return new AuditwheelDownloader(store, system, toolDownloader, plan.request().offlineSource());
   }
 
   ProjectSdistBuilder newProjectSdistBuilder() {
@@ -393,8 +393,8 @@ final class BuildComponentFactory {
         listener);
   }
 
-  VariantRebuilder newVariantRebuilder(List<ProjectSdist> projects, CachePolicy cachePolicy) {
-    return new VariantRebuilder(
+  StressTestRebuilder newVariantRebuilder(List<ProjectSdist> projects, CachePolicy cachePolicy) {
+    return new StressTestRebuilder(
         store,
         system,
         actionFactory,
@@ -410,8 +410,8 @@ final class BuildComponentFactory {
         cachePolicy);
   }
 
-  RecipeRebuilder newRecipeRebuilder(TargetSystemFactory systemFactory) {
-    return new RecipeRebuilder(
+  PublishedWheelRebuilder newRecipeRebuilder(TargetSystemFactory systemFactory) {
+    return new PublishedWheelRebuilder(
         plan,
         context,
         indexes.uv(),
@@ -472,7 +472,7 @@ final class BuildComponentFactory {
         "\n",
         context.program(),
         indexes.uv().version(),
-        actionFactory.salt(actionRunner.systemToolchain()),
+        actionFactory.hostCacheKey(actionRunner.systemToolchain()),
         plan.python().markers().toString(),
         indexes.sdistIndex().describeLocations(),
         indexes.toolIndex().describeLocations());

@@ -21,8 +21,8 @@ import org.asaman.engine.build.output.MissingDependencyCheck;
 import org.asaman.engine.build.output.ReusableWheels;
 import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.project.ProjectSdist;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.StressTestRebuilder;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.engine.execution.remote.RemoteCluster;
@@ -257,7 +257,7 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<VariantRebuilder, List<RemoteCluster>, WheelHandler<T>> handlerFactory,
+      BiFunction<StressTestRebuilder, List<RemoteCluster>, WheelHandler<T>> handlerFactory,
       ProgressListener progress)
       throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
@@ -315,7 +315,7 @@ public final class BuildService implements AutoCloseable {
   /// @return a list that starts with one result per wheel, in the order of `batch`
   public <T> List<T> rebuild(
       List<RecordedWheelRebuild> batch,
-      Function<VariantRebuilder, WheelHandler<T>> handlerFactory,
+      Function<StressTestRebuilder, WheelHandler<T>> handlerFactory,
       ProgressListener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
@@ -407,7 +407,7 @@ public final class BuildService implements AutoCloseable {
   /// @param rebuilders one rebuilder per Python interpreter, starting with the default
   public record RebuildSession(
       List<RequirementsInput> inputs,
-      List<RecipeRebuilder> rebuilders,
+      List<PublishedWheelRebuilder> rebuilders,
       IndexClient index,
       BuildServerConnections connections)
       implements AutoCloseable {

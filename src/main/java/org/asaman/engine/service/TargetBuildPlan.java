@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.asaman.engine.build.output.ReusableWheels;
 import org.asaman.engine.build.project.ProjectSdist;
-import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.rebuild.StressTestRebuilder;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.engine.plan.BuildPlan;
@@ -44,7 +44,7 @@ public record TargetBuildPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Dest
       implements Destination {}
 
   /// Passes the wheels to a verifier, which may rebuild them. All builds run locally.
-  public record ToVerifier(Function<VariantRebuilder, WheelHandler<PackageOutcome>> handlerFactory)
+  public record ToVerifier(Function<StressTestRebuilder, WheelHandler<PackageOutcome>> handlerFactory)
       implements Destination {}
 
   /// Returns a plan that locks the build tools of every package. Wheels are built only for the

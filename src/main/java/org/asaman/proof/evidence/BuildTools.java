@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.build.repair.RepairTools;
+import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.InTotoStatement;
@@ -58,7 +58,7 @@ public record BuildTools(
         Stream.of(
                 shipped.tools().stream()
                     .map(tool -> SbomComponent.purl("pypi", tool.name(), tool.version())),
-                RepairTools.PINS.stream()
+                AuditwheelDownloader.PINS.stream()
                     .filter(_ -> repairs && !isPure)
                     .map(tool ->
                         SbomComponent.purl("pypi", tool.name().value(), tool.version().toString())),

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FileArguments;
 import org.asaman.engine.plan.RequirementsInput;
@@ -353,7 +353,7 @@ public final class VerifyTargets {
   }
 
   /// A wheel is left out only if no target leads to it.
-  private void findNoBinary(List<RequirementsInput> inputs, RecipeRebuilder builds) {
+  private void findNoBinary(List<RequirementsInput> inputs, PublishedWheelRebuilder builds) {
     Set<ProjectName> withWheels = new HashSet<>();
     dependencies.forEach(one -> withWheels.add(one.release().name()));
     for (RequirementsInput input : inputs) {

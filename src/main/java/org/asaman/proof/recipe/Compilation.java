@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 import org.asaman.engine.source.sdist.CargoFilePaths;
@@ -112,7 +112,7 @@ public record Compilation(
   }
 
   /// Lists the crates that a build has chosen, so that the next one takes the same.
-  public Compilation withCratesOf(RecipeRebuilder.RebuiltWheel made, CargoFilePaths cargo) {
+  public Compilation withCratesOf(PublishedWheelRebuilder.RebuiltWheel made, CargoFilePaths cargo) {
     return cargo.lacksLock()
         ? with(
             made.crates().stream()

@@ -3,7 +3,7 @@ package org.asaman.proof.recipe;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -38,8 +38,8 @@ public record HermeticBuild(
     return PinnedToolchain.parse(toolchain, packages);
   }
 
-  public RecipeRebuilder.RebuiltWheel build(
-      RecipeRebuilder builds, SourcePackage source, RecipeRebuilder.ToolSelection tools)
+  public PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder builds, SourcePackage source, PublishedWheelRebuilder.ToolSelection tools)
       throws InterruptedException {
     return builds
         .withHermeticToolchain(pinned(), epoch)

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
@@ -140,16 +140,16 @@ public record Imitation(
   ///
   /// @param listing gives the source's files their modes and times
   /// @param asOf the moment of the publisher's build
-  public RecipeRebuilder.RebuiltWheel build(
-      RecipeRebuilder builds,
+  public PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder builds,
       SourcePackage source,
       SdistListing listing,
-      RecipeRebuilder.ToolSelection tools,
+      PublishedWheelRebuilder.ToolSelection tools,
       Optional<Instant> asOf,
       Optional<Compilation> compilation)
       throws InterruptedException {
     BuildVariant variant = variant(source, listing);
-    RecipeRebuilder.RebuiltWheel made =
+    PublishedWheelRebuilder.RebuiltWheel made =
         compilation
             .flatMap(Compilation::pinned)
             .map(builds::withToolchain)
@@ -163,10 +163,10 @@ public record Imitation(
 
   /// Refuses tools that neither the source nor this way of building needs.
   public void check(
-      RecipeRebuilder builds,
+      PublishedWheelRebuilder builds,
       SourcePackage source,
       SdistListing listing,
-      RecipeRebuilder.ToolSelection.Exact tools)
+      PublishedWheelRebuilder.ToolSelection.Exact tools)
       throws InterruptedException {
     builds.checkUntrustedTools(source, tools, neededTools(source), variant(source, listing));
   }
@@ -221,7 +221,7 @@ public record Imitation(
               .withVariable(
                   "CPPFLAGS",
                   "-ffile-prefix-map="
-                      + RecipeRebuilder.sourceFolder(source)
+                      + PublishedWheelRebuilder.sourceFolder(source)
                       + "="
                       + folder.orElse(FOLDERS.getFirst()));
     }

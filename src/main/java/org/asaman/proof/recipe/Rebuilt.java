@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.formats.buildrecord.BuildRecord;
 
 /// The wheel that was built to compare a published one with.
@@ -19,7 +19,7 @@ public record Rebuilt(
     List<String> crates,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
         List<BuildRecord.Graft> libraries) {
-  public static Rebuilt of(RecipeRebuilder.RebuiltWheel made) {
+  public static Rebuilt of(PublishedWheelRebuilder.RebuiltWheel made) {
     return new Rebuilt(
         made.fileName(),
         made.digest().hash(),

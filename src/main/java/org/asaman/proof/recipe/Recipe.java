@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
@@ -176,11 +176,11 @@ public record Recipe(
   }
 
   /// Builds a source in this way, with these tools.
-  public RecipeRebuilder.RebuiltWheel build(
-      RecipeRebuilder builds,
+  public PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder builds,
       SourcePackage source,
       SdistListing listing,
-      RecipeRebuilder.ToolSelection with)
+      PublishedWheelRebuilder.ToolSelection with)
       throws InterruptedException {
     return hermetic.isPresent()
         ? hermetic
@@ -193,13 +193,13 @@ public record Recipe(
   }
 
   /// Its own tools; `from` names the recipe in messages.
-  public RecipeRebuilder.ToolSelection.Exact exactTools(Path from) {
-    return new RecipeRebuilder.ToolSelection.Exact(tools.stream().map(Tool::pin).toList(), from);
+  public PublishedWheelRebuilder.ToolSelection.Exact exactTools(Path from) {
+    return new PublishedWheelRebuilder.ToolSelection.Exact(tools.stream().map(Tool::pin).toList(), from);
   }
 
   /// The versions of its tools, for a build that may need others too.
-  public RecipeRebuilder.ToolSelection.Resolved versions(Instant unlessDated) {
-    return new RecipeRebuilder.ToolSelection.Resolved(
+  public PublishedWheelRebuilder.ToolSelection.Resolved versions(Instant unlessDated) {
+    return new PublishedWheelRebuilder.ToolSelection.Resolved(
         tools.stream().map(Tool::requirement).toList(), asOf.orElse(unlessDated));
   }
 }

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
@@ -14,8 +14,8 @@ import org.asaman.formats.requirements.Requirement;
 public final class ToolVersions {
   private ToolVersions() {}
 
-  public static SourcePackage constrain(SourcePackage source, RecipeRebuilder.ToolSelection tools) {
-    return tools instanceof RecipeRebuilder.ToolSelection.Resolved resolved
+  public static SourcePackage constrain(SourcePackage source, PublishedWheelRebuilder.ToolSelection tools) {
+    return tools instanceof PublishedWheelRebuilder.ToolSelection.Resolved resolved
         ? source.with(
             source
                 .installer()
@@ -24,10 +24,10 @@ public final class ToolVersions {
   }
 
   /// What is installed beside the source's requirements: the user's tools, and those `allowed`.
-  static RecipeRebuilder.ToolSelection added(
-      SourcePackage source, RecipeRebuilder.ToolSelection tools, Set<String> allowed) {
-    return tools instanceof RecipeRebuilder.ToolSelection.Resolved(List<String> pins, Instant asOf)
-        ? new RecipeRebuilder.ToolSelection.Resolved(
+  static PublishedWheelRebuilder.ToolSelection added(
+      SourcePackage source, PublishedWheelRebuilder.ToolSelection tools, Set<String> allowed) {
+    return tools instanceof PublishedWheelRebuilder.ToolSelection.Resolved(List<String> pins, Instant asOf)
+        ? new PublishedWheelRebuilder.ToolSelection.Resolved(
             Stream.concat(
                     source.config().extraBuildRequires().stream(),
                     pins.stream()

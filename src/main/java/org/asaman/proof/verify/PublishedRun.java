@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.service.BuildService;
@@ -215,7 +215,7 @@ final class PublishedRun {
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
   static Interpreter interpreter(
       BuildService.RebuildSession builds, List<VirtualEnvironment> environments) {
-    List<Interpreter> all = builds.rebuilders().stream().map(RecipeRebuilder::interpreter).toList();
+    List<Interpreter> all = builds.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
     if (environments.isEmpty()) {
       return all.getFirst();
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.service.BuildService;
@@ -39,7 +39,7 @@ record RebuildCheck(
       VerifyOptions options,
       Optional<Witnesses> witnesses,
       ProgressListener listener) {
-    RecipeRebuilder first = builds.rebuilders().getFirst();
+    PublishedWheelRebuilder first = builds.rebuilders().getFirst();
     String places =
         builds.index().describeLocations()
             + options.request().settings().toolchain().mirror().map(" with "::concat).orElse("");

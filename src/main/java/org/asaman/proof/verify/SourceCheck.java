@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
@@ -51,7 +51,7 @@ final class SourceCheck {
   private final ProjectConfig config;
 
   /// Empty if the run builds nothing.
-  private final List<RecipeRebuilder> pythons;
+  private final List<PublishedWheelRebuilder> pythons;
 
   private final Map<RepositoryOutcome.Compared, ScreenedSource> done = new ConcurrentHashMap<>();
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.WheelFolder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
@@ -230,7 +230,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
       VirtualEnvironment environment, BuildService.RebuildSession builds) {
     Stream<Interpreter> named =
         builds.rebuilders().stream()
-            .map(RecipeRebuilder::interpreter)
+            .map(PublishedWheelRebuilder::interpreter)
             .filter(python -> python.context().isHost() && !options.request().pythons().isEmpty());
     return new BasePython(
         environment, Stream.concat(named, service.installedPythons().stream()).toList());

@@ -1,8 +1,8 @@
 package org.asaman.sync.build;
 
 import java.util.List;
-import org.asaman.engine.build.frontend.BackendResponse;
-import org.asaman.engine.build.wheel.CanonicalWheelCache;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
+import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.project.RealPath;
@@ -16,8 +16,8 @@ import org.asaman.sync.read.WheelFile;
 record BuildTagStep(CacheStore store) {
   /// Returns the plan with the tagged wheels, which are in the cache.
   SyncPlan run(SyncPlan plan) throws InterruptedException {
-    CanonicalWheelCache forms =
-        new CanonicalWheelCache(store, plan.request().build().settings().epoch());
+    CachingWheelCanonicalizer forms =
+        new CachingWheelCanonicalizer(store, plan.request().build().settings().epoch());
     SyncPlan result = plan;
     for (SyncTarget target : plan.project().targets()) {
       List<WheelFile> untagged =
@@ -36,10 +36,10 @@ record BuildTagStep(CacheStore store) {
     return result;
   }
 
-  private WheelFile tag(WheelFile wheel, CanonicalWheelCache forms) {
-    BackendResponse.Built tagged =
+  private WheelFile tag(WheelFile wheel, CachingWheelCanonicalizer forms) {
+    BuildBackendResponse.Built tagged =
         forms.withAutoBuildTag(
-            new BackendResponse.Built(wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
+            new BuildBackendResponse.Built(wheel.fileName(), store.putFile(RealPath.of(wheel.file()))));
     return new WheelFile(
         store.materializeTempFile(tagged.digest(), tagged.fileName()),
         tagged.digest(),

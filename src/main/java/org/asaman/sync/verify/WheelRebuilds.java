@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.asaman.engine.build.rebuild.VariantRebuilder;
+import org.asaman.engine.build.rebuild.StressTestRebuilder;
 import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -133,7 +133,7 @@ final class WheelRebuilds implements BuildPurpose {
 
   /// Compares a rebuilt wheel with the project's wheel. Returns the one whose hash belongs in the
   /// verified file.
-  private PackageOutcome compare(Key key, BuiltWheel built, VariantRebuilder engine)
+  private PackageOutcome compare(Key key, BuiltWheel built, StressTestRebuilder engine)
       throws InterruptedException {
     CacheStore store = engine.store();
     WheelWithBuildRecord rebuilt =

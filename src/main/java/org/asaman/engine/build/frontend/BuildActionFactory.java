@@ -31,10 +31,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Creates the REAPI action for a build. The action covers every input that can change the wheel:
-/// the input files (source, build environment, crates, `runner.py` and `request.json`), the command
-/// and its environment variables, and the execution properties. Its `salt` fingerprints the inputs
-/// that stay on the host: the interpreter and the system toolchain.
+/// Describes a build as a Remote Execution API (REAPI) action, whose digest is the build's cache
+/// key.
+///
+/// The action must cover everything that can change the wheel: input files, command, environment
+/// variables and sandbox settings. The host's Python and compilers are not input files, so their
+/// fingerprints go into REAPI's free-form `salt` field.
 public final class BuildActionFactory {
   public static final String OUTPUT_DIRECTORY = "out";
   private static final String ENVIRONMENT_DIRECTORY = "env";
@@ -48,9 +50,9 @@ public final class BuildActionFactory {
   private final String runnerScript;
   private final Path basePrefix;
 
-  /// Adds the interpreter's fingerprint to the cache key. Unsandboxed builds get a different salt,
-  /// so that a sandboxed run never reuses their results.
-  private final String salt;
+  /// The part of a build's cache key that identifies the Python interpreter. It also marks
+  /// unsandboxed builds, so that a sandboxed run never reuses their results.
+  private final String interpreterCacheKey;
 
   private final TargetSystem system;
 
@@ -74,7 +76,7 @@ public final class BuildActionFactory {
                 .orElse(Map.of()));
     this.timeout = settings.timeout();
     this.runnerScript = loadRunnerScript(interpreter.platform());
-    this.salt =
+    this.interpreterCacheKey =
         interpreter.fingerprint()
             + (settings.isolation()
                 ? ""
@@ -90,13 +92,14 @@ public final class BuildActionFactory {
     BUILD
   }
 
-  /// Creates the action for one call of the build backend. Its cache key omits the system
-  /// toolchain, which suits pure wheels; [#withToolchain] adds it.
+  /// Creates the action for one call of the build backend. Its cache key omits the system's
+  /// compilers, because they cannot affect a pure Python wheel. For other wheels, also call
+  /// [#withToolchain].
   ///
-  /// @param environment the directory digest of the build environment, or empty to use the packages
-  ///   installed in the interpreter
-  /// @param satisfiedRequirements the requirement strings that the environment is known to satisfy,
-  ///   or an empty `Optional` to treat every requirement as satisfied
+  /// @param environment the digest of the build's virtual environment, or empty with
+  ///   `--no-isolation`
+  /// @param satisfiedRequirements the build requirements that are already installed. An empty
+  ///   `Optional` treats every requirement as installed
   public Action create(
       SourcePackage source,
       Optional<Digest> environment,
@@ -148,7 +151,7 @@ public final class BuildActionFactory {
     return new Action(
         store.put(command.toBytes()),
         inputRoot.store(store),
-        salt,
+        interpreterCacheKey,
         source.config().allowsNetwork()
             ? executionProperties(source.pins(), variant).with(ExecutionProperties.NETWORK, "host")
             : executionProperties(source.pins(), variant),
@@ -158,12 +161,13 @@ public final class BuildActionFactory {
   /// Returns a copy of `action` whose cache key includes the system toolchain, for builds that may
   /// use a compiler.
   public Action withToolchain(SystemToolchain toolchain, Action action) {
-    return action.withSalt(salt(toolchain));
+    return action.withSalt(hostCacheKey(toolchain));
   }
 
-  /// Returns the action salt that fingerprints both the interpreter and the system toolchain.
-  public String salt(SystemToolchain toolchain) {
-    return salt + "\ntoolchain\n" + toolchain.fingerprint();
+  /// Returns the part of a cache key that identifies the host's Python interpreter, compilers and
+  /// libraries.
+  public String hostCacheKey(SystemToolchain toolchain) {
+    return interpreterCacheKey + "\ntoolchain\n" + toolchain.fingerprint();
   }
 
   /// Returns the digest of the source tree after adding any generated `Cargo.lock` files and the
@@ -188,8 +192,8 @@ public final class BuildActionFactory {
     return new MerkleTreeStore(store).merge(tree, mesonCache.store(store));
   }
 
-  /// Returns the variant's execution properties, plus the digest of the rootfs if the build uses
-  /// one.
+  /// Returns the sandbox settings for a build, such as its clock and CPU count. If the build runs
+  /// in a custom root file system, the settings include that file system's digest.
   public ExecutionProperties executionProperties(PackagePins pins, BuildVariant variant) {
     return system
         .rootfsDigest(pins)

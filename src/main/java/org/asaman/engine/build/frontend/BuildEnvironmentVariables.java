@@ -17,14 +17,14 @@ import org.asaman.formats.requirements.Release;
 ///
 /// @param epoch the value of `SOURCE_DATE_EPOCH`
 /// @param interpreterFolder the folder of the Python executable, which is added to `PATH`
-/// @param systemVariables the variables that the target system's programs need
-/// @param buildRuleVariables the variables that the pinned toolchain's build rules add
+/// @param systemVariables the base environment of the system that builds run in, such as its `PATH`
+/// @param toolchainVariables extra variables for builds that use pinned conda-forge compilers
 public record BuildEnvironmentVariables(
     long epoch,
     String interpreterFolder,
     SortedMap<String, String> systemVariables,
     boolean hasPinnedToolchain,
-    Map<String, String> buildRuleVariables) {
+    Map<String, String> toolchainVariables) {
   /// The parent of each build's working directory. The path is the same on every machine.
   static final String BUILD_ROOT = "tmp/pip-wheel-build";
 
@@ -38,17 +38,18 @@ public record BuildEnvironmentVariables(
           "POETRY_DYNAMIC_VERSIONING_BYPASS",
           "UV_DYNAMIC_VERSIONING_BYPASS");
 
-  /// A package's settings append to these variables instead of replacing them, so that the flags
-  /// that remap the build path are kept.
+  /// If the user sets one of these variables, the value is appended to asaman's default. Replacing
+  /// the default would drop the flags that keep the build path out of binaries.
   private static final Set<String> APPENDED_VARIABLES = Set.of("CPPFLAGS", "RUSTFLAGS");
 
-  /// Returns the working directory of a build, relative to the action's input root.
+  /// Returns a build's working directory relative to the sandbox root, such as
+  /// `tmp/pip-wheel-build/demo-1.0`.
   public static String workingDirectory(Release release, BuildVariant variant) {
     return variant.buildRoot() + "/" + release.name() + "-" + release.version();
   }
 
-  /// Returns a copy of `variant` whose `PATH` contains only the build environment's scripts
-  /// directory.
+  /// Returns build conditions that hide the system's programs: `PATH` contains only the `bin`
+  /// folder of the build's virtual environment.
   static BuildVariant withoutSystemPrograms(SourcePackage source, BuildVariant variant) {
     return variant.withVariable("PATH", scriptsDirectory(source.release(), variant));
   }
@@ -76,8 +77,8 @@ public record BuildEnvironmentVariables(
 
   /// Returns all environment variables of a build, including those from the package's settings.
   ///
-  /// If the variant moves the build directory, `HOME`, `TMPDIR` and the prefix maps keep the
-  /// default path, so that only the directory itself is varied.
+  /// A reproducibility test may run the build in another directory. `HOME`, `TMPDIR` and
+  /// `-ffile-prefix-map` then keep the default path, so that the test changes only one thing.
   public SortedMap<String, String> forBuild(SourcePackage source, BuildVariant variant) {
     return forBuild(
         source.release(),
@@ -89,13 +90,13 @@ public record BuildEnvironmentVariables(
 
   /// Returns all environment variables of a build, for callers that have not fetched the source.
   ///
-  /// @param extensionFlags the names of variables that are set to 1 to enable optional extension
-  ///   modules
+  /// @param extensionVariables variables to set to 1 to enable optional extension modules, such as
+  ///   `WITH_CYTHON`
   /// @param packageVariables the variables from the package's settings
   public SortedMap<String, String> forBuild(
       Release release,
       boolean isCommit,
-      List<String> extensionFlags,
+      List<String> extensionVariables,
       Map<String, String> packageVariables,
       BuildVariant variant) {
     SortedMap<String, String> variables = baseVariables(release, variant);
@@ -106,12 +107,12 @@ public record BuildEnvironmentVariables(
     variables.put("CARGO_INCREMENTAL", "0");
     variables.put("CARGO_NET_OFFLINE", "true");
     variables.put("CONST_RANDOM_SEED", "0");
-    variables.putAll(buildRuleVariables);
+    variables.putAll(toolchainVariables);
     if (hasPinnedToolchain) {
       variables.put("CC", "gcc");
       variables.put("CXX", "g++");
     }
-    extensionFlags.forEach(name -> variables.put(name, "1"));
+    extensionVariables.forEach(name -> variables.put(name, "1"));
     if (isCommit) {
       VERSION_OVERRIDE_VARIABLES.forEach(name -> variables.put(name, release.version().toString()));
     }
@@ -131,8 +132,8 @@ public record BuildEnvironmentVariables(
     return variables;
   }
 
-  /// Returns the variables that builds, repairs and load tests all get, regardless of the package's
-  /// settings.
+  /// Returns the fixed environment variables, such as `HOME` and `TZ`, without any from the user's
+  /// settings. They apply to builds, auditwheel runs and tests of the built wheel.
   public SortedMap<String, String> baseVariables(Release release, BuildVariant variant) {
     String buildDirectory = "/" + workingDirectory(release, BuildVariant.NONE);
     String compilerPath =
@@ -164,8 +165,8 @@ public record BuildEnvironmentVariables(
     return variables;
   }
 
-  /// Returns the system's `PATH`, with the interpreter's folder prepended unless the rootfs already
-  /// lists it.
+  /// Returns the system's `PATH`. If the Python executable's folder is not on it, that folder is
+  /// prepended.
   private String basePath() {
     String systemPath = systemVariables.getOrDefault("PATH", "");
     return List.of(systemPath.split(File.pathSeparator)).contains(interpreterFolder)

@@ -17,8 +17,8 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
 
   private static final int MAX_LINE_LENGTH = 1000;
 
-  /// Searches the end of a build log for a known cause of failure, after stripping ANSI escape
-  /// sequences. Prefers a cause whose fix is not yet in the settings.
+  /// Searches the end of a build log for a known error, such as a missing header. If several errors
+  /// match, prefers one whose fix the user has not applied yet.
   static BuildFailureExplanation fromLog(String log, BuildFixAdvisor advisor) {
 
     List<String> logLines =
@@ -53,8 +53,8 @@ public record BuildFailureExplanation(List<String> lines, BuildFailureHint hint)
         : fallbacks.getFirst();
   }
 
-  /// Returns the last lines of the log, or the lines starting at `causeIndex` if the cause comes
-  /// before them.
+  /// Returns the log lines to show to the user, normally the last ones. If the error at
+  /// `causeIndex` is further up, the excerpt starts there instead.
   private static List<String> excerpt(List<String> log, int causeIndex) {
     int start = Math.max(0, Math.min(causeIndex, log.size() - MAX_EXCERPT_LINES));
     return log.subList(start, Math.min(log.size(), start + MAX_EXCERPT_LINES));

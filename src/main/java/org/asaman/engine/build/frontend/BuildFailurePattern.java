@@ -14,12 +14,12 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.resource.Resource;
 
-/// A regular expression that recognizes one cause of failure in a build log. It matches a single
-/// line, or two lines if a tool wrapped its message. The patterns are loaded from `log-causes.tsv`,
-/// which documents each `kind`.
+/// A regular expression that recognizes one known error in a build log. The patterns are loaded
+/// from `log-causes.tsv`. A match may span two lines, because some tools wrap their messages.
 ///
-/// @param argument the input for the hint, such as a library name. `$1` stands for the first
-///   capture group
+/// @param kind the type of hint to give; `log-causes.tsv` documents the values
+/// @param argument a value to insert into the hint, such as a library name. `$1` stands for the
+///   first capture group
 record BuildFailurePattern(String kind, Pattern regex, String argument) {
   static final List<BuildFailurePattern> ALL =
       Resource.lines("engine/frontend/log-causes.tsv")
@@ -27,8 +27,7 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
           .map(row -> new BuildFailurePattern(row[0], Pattern.compile(row[1]), row[2]))
           .toList();
 
-  /// The number of lines before and after a download error that are searched for the URL or file
-  /// name.
+  /// How many log lines before and after a download error to search for the URL or file name.
   private static final int DOWNLOAD_CONTEXT_LINES = 20;
 
   private static final Pattern URL_PATTERN =
@@ -49,8 +48,8 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
   private static final Pattern REQUIRED_RUST_PATTERN =
       Pattern.compile("requires rustc " + RUST_VERSION_REGEX);
 
-  /// The version to suggest if the log names none: the first Rust that supports both the 2024
-  /// edition and version 4 of `Cargo.lock`.
+  /// The Rust version to suggest if the build log does not say which one is needed. This is the
+  /// first version that supports both the 2024 edition and `Cargo.lock` version 4.
   private static final String DEFAULT_REQUIRED_RUST = "1.85";
 
   /// Returns the hint for a match of this pattern at `lineIndex` in the log.
@@ -123,8 +122,8 @@ record BuildFailurePattern(String kind, Pattern regex, String argument) {
         .orElse("something");
   }
 
-  /// Returns the first capture group from the matching line closest to `lineIndex`, starting with
-  /// that line itself.
+  /// Finds the match of `pattern` that is closest to line `lineIndex` of the log, and returns its
+  /// first capture group.
   private static Optional<String> findNearestCapture(
       Pattern pattern, List<String> log, int lineIndex) {
     return IntStream.rangeClosed(0, DOWNLOAD_CONTEXT_LINES)

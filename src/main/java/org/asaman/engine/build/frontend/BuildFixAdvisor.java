@@ -14,9 +14,11 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.resource.Resource;
 
-/// Suggests package settings that may fix a failed build. Names from the build log are untrusted,
-/// so they never reach the settings: they only select entries from asaman's built-in tables and the
-/// application's lock.
+/// Suggests package settings that may fix a failed build.
+///
+/// The build log is untrusted, so its text is never copied into the settings. A name from the log
+/// is used only to look up a known package, in asaman's built-in tables or among the application's
+/// dependencies.
 ///
 /// @param environment the variables that the settings already pass to the build
 /// @param declaredRequirements the package's `build-system.requires`
@@ -41,11 +43,14 @@ record BuildFixAdvisor(
           .map(line -> line.split("\t", -1))
           .collect(Collectors.toMap(row -> row[0], row -> ProjectName.of(row[1])));
 
-  /// The origin of a build's tools: a dependency's build requirements, those of the user's own
-  /// project, or the packages installed in the interpreter (`--no-isolation`).
+  /// Where a build's tools, such as setuptools, come from. This decides how the user can add a
+  /// missing tool.
   enum BuildToolSource {
+    /// The build requirements of a third-party package.
     PACKAGE,
+    /// The build requirements of the user's project.
     PROJECT,
+    /// The packages already installed in the interpreter (`--no-isolation`).
     INTERPRETER
   }
 
@@ -108,8 +113,8 @@ record BuildFixAdvisor(
         .findFirst();
   }
 
-  /// Returns true if the `libraries` setting already includes or excludes a library. An empty list
-  /// excludes all libraries.
+  /// Returns true if the user's `libraries` setting already decides on a library. It may include it
+  /// (`zlib`), exclude it (`!zlib`), or exclude everything with an empty list.
   private boolean isLibraryConfigured(String library) {
     return config
         .libraries()
@@ -119,9 +124,10 @@ record BuildFixAdvisor(
         .isPresent();
   }
 
-  /// Suggests an older version of a program that is too new for the build.
+  /// Suggests downgrading a program that is too new for the build.
   ///
-  /// @param requirement a trusted value from `log-causes.tsv`, such as `swig<4.4`
+  /// @param requirement the version to suggest, such as `swig<4.4`. It must not come from the
+  ///   untrusted build log
   BuildFailureHint suggestOlderProgram(String requirement) {
     String message = "the build needs " + requirement;
     return distro.equals(DistroPackageNames.CONDA_FORGE)
@@ -137,10 +143,10 @@ record BuildFixAdvisor(
 
   /// Suggests `LDFLAGS` for code that calls a library without linking against it.
   ///
-  /// @param library a trusted value from `log-causes.tsv`
+  /// @param library a name such as `iconv`. It must not come from the untrusted build log
   BuildFailureHint suggestLinkerFlag(String library) {
-    // Without --no-as-needed, Python's linker flags would drop a library that precedes the object
-    // files that use it.
+    // LDFLAGS come before the object files on the linker's command line. With Python's default
+    // flags the linker would drop the library as unused, so pass --no-as-needed.
     Map<String, String> variables =
         appendMissingFlags(
             "", "-Wl,--push-state,--no-as-needed,-l" + library + ",--pop-state", "LDFLAGS");
@@ -248,9 +254,10 @@ record BuildFixAdvisor(
                     : Map.of(PRETEND_VERSION_VARIABLE, release.version().toString())));
   }
 
-  /// Suggests an extra build requirement for a module or project that the build uses without
-  /// declaring it. If the application depends on that project, the suggestion uses the
-  /// application's version.
+  /// Suggests adding an undeclared build dependency, such as numpy, to `extra-build-requires`. If
+  /// the application also depends on that package, suggests the same version.
+  ///
+  /// @param name the missing module or package
   BuildFailureHint suggestBuildRequirement(String name) {
     String message = "the build needs " + name;
     Optional<BuildFailureHint> manualHint = findManualFixHint(message);
@@ -299,10 +306,11 @@ record BuildFixAdvisor(
         PROJECTS_BY_MODULE.values().stream(), applicationPackages.keySet().stream());
   }
 
-  /// Suggests a version bound for a build tool that is too new or too old. The suggestion applies
-  /// only to this release of the package, because the next may need a different bound.
+  /// Suggests a version bound such as `cython<3` for a build tool that is too new or too old. The
+  /// setting applies only to the package version being built, because later versions may need
+  /// another bound.
   ///
-  /// @param bound a trusted value from `log-causes.tsv`, such as `cython<3`
+  /// @param bound must not come from the untrusted build log
   BuildFailureHint suggestVersionBound(Requirement bound) {
     String message = "the build needs " + bound;
     return findManualFixHint(message)
@@ -352,8 +360,9 @@ record BuildFixAdvisor(
         });
   }
 
-  /// Returns true if a requirement from the sdist may be copied into the user's settings. It must
-  /// name a known project, followed only by version specifiers or the `toml` extra.
+  /// Returns true if a build requirement from an untrusted sdist is safe to write into the user's
+  /// settings. Only a known package name with version specifiers is safe, such as `cython<3`. The
+  /// extra `[toml]` is also allowed.
   private boolean isSafeToCopy(Requirement requirement) {
     return knownProjects().anyMatch(requirement.name()::equals)
         && requirement
@@ -366,8 +375,10 @@ record BuildFixAdvisor(
     return config.allBuildRequires().stream().map(Requirement::parse);
   }
 
-  /// Returns true if two requirements name the same project and no version satisfies both. It is
-  /// enough to test each boundary version, a version just above it, and the two extremes.
+  /// Returns true if two requirements conflict, as `cython<3` and `cython>=3.1` do.
+  ///
+  /// Testing a few versions is enough: 0, 99999, each version in the specifiers, and one just above
+  /// each of those.
   private static boolean areIncompatible(Requirement first, Requirement second) {
     SpecifierSet intersection = first.specifier().and(second.specifier());
     return first.name().equals(second.name())
@@ -379,8 +390,8 @@ record BuildFixAdvisor(
             .noneMatch(intersection::contains);
   }
 
-  /// Returns a hint if package settings cannot supply the build tool, as for the user's own project
-  /// or with `--no-isolation`.
+  /// Returns manual instructions for adding a build tool, or empty if asaman's settings can add it.
+  /// The user must act by hand when building their own project or using `--no-isolation`.
   private Optional<BuildFailureHint> findManualFixHint(String message) {
     return switch (toolSource) {
       case PACKAGE -> Optional.empty();
@@ -404,8 +415,8 @@ record BuildFixAdvisor(
   /// Converts suggested settings into a hint. An empty suggestion means that the fix is already
   /// applied.
   ///
-  /// An unknown package, such as a build tool whose name comes only from an untrusted sdist, gets
-  /// the text but no automatic fix.
+  /// `asaman sync --fix` may apply the settings only if the failed package is well known or a
+  /// dependency of the application. Any other package name was chosen by an untrusted sdist.
   private BuildFailureHint toHint(String message, SuggestedBuildSettings suggestion) {
     return suggestion.lists().isEmpty() && suggestion.environment().isEmpty()
         ? BuildFailureHint.alreadyApplied(message + ", though it has the setting for that")

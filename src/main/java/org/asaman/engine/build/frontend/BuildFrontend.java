@@ -33,10 +33,10 @@ public record BuildFrontend(
     CacheStore store,
     Map<String, String> markers,
     BuildEnvironmentFactory environmentFactory,
-    BuildToolPinCheck pinCheck,
-    CrateProvider crateProvider,
+    PinnedBuildToolValidator pinValidator,
+    RustCrateProvider crateProvider,
     BuildActionFactory actionFactory,
-    ActionRunner runner,
+    BuildActionRunner runner,
     BuildLogs logs,
     ProgressListener listener) {
   private static final int MAX_ATTEMPTS = 4;
@@ -59,15 +59,13 @@ public record BuildFrontend(
 
   /// The inputs and result of one call of the build backend.
   ///
-  /// @param pureAction the action without the system toolchain's fingerprint, which is the cache
-  ///   key for pure wheels
-  /// @param toolchainAction the action with that fingerprint, or `pureAction` if the result was
-  ///   cached under that key
-  /// @param environment the build environment, or empty if the interpreter's installed packages
-  ///   were used
-  /// @param satisfiedRequirements the requirement strings and project names that the environment
-  ///   was known to satisfy, or an empty `Optional` if every requirement counted as satisfied
-  /// @param dynamicRequirements the additional requirements that the backend reported, verbatim
+  /// @param pureAction the cache key for a pure Python wheel, which ignores the system's compilers
+  /// @param toolchainAction the cache key that includes the compilers. Equals `pureAction` after a
+  ///   cache hit on that key
+  /// @param environment the build's virtual environment, or empty with `--no-isolation`
+  /// @param satisfiedRequirements the requirements known to be installed, or an empty `Optional` if
+  ///   they were not checked
+  /// @param dynamicRequirements the additional requirements from `get_requires_for_build_wheel`
   /// @param previousAttempts the earlier calls, in which the backend reported missing requirements
   public record Attempt(
       Action pureAction,
@@ -86,27 +84,27 @@ public record BuildFrontend(
     }
   }
 
-  /// Builds a package, or reuses a cached result, and returns the final attempt. The caller must
-  /// check whether that attempt succeeded.
+  /// Builds a package, or reuses a cached result. Returns the result of the last backend call,
+  /// which the caller must check for failure.
   public Attempt build(
       SourcePackage source, BuildRequirementProvider provider, BuildVariant variant)
       throws InterruptedException {
     return run(new Request(source, provider, BuildActionFactory.Goal.BUILD, variant));
   }
 
-  /// Queries the backend for its build requirements until the environment satisfies them all.
-  /// Builds no wheel.
+  /// Discovers a package's build requirements without building a wheel. Installs what the backend
+  /// requests and queries it again, until nothing is missing.
   public Attempt queryRequirements(SourcePackage source, BuildRequirementProvider provider)
       throws InterruptedException {
     Attempt attempt =
         run(
             new Request(
                 source, provider, BuildActionFactory.Goal.QUERY_REQUIREMENTS, BuildVariant.NONE));
-    return switch (BackendResponse.fromResult(attempt.result(), store)) {
-      case BackendResponse.Requires _ -> attempt;
-      case BackendResponse.Failed(String message) ->
+    return switch (BuildBackendResponse.fromResult(attempt.result(), store)) {
+      case BuildBackendResponse.Requires _ -> attempt;
+      case BuildBackendResponse.Failed(String message) ->
           throw logs.buildError(source, attempt.result(), message);
-      case BackendResponse.Built _ ->
+      case BuildBackendResponse.Built _ ->
           throw logs.buildError(
               source,
               attempt.result(),
@@ -126,15 +124,15 @@ public record BuildFrontend(
     Attempt attempt = runUntilSatisfied(request, predictedRequirements);
     boolean isPredictionWrong =
         !predictedRequirements.isEmpty()
-            && BackendResponse.readRequirements(attempt.result(), store)
+            && BuildBackendResponse.readRequirements(attempt.result(), store)
                 .filter(
                     actualRequirements -> !actualRequirements.containsAll(predictedRequirements))
                 .isPresent();
     return isPredictionWrong ? runUntilSatisfied(request, List.of()) : attempt;
   }
 
-  /// Throws if a required build tool is not pinned, or if a pinned tool is required by neither the
-  /// package nor the settings.
+  /// Checks a package's pinned build tools. Throws if a required tool is missing from the pins, or
+  /// if the pins include a tool that nothing requires.
   public void checkPinnedTools(
       SourcePackage source, BuildRequirementProvider.Locked provider, BuildVariant variant)
       throws InterruptedException {
@@ -143,7 +141,7 @@ public record BuildFrontend(
     if (usesSetuptools(source) && needsWheelPackage(pins)) {
       allowedRequirements.add("wheel");
     }
-    pinCheck.check(
+    pinValidator.check(
         source,
         provider,
         provider.wheelProvider().fetchAll(source.subject(), pins),
@@ -165,18 +163,17 @@ public record BuildFrontend(
             cacheResult(attempt.toolchainAction(), attempt);
           } else if (queryVariant.equals(variant)
               && !source.isFolder()
-              && BackendResponse.fromResult(attempt.result(), store)
-                  instanceof BackendResponse.Failed(String message)) {
+              && BuildBackendResponse.fromResult(attempt.result(), store)
+                  instanceof BuildBackendResponse.Failed(String message)) {
             throw logs.buildError(source, attempt.result(), message);
           }
           return parseRequirements(
-              source, BackendResponse.readRequirements(attempt.result(), store).orElse(List.of()));
+              source, BuildBackendResponse.readRequirements(attempt.result(), store).orElse(List.of()));
         });
   }
 
-  /// Predicts the requirements that the backend will report: old versions of setuptools request
-  /// `wheel`. Installing them up front avoids creating the environment twice. [#run] verifies the
-  /// prediction afterwards.
+  /// Predicts the result of `get_requires_for_build_wheel`: setuptools before 70.1 requests
+  /// `wheel`. Installing `wheel` up front avoids creating the build environment twice.
   private List<String> predictDynamicRequirements(
       SourcePackage source, BuildRequirementProvider provider) {
     if (!(provider instanceof BuildRequirementProvider.Resolved) || !usesSetuptools(source)) {
@@ -211,9 +208,11 @@ public record BuildFrontend(
                 .pins());
   }
 
-  /// Calls the backend repeatedly, adding the requirements that it reports, until none are missing.
+  /// Calls the build backend in a loop, installing the build requirements that it requests, until
+  /// none are missing.
   ///
-  /// @param predictedRequirements installed from the start, to save one call of the backend
+  /// @param predictedRequirements requirements to install before the first call, because the
+  ///   backend is expected to request them
   private Attempt runUntilSatisfied(Request request, List<String> predictedRequirements)
       throws InterruptedException {
     SourcePackage source = request.source();
@@ -240,8 +239,8 @@ public record BuildFrontend(
               satisfiedRequirements,
               List.copyOf(dynamicRequirements),
               List.copyOf(previousAttempts));
-      if (!(BackendResponse.fromResult(attempt.result(), store)
-          instanceof BackendResponse.Requires response)) {
+      if (!(BuildBackendResponse.fromResult(attempt.result(), store)
+          instanceof BuildBackendResponse.Requires response)) {
         return attempt;
       }
       cacheResult(attempt.toolchainAction(), attempt);
@@ -261,7 +260,7 @@ public record BuildFrontend(
                 locked.pinFile(),
                 source.subject()
                     + ": its backend asks for more: "
-                    + BackendResponse.abbreviate(newRequirements),
+                    + BuildBackendResponse.abbreviate(newRequirements),
                 source.name().value()));
       }
       if (!requirements.satisfiesAll(parseRequirements(source, newRequirements), markers)) {
@@ -272,11 +271,11 @@ public record BuildFrontend(
     throw backendError(
         source,
         "its build backend keeps asking for other build requirements: "
-            + BackendResponse.abbreviate(dynamicRequirements.getLast()));
+            + BuildBackendResponse.abbreviate(dynamicRequirements.getLast()));
   }
 
-  /// Returns the requirement strings that the environment satisfies, followed by the names of all
-  /// installed projects.
+  /// Returns the requirement strings that count as installed: `seenRequirements`, plus the bare
+  /// name of every package in the build environment.
   private static List<String> listSatisfiedRequirements(
       Set<String> seenRequirements, ResolvedBuildRequirements requirements) {
     return Stream.concat(
@@ -295,11 +294,10 @@ public record BuildFrontend(
     }
   }
 
-  /// Caches a successful build and returns the action used as its cache key.
+  /// Caches a successful build and returns its cache key.
   ///
-  /// The key includes the system toolchain unless the wheel is pure. For a pure wheel, the
-  /// toolchain did not affect the earlier requirement queries either, so they are also cached
-  /// without it.
+  /// Compilers cannot affect a pure Python wheel, so its key omits them. The backend calls that
+  /// listed that wheel's build requirements are then cached without the compilers too.
   public Action cacheResult(Attempt attempt, boolean isPure) throws InterruptedException {
     Action action = isPure ? attempt.pureAction() : attempt.toolchainAction();
     cacheResult(action, attempt);
@@ -391,12 +389,12 @@ public record BuildFrontend(
     List<Requirement> requirements = new ArrayList<>();
     for (String text : texts) {
       try {
-        requirements.add(BackendResponse.parseRequirement(text));
+        requirements.add(BuildBackendResponse.parseRequirement(text));
       } catch (IllegalArgumentException e) {
         throw backendError(
             source,
             "its build backend asks for what is not a requirement: "
-                + BackendResponse.abbreviate(String.valueOf(e.getMessage())));
+                + BuildBackendResponse.abbreviate(String.valueOf(e.getMessage())));
       }
     }
     return requirements;

@@ -22,7 +22,7 @@ import org.asaman.formats.requirements.SpecifierSet;
 /// Saves build logs for the user to read, and turns failed builds into errors with a log excerpt
 /// and a hint.
 ///
-/// @param isolation true if each build gets its own environment of build tools
+/// @param isolation false with `--no-isolation`
 /// @param applicationPackages the application's dependencies, each with its allowed versions
 public record BuildLogs(
     CacheStore store,
@@ -40,7 +40,8 @@ public record BuildLogs(
     return explain(source, read(result));
   }
 
-  /// Searches any diagnostic text, such as a load test's error, for a known cause of failure.
+  /// Searches error output for a known cause of failure. The text may be a build log, or an error
+  /// from loading the built extension modules.
   public BuildFailureExplanation explain(SourcePackage source, String log) {
     return BuildFailureExplanation.fromLog(
         log,
@@ -58,19 +59,19 @@ public record BuildLogs(
             applicationPackages.get()));
   }
 
-  /// Returns the wheel that an action built, or throws if the build failed.
-  public BackendResponse.Built requireWheel(SourcePackage source, ActionResult result) {
-    return switch (BackendResponse.fromResult(result, store)) {
-      case BackendResponse.Built built -> built;
-      case BackendResponse.Failed(String message) -> throw buildError(source, result, message);
-      case BackendResponse.Requires _ ->
+  /// Returns the wheel that a build produced, or throws if the build failed.
+  public BuildBackendResponse.Built requireWheel(SourcePackage source, ActionResult result) {
+    return switch (BuildBackendResponse.fromResult(result, store)) {
+      case BuildBackendResponse.Built built -> built;
+      case BuildBackendResponse.Failed(String message) -> throw buildError(source, result, message);
+      case BuildBackendResponse.Requires _ ->
           throw new IllegalStateException("attempts ended too early");
     };
   }
 
   /// Returns the error for a failed build, including the log lines that show the cause.
   public AsamanException buildError(SourcePackage source, ActionResult result, String message) {
-    if (OperatingSystem.isWindows() && result.exitCode() == BackendResponse.NATIVE_CODE_EXIT_CODE) {
+    if (OperatingSystem.isWindows() && result.exitCode() == BuildBackendResponse.NATIVE_CODE_EXIT_CODE) {
       return nativeCodeError(source);
     }
     BuildFailureExplanation explanation = explain(source, result);

@@ -22,12 +22,13 @@ public sealed interface BuildRequirementProvider {
       BuildToolWheelProvider wheelProvider)
       implements BuildRequirementProvider {}
 
-  /// Uses only the build tools pinned in a build lock, build record or recipe.
+  /// Installs only the build tools that a file pins, such as asaman's lock file. Nothing is
+  /// resolved.
   ///
-  /// @param dynamicRequirements the requirements that the backend reported at locking time,
-  ///   verbatim
-  /// @param allowedRequirements requirements that may justify a pinned tool, in addition to those
-  ///   of the package and its backend
+  /// @param dynamicRequirements what `get_requires_for_build_wheel` returned when the pins were
+  ///   written
+  /// @param allowedRequirements extra tools that the file may pin, although the package does not
+  ///   require them
   /// @param crates the pinned Rust crates, or empty to rely on the package's own `Cargo.lock`
   record Locked(
       ResolvedBuildRequirements requirements,

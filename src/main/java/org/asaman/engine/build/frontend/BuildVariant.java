@@ -7,15 +7,14 @@ import java.util.TreeMap;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.source.crates.CrateVersionConstraints;
 
-/// Deviations from the default build conditions, such as a different path or umask. Variants test
-/// whether a condition affects the wheel, or imitate a publisher's build.
+/// Changes to the default build conditions, such as a different path or umask. They are used to
+/// test whether a condition affects the wheel, or to imitate a publisher's build.
 ///
-/// @param buildRoot the parent of the build's working directory, relative to the action's input
-///   root
+/// @param buildRoot the parent of the build's working directory, relative to the sandbox root
 /// @param variables overrides of environment variables; an empty `Optional` unsets the variable
-/// @param runnerOptions options for `variant.py`, which changes how the backend is called
-/// @param executionProperties conditions that the executor applies, such as the clock or the CPU
-///   count
+/// @param runnerOptions options for the script `variant.py`, which changes how the build backend is
+///   called
+/// @param executionProperties sandbox settings, such as the clock or the CPU count
 public record BuildVariant(
     String buildRoot,
     SortedMap<String, Optional<String>> variables,
@@ -44,7 +43,7 @@ public record BuildVariant(
     return withOverride(name, Optional.of(value));
   }
 
-  /// Returns the value that this variant assigns to an environment variable, if any.
+  /// Returns the overriding value of an environment variable, or empty if none is set.
   public Optional<String> variable(String name) {
     return variables.getOrDefault(name, Optional.empty());
   }
@@ -65,7 +64,8 @@ public record BuildVariant(
     return new BuildVariant(buildRoot, newVariables, runnerOptions, executionProperties);
   }
 
-  /// Returns a copy that passes an additional option to the script `variant.py`.
+  /// Returns a copy with one more option for `variant.py`, the script that adjusts a build inside
+  /// the sandbox. An example is the option `umask`.
   public BuildVariant withRunnerOption(String name, Object value) {
     SortedMap<String, Object> newOptions = new TreeMap<>(runnerOptions);
     newOptions.put(name, value);
@@ -85,7 +85,8 @@ public record BuildVariant(
     return withRunnerOption("sdist", true);
   }
 
-  /// Returns a copy that constrains the crate versions chosen for a package without a `Cargo.lock`.
+  /// Returns a copy that restricts which versions of Rust crates may be chosen. This matters only
+  /// for packages without a `Cargo.lock`.
   public BuildVariant withCrateConstraints(CrateVersionConstraints constraints) {
     return withRunnerOption(CRATES_OPTION, constraints);
   }

@@ -21,8 +21,8 @@ public final class MarchNativeDetector {
       Pattern.compile(
           "(?:^|[\\s/'\"`\\[])(?:gcc|g\\+\\+|cc|c\\+\\+|clang|clang\\+\\+|gfortran|rustc|[a-z0-9_]{1,20}-linux-(?:gnu|musl)[a-z0-9]{0,10}-(?:gcc|g\\+\\+))(?:-[0-9.]{1,8})?['\"]?,?\\s");
 
-  /// Matches options that distinguish a real compiler command from a configure probe such as
-  /// `checking whether cc accepts -march=native`.
+  /// Matches options such as `-c` and `-o`, which show that a log line is a compiler command. This
+  /// rules out messages like `checking whether cc accepts -march=native`.
   private static final Pattern COMPILE_OPTION_PATTERN =
       Pattern.compile("[\\s'\"](?:-c|-o|--emit|--crate-name)(?=[\\s='\"])");
 

@@ -1,5 +1,5 @@
-/// The PEP 517 build frontend. It installs a package's build requirements and calls the build
-/// backend in a cached REAPI action. It also searches the logs of failed builds for known causes
+/// The PEP 517 build frontend. It installs a package's build requirements, calls the build backend
+/// in a sandbox and caches the result. It also searches the logs of failed builds for known errors
 /// and suggests fixes.
 ///
 /// Start at [BuildFrontend].

@@ -135,7 +135,7 @@ public record LoadTestActionFactory(
     return new Action(
         store.put(command.toBytes()),
         inputRoot.store(store),
-        buildActionFactory.salt(toolchain),
+        buildActionFactory.hostCacheKey(toolchain),
         buildActionFactory.executionProperties(PackagePins.NONE, BuildVariant.NONE),
         IMPORT_TIMEOUT.multipliedBy(5));
   }

@@ -3,8 +3,8 @@ package org.asaman.engine.build.loadtest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.build.frontend.ActionRunner;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildActionRunner;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFailureHint;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -44,7 +44,7 @@ public record WheelLoadTester(
     CacheStore store,
     TargetSystem system,
     LoadTestActionFactory actionFactory,
-    ActionRunner runner,
+    BuildActionRunner runner,
     BuildLogs logs,
     List<ProjectConfig> configs,
     ProgressListener listener) {
@@ -296,7 +296,7 @@ public record WheelLoadTester(
       return Response.skipped("this machine has no sandbox", "");
     }
     JsonNode json =
-        BackendResponse.readJson(result, LoadTestActionFactory.RESPONSE_FILE, store).orElse(null);
+        BuildBackendResponse.readJson(result, LoadTestActionFactory.RESPONSE_FILE, store).orElse(null);
     if (json == null) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
       String logPath = logs.save(release, result).toString();

@@ -8,7 +8,7 @@ import org.asaman.engine.source.fetch.SdistRequest;
 /// An sdist built from a project folder.
 ///
 /// @param file the sdist's location on disk
-/// @param pins the pins that the sdist was built with, which its wheel will also use
+/// @param pins selects the versions of build tools and compilers, for both the sdist and its wheel
 public record ProjectSdist(BuiltWheel buildResult, SdistRequest file, PinSource.Project pins) {
   public PackagePlan wheelPlan() {
     return new PackagePlan(file, pins, pins.plan().installer());

@@ -8,7 +8,7 @@ import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.SourcePreparer;
+import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -32,16 +32,16 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Builds an sdist from a project folder. For a release, warns about local changes and settings
-/// that would keep another clone from reproducing it.
+/// Builds an sdist from a project folder. When building a release, also warns about anything that
+/// would keep others from reproducing it, such as uncommitted changes.
 public record ProjectSdistBuilder(
     ProcessWideBuildContext context,
     BuildSettings settings,
     Interpreter python,
     SourceFetcher sourceFetcher,
-    SourcePreparer sourcePreparer,
+    PackageSourcePreparer sourcePreparer,
     BuildToolSelector toolSelector,
-    BackendSdistBuilder sdistBuilder,
+    ReproducibleSdistBuilder sdistBuilder,
     WheelBuilder wheelBuilder,
     ProgressListener listener) {
   private static final int MAX_LISTED_FILES = 50;
@@ -68,8 +68,8 @@ public record ProjectSdistBuilder(
                 projectFolder, checkout.subdirectory(), context.environment())));
   }
 
-  /// Builds the project's sdist, or reuses `existingSdist` if this run has already built it for
-  /// another Python.
+  /// Builds the project's sdist, or reuses `existingSdist`. A run for several Python versions needs
+  /// to build the sdist only once.
   public ProjectSdist buildOrReuse(ProjectPlan plan, Optional<ProjectSdist> existingSdist)
       throws InterruptedException {
     ProjectSnapshot snapshot = readProject(plan.folder());
@@ -90,8 +90,8 @@ public record ProjectSdistBuilder(
     return sdist;
   }
 
-  /// Builds the project's sdist. The build tools come from the plan's lock, or are resolved as of
-  /// `cutoff` if there is none.
+  /// Builds the project's sdist with the build tools in its lock file. Without a lock file, uses
+  /// the newest tools published before `cutoff`.
   public ProjectSdist build(ProjectPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
@@ -143,7 +143,8 @@ public record ProjectSdistBuilder(
     return settings.layout() == OutputFolderLayout.RELEASE;
   }
 
-  /// Returns the cutoff date for resolving the build tools of a project that has no build lock.
+  /// Returns the cutoff date (as in uv's `exclude-newer`) for resolving the build tools of a
+  /// project without a lock file.
   private ExcludeNewerCutoff chooseCutoff(
       ProjectPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
     ExcludeNewerCutoff cutoff =
@@ -157,7 +158,8 @@ public record ProjectSdistBuilder(
                         .map(commitTime -> ExcludeNewerCutoff.ofCommit(commitTime, python))
                     : Optional.empty())
             .orElse(ExcludeNewerCutoff.today(Instant.now()));
-    // A verifier reads the cutoff date from the sdist, so no wheel may use an earlier one.
+    // The existing sdist records a cutoff date, which `asaman verify` uses to resolve build tools.
+    // So do not build its wheels with an earlier date.
     if (existingSdist.isPresent()
         && !existingSdist.get().pins().cutoff().instant().isBefore(cutoff.instant())) {
       return existingSdist.get().pins().cutoff();

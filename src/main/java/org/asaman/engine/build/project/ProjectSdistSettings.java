@@ -16,8 +16,8 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the settings for building a project's sdist, at a point when the project's version is not
-/// yet known.
+/// Reads the settings for building a project's sdist. The lookup uses a placeholder version,
+/// because the project's version is not known before the build.
 public final class ProjectSdistSettings {
 
   private ProjectSdistSettings() {}

@@ -4,19 +4,20 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.PrintableText;
 
-/// The result of repairing a wheel, with the settings, tools and libraries that were used.
+/// A wheel after `auditwheel repair` or stripping, with the settings, tools and libraries that were
+/// used.
 ///
-/// @param wheel the repaired wheel, not yet validated or canonicalized
+/// @param wheel the resulting file, not yet validated or canonicalized
 public record RepairedWheel(
     WheelRepairSettings settings,
     String originalFileName,
-    BackendResponse.Built wheel,
+    BuildBackendResponse.Built wheel,
     List<BuildToolWheel> tools,
     List<String> strippedFiles,
     List<BuildRecord.Graft> graftedLibraries,
@@ -30,8 +31,9 @@ public record RepairedWheel(
     private static final Pattern GPL_PATTERN =
         Pattern.compile("(?i)\\bA?GPL|GNU (Affero )?General");
 
-    /// Returns true if every alternative in the package's SPDX license expression includes the GPL
-    /// or AGPL. The LGPL and a GPL with an exception do not count.
+    /// Returns true if the package can be used only under the GPL or AGPL. For example, `GPL-2.0
+    /// AND MIT` counts, but `GPL-2.0 OR MIT` does not. Neither does the LGPL, or a GPL with an
+    /// exception.
     public boolean isGpl() {
       String expression = PrintableText.truncate(owner.license().orElse(""), 2000);
       for (Matcher matcher = INNERMOST_PARENTHESES.matcher(expression);

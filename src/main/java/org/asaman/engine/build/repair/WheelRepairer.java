@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.BuildVariant;
@@ -24,17 +24,16 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import tools.jackson.databind.JsonNode;
 
-/// Repairs platform wheels with auditwheel and strips their binaries, in separate actions after the
-/// build.
+/// Repairs platform wheels with auditwheel and strips their binaries, after the build.
 ///
-/// A first action finds the system libraries that must be bundled ("grafted") into the wheel. Their
-/// hashes and owning packages are inputs of the second action, which does the repair, so that no
-/// other library can be substituted for them.
+/// auditwheel runs twice. The first run finds the system libraries that the wheel needs, and the
+/// second bundles them. The libraries' hashes are part of the second run's cache key, so a result
+/// with different libraries is never reused.
 public record WheelRepairer(
-    TargetSystem target,
-    RepairTools tools,
+    TargetSystem system,
+    AuditwheelDownloader auditwheelDownloader,
     BuildEnvironmentFactory environmentFactory,
-    RepairActionRunner runner,
+    AuditwheelRunner runner,
     ProgressListener listener) {
 
   private record Library(
@@ -48,7 +47,8 @@ public record WheelRepairer(
       return request;
     }
 
-    /// Describes a library's owning package with the field names that auditwheel uses for its SBOM.
+    /// Converts the system package that provides a library to JSON, using the field names of
+    /// auditwheel's SBOM.
     private static Map<String, String> toJson(BuildRecord.Owner owner) {
       return Map.of(
           "package_type", owner.type(),
@@ -64,34 +64,36 @@ public record WheelRepairer(
   private record Inspection(
       Optional<String> platformTag, List<Library> libraries, boolean cached) {}
 
-  /// Repairs a platform wheel if the user or the target system requires it. From revision 2 of the
-  /// build rules, a wheel tagged `any` is also repaired if it has compiled code or uses the
-  /// `include` setting.
+  /// Repairs or strips a wheel if the settings call for it, as `--repair` and `--hermetic` do.
+  /// Returns empty if there is nothing to do.
+  ///
+  /// A wheel tagged `any` is normally skipped. Current `--hermetic` builds still repair it if it
+  /// has compiled code, or if the `include` setting adds files to it.
   public Optional<RepairedWheel> repairIfNeeded(
       SourcePackage source,
-      BackendResponse.Built wheel,
+      BuildBackendResponse.Built wheel,
       boolean hasCompiledCode,
       WheelRepairSettings requestedSettings,
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
     WheelRepairSettings settings =
-        target.bundlesLibraries() ? requestedSettings.withLibraryBundling() : requestedSettings;
+        system.bundlesLibraries() ? requestedSettings.withLibraryBundling() : requestedSettings;
     boolean contentNeedsRepair =
-        target.rules().bundlesExtraFiles()
+        system.rules().bundlesExtraFiles()
             && (hasCompiledCode || !source.config().includedPaths().isEmpty());
     return settings.isNone() || (wheel.isForAnyPlatform() && !contentNeedsRepair)
         ? Optional.empty()
         : Optional.of(repair(source, wheel, settings, variant, cachePolicy));
   }
 
-  /// Repairs a cached wheel.
+  /// Bundles shared libraries into a wheel and strips its binaries, as `settings` request.
   ///
   /// @param wheel must already be validated and in canonical form
   /// @throws AsamanException if the wheel cannot be repaired
   private RepairedWheel repair(
       SourcePackage source,
-      BackendResponse.Built wheel,
+      BuildBackendResponse.Built wheel,
       WheelRepairSettings settings,
       BuildVariant variant,
       CachePolicy cachePolicy)
@@ -100,7 +102,7 @@ public record WheelRepairer(
     boolean bundlesLibraries = settings.platform().isPresent();
     BuildEnvironmentFactory.PreparedEnvironment environment =
         environmentFactory.prepare(
-            source.subject(), bundlesLibraries ? tools.fetchWheels() : List.of());
+            source.subject(), bundlesLibraries ? auditwheelDownloader.fetchWheels() : List.of());
     Inspection inspection =
         bundlesLibraries
             ? inspect(source, wheel, settings, environment)
@@ -111,7 +113,7 @@ public record WheelRepairer(
     request.put("wanted", settings.platform().orElse(null));
     request.put("strip", settings.strip());
     request.put("libraries", inspection.libraries().stream().map(Library::toJson).toList());
-    RepairActionRunner.Response response =
+    AuditwheelRunner.Response response =
         runner.execute(
             source,
             wheel,
@@ -147,7 +149,7 @@ public record WheelRepairer(
     return new RepairedWheel(
         settings,
         wheel.fileName(),
-        new BackendResponse.Built(fileName, repairedDigest),
+        new BuildBackendResponse.Built(fileName, repairedDigest),
         environment.wheels(),
         toStrings(response.json().path("stripped")),
         collectGrafts(source, response.json(), inspection.libraries(), bundledPackages),
@@ -157,13 +159,13 @@ public record WheelRepairer(
 
   private Inspection inspect(
       SourcePackage source,
-      BackendResponse.Built wheel,
+      BuildBackendResponse.Built wheel,
       WheelRepairSettings settings,
       BuildEnvironmentFactory.PreparedEnvironment environment)
       throws InterruptedException {
     String platform = settings.platform().orElseThrow();
-    SystemLibraries systemLibraries = target.libraries(source.pins());
-    RepairActionRunner.Response response =
+    SystemLibraries systemLibraries = system.libraries(source.pins());
+    AuditwheelRunner.Response response =
         runner.execute(
             source,
             wheel,
@@ -206,10 +208,10 @@ public record WheelRepairer(
         response.cached());
   }
 
-  /// Returns true if a cached inspection succeeded and every library that it found still exists
-  /// with the same hash.
+  /// Returns true if a cached list of the system libraries that a wheel needs is still valid. Each
+  /// library must still exist with the same hash. A cached failure is never reused.
   private boolean isInspectionUpToDate(ActionResult cachedResult, SystemLibraries systemLibraries) {
-    return BackendResponse.readJson(cachedResult, "found.json", runner.store())
+    return BuildBackendResponse.readJson(cachedResult, "found.json", runner.store())
         .filter(json -> !json.has("refused"))
         .filter(json ->
             json.path("libraries")
@@ -227,8 +229,8 @@ public record WheelRepairer(
         .allMatch(digest -> digest.isPresent() && digest.get().hash().equals(sha256));
   }
 
-  /// Returns the libraries that auditwheel bundled, followed by the native files that the `include`
-  /// setting added.
+  /// Returns the native files that were added to the wheel: first the libraries that auditwheel
+  /// bundled, then the files from the user's `include` setting.
   private List<BuildRecord.Graft> collectGrafts(
       SourcePackage source,
       JsonNode json,
@@ -254,7 +256,7 @@ public record WheelRepairer(
     }
     for (JsonNode file : json.path("included")) {
       String path = file.path("path").asString("");
-      target
+      system
           .libraries(source.pins())
           .digest(path)
           .ifPresent(digest ->

@@ -1,5 +1,5 @@
-/// Makes platform wheels portable by bundling the shared libraries that they need and setting their
-/// platform tags. It runs a pinned auditwheel in cached actions, separately from the build.
+/// Makes platform wheels portable by running a pinned version of auditwheel, which bundles shared
+/// libraries and sets the platform tag. This step is cached separately from the build.
 ///
 /// Start at [WheelRepairer].
 package org.asaman.engine.build.repair;

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.SourceToolBuilder;
-import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
@@ -210,7 +210,7 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
               if (origin == BuildToolWheel.Origin.SOURCE
                   && resultOf(taskGraph.findTask(plan, pin.release()))
                       instanceof TaskResult.Built<T> built) {
-                return SourceToolBuilder.toToolWheel(built.wheel());
+                return BuildDependencyBuilder.toToolWheel(built.wheel());
               }
               return indexProvider.fetch(subject, pin).withOrigin(origin);
             })

@@ -7,7 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.wheel.BuildToolSelector;
-import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.source.fetch.SourcePackage;

@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.asaman.engine.build.wheel.SourcePreparer;
+import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -35,7 +35,7 @@ public final class PackagePipeline {
   private static final long SDIST_BYTES_PER_COST_UNIT = 256 << 10;
   private static final long COMPILER_MEMORY_BYTES = 900L << 20;
 
-  private final SourcePreparer sourcePreparer;
+  private final PackageSourcePreparer sourcePreparer;
   private final List<PackagePlan> plans;
   private final Steps steps;
   private final ProgressListener listener;
@@ -76,7 +76,7 @@ public final class PackagePipeline {
   /// @param prerequisites for each task, the tasks that must finish first; must have no cycles
   /// @param isRemote true if the builds run on other machines
   public PackagePipeline(
-      SourcePreparer sourcePreparer,
+      PackageSourcePreparer sourcePreparer,
       List<PackagePlan> plans,
       List<Set<Integer>> prerequisites,
       Steps steps,

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
@@ -37,12 +37,13 @@ public record BuildRecordFactory(
     return create(wheel, defaultToolchain);
   }
 
-  /// Returns the build record that the wheel would have if built with the given system toolchain.
+  /// Returns the record of a wheel's build inputs, listing the compilers of `systemToolchain`
+  /// instead of the default ones.
   public BuildRecord create(BuiltWheel wheel, Supplier<SystemToolchain> systemToolchain) {
     SourcePackage source = wheel.source();
     SortedMap<String, String> environment = variables.forBuild(source, BuildVariant.NONE);
     String path = String.valueOf(environment.remove(PATH));
-    LockedCrates crates = CrateProvider.toLockedCrates(wheel.attempt().crates(), context.store());
+    LockedCrates crates = RustCrateProvider.toLockedCrates(wheel.attempt().crates(), context.store());
     return new BuildRecord(
         new BuildRecord.WheelFile(
             wheel.fileName(),
@@ -86,8 +87,7 @@ public record BuildRecordFactory(
         describeRun(wheel, path));
   }
 
-  /// Returns the record's entries for the installed build tools, in the order that the resolver
-  /// listed them.
+  /// Lists the build tools that were installed to build `wheel`, in the resolver's order.
   private static List<BuildRecord.Requirement> describeBuildTools(BuiltWheel wheel) {
     Map<ProjectName, BuildToolWheel> toolsByName =
         wheel.attempt().toolWheels().stream()

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
-import org.asaman.engine.build.wheel.SourceToolBuilder.OnMissingWheel;
+import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
@@ -28,8 +28,8 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.formats.problem.PinFile;
 
-/// Selects a package's build tools: the pinned versions if its plan has pins, and otherwise the
-/// newest versions as of a cutoff date.
+/// Selects the versions of a package's build tools, such as setuptools. Uses the pinned versions if
+/// there are any, and otherwise the newest ones published before a cutoff date.
 public final class BuildToolSelector {
   private final OnceMap<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploadTimes =
       new OnceMap<>();
@@ -38,8 +38,8 @@ public final class BuildToolSelector {
   private final BuildSettings settings;
   private final SourceFetcher sourceFetcher;
   private final BuildToolDownloader downloader;
-  private final PinnedFileCheck pinnedFileCheck;
-  private final SourceToolBuilder sourceToolBuilder;
+  private final PinnedFileCheck distributionVerifier;
+  private final BuildDependencyBuilder toolBuilder;
   private final ExcludeNewerCheck excludeNewerCheck;
 
   public BuildToolSelector(
@@ -47,15 +47,15 @@ public final class BuildToolSelector {
       BuildSettings settings,
       SourceFetcher sourceFetcher,
       BuildToolDownloader downloader,
-      PinnedFileCheck pinnedFileCheck,
-      SourceToolBuilder sourceToolBuilder,
+      PinnedFileCheck distributionVerifier,
+      BuildDependencyBuilder toolBuilder,
       ExcludeNewerCheck excludeNewerCheck) {
     this.system = system;
     this.settings = settings;
     this.sourceFetcher = sourceFetcher;
     this.downloader = downloader;
-    this.pinnedFileCheck = pinnedFileCheck;
-    this.sourceToolBuilder = sourceToolBuilder;
+    this.distributionVerifier = distributionVerifier;
+    this.toolBuilder = toolBuilder;
     this.excludeNewerCheck = excludeNewerCheck;
   }
 
@@ -63,17 +63,17 @@ public final class BuildToolSelector {
     return select(plan, source, Optional::empty, wheelProviderFor(plan), OnMissingWheel.BUILD);
   }
 
-  /// Selects the build tools for one package in a run that builds several.
+  /// Selects the build tools for one package, when several packages are built together.
   ///
-  /// @param newestUploadTime the latest upload time among the run's sdists
-  /// @param fallbackProvider supplies the wheels that [SourceToolBuilder] has not built
+  /// @param newestUploadTime the upload time of the newest sdist among those packages
+  /// @param fallbackProvider supplies the wheels of tools that were not built from source
   public BuildRequirementProvider select(
       PackagePlan plan,
       SourcePackage source,
       Supplier<Optional<Instant>> newestUploadTime,
       BuildToolWheelProvider fallbackProvider,
       OnMissingWheel onMissingWheel) {
-    BuildToolWheelProvider wheelProvider = sourceToolBuilder.withFallback(fallbackProvider);
+    BuildToolWheelProvider wheelProvider = toolBuilder.withFallback(fallbackProvider);
     InstallerConfig installer = plan.installer();
     if (!settings.isolation()) {
       return new BuildRequirementProvider.Preinstalled(wheelProvider);
@@ -81,7 +81,7 @@ public final class BuildToolSelector {
     return switch (plan.pins()) {
       case PinSource.Locked pins ->
           new BuildRequirementProvider.Locked(
-              sourceToolBuilder.buildLockedTools(
+              toolBuilder.buildLockedTools(
                   source,
                   LockedBuildTools.forPackage(source, pins, system.toolPython()),
                   pins.pinFile(),
@@ -96,7 +96,7 @@ public final class BuildToolSelector {
         BuildLock lock = pins.plan().lock().get();
         PinFile pinFile = pins.plan().pinFile();
         yield new BuildRequirementProvider.Locked(
-            sourceToolBuilder.buildLockedTools(
+            toolBuilder.buildLockedTools(
                 source,
                 LockedBuildTools.forProject(source, lock, pinFile, system),
                 pinFile,
@@ -115,7 +115,7 @@ public final class BuildToolSelector {
       case PinSource.Project pins ->
           resolvingProvider(
               source,
-              new SourceToolBuilder.ResolveOptions(
+              new BuildDependencyBuilder.ResolveOptions(
                   () -> List.of(pins.cutoff()), installer, onMissingWheel),
               wheelProvider);
       case PinSource.Recorded pins when pins.tools().isPresent() ->
@@ -129,7 +129,7 @@ public final class BuildToolSelector {
       case PinSource.Recorded _, PinSource.None _ ->
           resolvingProvider(
               source,
-              new SourceToolBuilder.ResolveOptions(
+              new BuildDependencyBuilder.ResolveOptions(
                   cutoffCandidates(source, newestUploadTime), installer, onMissingWheel),
               wheelProvider);
     };
@@ -147,8 +147,8 @@ public final class BuildToolSelector {
     };
   }
 
-  /// Returns a provider that resolves a package's build tools afresh, ignoring its pins but keeping
-  /// the `--exclude-newer` date that it was locked with.
+  /// Returns a provider that resolves a package's build tools again, ignoring the versions in the
+  /// lock file. If the lock was created with `--exclude-newer`, that date still applies.
   BuildRequirementProvider selectIgnoringPins(PackagePlan plan, SourcePackage source) {
     ExcludeNewerDateCandidates cutoffs =
         plan.lockedPins()
@@ -157,12 +157,12 @@ public final class BuildToolSelector {
             .orElseGet(() -> cutoffCandidates(source, Optional::empty));
     return resolvingProvider(
         source,
-        new SourceToolBuilder.ResolveOptions(cutoffs, plan.installer(), OnMissingWheel.BUILD),
-        sourceToolBuilder.withFallback(downloader));
+        new BuildDependencyBuilder.ResolveOptions(cutoffs, plan.installer(), OnMissingWheel.BUILD),
+        toolBuilder.withFallback(downloader));
   }
 
-  /// Returns a provider that uses only published wheels, as of the first cutoff in `dates` for
-  /// which resolution succeeds.
+  /// Returns a provider that resolves build tools from published wheels only. It tries each of
+  /// `dates` in order as the `exclude-newer` date, until resolution succeeds.
   public BuildRequirementProvider selectAsOf(SourcePackage source, Instant... dates) {
     List<ExcludeNewerCutoff> cutoffs =
         Stream.of(dates)
@@ -170,26 +170,30 @@ public final class BuildToolSelector {
             .toList();
     return resolvingProvider(
         source,
-        new SourceToolBuilder.ResolveOptions(
+        new BuildDependencyBuilder.ResolveOptions(
             () -> cutoffs, InstallerConfig.NONE, OnMissingWheel.FAIL),
         downloader);
   }
 
-  /// Returns a provider for exactly the tools that a recipe pins, without checking that the index
-  /// lists their files.
+  /// Returns a provider that installs exactly the build tools in `pins`. The pins are trusted, so
+  /// they are not checked against the package index.
+  ///
+  /// @param recipe the file that the pins were read from
   public BuildRequirementProvider.Locked fromTrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     return fromRecipe(
         new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE), pins, allowedRequirements, downloader);
   }
 
-  /// Returns a provider for exactly the tools that a third party's recipe pins. The index must list
-  /// each file.
+  /// Returns a provider that installs exactly the build tools in `pins`. The pins come from a third
+  /// party, so the package index must list each pinned file.
+  ///
+  /// @param recipe the file that the pins were read from
   public BuildRequirementProvider.Locked fromUntrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     PinFile pinFile = new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE);
     return fromRecipe(
-        pinFile, pins, allowedRequirements, downloader.withIndexCheck(pinnedFileCheck, pinFile));
+        pinFile, pins, allowedRequirements, downloader.withIndexCheck(distributionVerifier, pinFile));
   }
 
   private static BuildRequirementProvider.Locked fromRecipe(
@@ -208,14 +212,14 @@ public final class BuildToolSelector {
 
   private BuildRequirementProvider resolvingProvider(
       SourcePackage source,
-      SourceToolBuilder.ResolveOptions options,
+      BuildDependencyBuilder.ResolveOptions options,
       BuildToolWheelProvider wheelProvider) {
     return new BuildRequirementProvider.Resolved(
-        requirements -> sourceToolBuilder.resolve(source, requirements, options), wheelProvider);
+        requirements -> toolBuilder.resolve(source, requirements, options), wheelProvider);
   }
 
-  /// Returns the provider that downloads the wheels of a plan's build tools. Pinned files are
-  /// checked against the index.
+  /// Returns the downloader for a package's build tools. If the tools are pinned, it also checks
+  /// that the package index lists each pinned wheel.
   public BuildToolWheelProvider wheelProviderFor(PackagePlan plan) {
     return switch (plan.pins()) {
       case PinSource.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
@@ -224,7 +228,7 @@ public final class BuildToolSelector {
               .lock()
               .map(lock -> wheelProviderFor(pins.plan().pinFile(), lock))
               .orElse(downloader);
-      case PinSource.Recorded pins -> downloader.withIndexCheck(pinnedFileCheck, pins.file());
+      case PinSource.Recorded pins -> downloader.withIndexCheck(distributionVerifier, pins.file());
       case PinSource.None _ -> downloader;
     };
   }
@@ -232,7 +236,7 @@ public final class BuildToolSelector {
   private BuildToolWheelProvider wheelProviderFor(PinFile pinFile, BuildLock lock) {
     return downloadersByLock
         .get(pinFile.path(), () -> downloader.withLockedFiles(lock::filesFor))
-        .withIndexCheck(pinnedFileCheck, pinFile);
+        .withIndexCheck(distributionVerifier, pinFile);
   }
 
   private ExcludeNewerDateCandidates cutoffCandidates(
@@ -253,9 +257,11 @@ public final class BuildToolSelector {
     };
   }
 
-  /// Returns the cutoff dates to try, in order, based on the sdist's upload time. If the index
-  /// reports no upload time, the lock's is used. Today then remains the last fallback, because a
-  /// mirror may lack the tools from that date.
+  /// Returns the `exclude-newer` dates to try, in order, when resolving a package's build tools.
+  /// They are based on the sdist's upload time.
+  ///
+  /// Some mirrors report no upload times. In that case, the time in the lock file is tried first.
+  /// Today's date comes last, because the mirror may lack older tool versions.
   private List<ExcludeNewerCutoff> defaultCutoffs(
       SourcePackage source, Optional<Instant> newestUploadTime) {
     Optional<Instant> uploadTime =

@@ -2,9 +2,9 @@ package org.asaman.engine.build.wheel;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
-import org.asaman.engine.build.frontend.CrateProvider;
+import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -12,25 +12,23 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.CanonicalizationChange;
 
-/// A validated wheel in the cache, with the inputs of its build. This record also represents an
-/// sdist built from a project folder.
+/// A validated wheel in the cache, with the inputs of its build. Despite its name, this record is
+/// also used for an sdist built from a project folder.
 ///
-/// @param rawDigest the wheel as the backend wrote it
-/// @param toolWheel the wheel that other builds install as a build tool; repaired only in hermetic
-///   builds
+/// @param rawDigest the wheel exactly as the build backend wrote it
+/// @param toolWheel the file to install if another build requires this package. It includes
+///   auditwheel's changes only with `--hermetic`
 /// @param prebuiltBinaries the native files that the build copied unchanged from the sdist
-/// @param changes the changes made by canonicalization
-/// @param warnings messages about oddities that do not justify rejecting the wheel
-/// @param action the build's cache key, which includes the system toolchain unless the wheel is
-///   pure
-/// @param cached true if both the build and any repair came from the cache
+/// @param changes what asaman changed to make the wheel reproducible
+/// @param action the build's cache key
+/// @param cached true if neither the build backend nor auditwheel had to run
 /// @param startNanos the value of `System.nanoTime()` when the build started
 public record BuiltWheel(
     SourcePackage source,
     String fileName,
     Digest digest,
     Digest rawDigest,
-    BackendResponse.Built toolWheel,
+    BuildBackendResponse.Built toolWheel,
     boolean pure,
     List<String> prebuiltBinaries,
     List<CanonicalizationChange> changes,
@@ -66,6 +64,6 @@ public record BuiltWheel(
 
   /// Returns true if the build environment has a tool that invokes Cargo, such as maturin.
   public boolean usesRust() {
-    return CrateProvider.hasRustBuildTool(attempt.toolWheels());
+    return RustCrateProvider.hasRustBuildTool(attempt.toolWheels());
   }
 }

@@ -29,21 +29,23 @@ import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Checks the pins in the build lock against `exclude-newer` and the equivalent settings of uv and
-/// pip.
+/// Checks that the build tools in asaman's lock file are not newer than `exclude-newer`, or the
+/// equivalent setting of uv or pip.
 ///
-/// Every build enforces the limit that the lock was created with. Verification also enforces a
-/// fixed date in the project's files. A relative limit such as `7 days`, or one from this machine's
-/// pip or uv configuration, causes only a warning, so that every machine reaches the same verdict.
+/// Every build enforces the date that the lock was created with. `asaman verify` also enforces a
+/// fixed date in the project's files.
+///
+/// Relative limits such as `7 days`, and this machine's pip or uv configuration, cause only
+/// warnings. Otherwise the result would depend on when and where the check runs.
 public record ExcludeNewerCheck(
     BuildRequest request,
     TargetSystem system,
-    PinnedFileCheck pinnedFileCheck,
+    PinnedFileCheck distributionVerifier,
     ProgressListener listener) {
   private static final String LATER_DATE_HINT =
       "to allow it, set a later exclude-newer in your settings for asaman";
 
-  /// Throws if a build tool of `source` was uploaded to the index after the cutoff date.
+  /// Throws if a build tool of `source` was uploaded to the index after the `exclude-newer` date.
   void checkTool(
       SourcePackage source,
       Release release,
@@ -70,7 +72,7 @@ public record ExcludeNewerCheck(
       return;
     }
     Instant uploadTime =
-        pinnedFileCheck
+        distributionVerifier
             .findUploadTime(
                 pins.pinFile(), release, fileForUploadTime(release, tool, pins, settings))
             .orElse(Instant.MIN);
@@ -96,9 +98,11 @@ public record ExcludeNewerCheck(
     }
   }
 
-  /// Throws if the conda compilers or libraries pinned for one package are newer than the cutoff
-  /// date. The base packages shared by all builds cause only a warning, because `asaman sync` keeps
-  /// them when the date changes.
+  /// Throws if a conda compiler or library pinned specifically for `source` is newer than the
+  /// `exclude-newer` date.
+  ///
+  /// Conda packages that all builds share cause only a warning, because `asaman sync` does not
+  /// re-resolve them when that date changes.
   void checkCondaPackages(SourcePackage source, PinSource.Locked pins, InstallerConfig installer) {
     Instant cutoff =
         configuredLimit(
@@ -115,14 +119,14 @@ public record ExcludeNewerCheck(
                 Collectors.partitioningBy(
                     system::isBasePackage,
                     Collectors.mapping(CondaPackage::displayName, Collectors.toList())));
-    List<String> ownPackages = tooNewByIsShared.getOrDefault(false, List.of());
+    List<String> packageSpecificPins = tooNewByIsShared.getOrDefault(false, List.of());
     List<String> sharedPackages = tooNewByIsShared.getOrDefault(true, List.of());
-    if (!ownPackages.isEmpty()) {
+    if (!packageSpecificPins.isEmpty()) {
       throw pins.pinFile()
           .invalidPin(
               source.subject()
                   + ": exclude-newer rules out conda-forge's "
-                  + ProblemFormatter.abbreviateList(ownPackages, 10),
+                  + ProblemFormatter.abbreviateList(packageSpecificPins, 10),
               LATER_DATE_HINT);
     }
     if (!sharedPackages.isEmpty()) {
@@ -132,18 +136,19 @@ public record ExcludeNewerCheck(
     }
   }
 
-  /// Returns true if the application's own files pin the source of a build tool. Such a tool is
-  /// exempt from `exclude-newer`.
+  /// Returns true if the user's project supplies a build tool or pins its source, for example in
+  /// `[tool.uv.sources]`. Such a tool is exempt from `exclude-newer`.
   private static boolean isPinnedByApplication(Release tool, BuildLock lock) {
     LockedRequirement pin = lock.requirement(tool);
     return pin.isFromProject() || (pin.isSourceOnly() && lock.releases().contains(tool));
   }
 
-  /// Returns the name of the file whose upload time is checked, or empty to check the release's
-  /// earliest file.
+  /// Chooses which file of a build tool's release to compare with `exclude-newer`. Normally returns
+  /// the name of the pinned file.
   ///
-  /// The earliest file applies in the two cases where locking accepts later uploads of a release: a
-  /// tool with a per-package cutoff, and the sdists for `build-deps = "source"`.
+  /// Returns empty to mean the release's earliest file. This applies to a tool with its own
+  /// `exclude-newer-package` date, and to sdists with `build-deps = "source"`. In both cases,
+  /// `asaman lock` accepts files that were added to a release later.
   private static Optional<String> fileForUploadTime(
       Release release, BuildToolWheel tool, PinSource.Locked pins, InstallerBuildSettings settings) {
     if (tool.origin() == BuildToolWheel.Origin.SOURCE) {
@@ -167,11 +172,11 @@ public record ExcludeNewerCheck(
         : entry.installer().excludeNewer(tool).cutoff(now);
   }
 
-  /// Returns the limit from the current settings when verifying, and no limit otherwise. asaman's
-  /// `exclude-newer` overrides that of uv or pip.
+  /// Returns the `exclude-newer` limit that `asaman verify` takes from the current settings.
+  /// asaman's setting overrides that of uv or pip. Ordinary builds get no limit.
   ///
-  /// A date that was passed on the command line and is stored only in the lock overrides both, but
-  /// only in a project without `[tool.asaman.sync]`.
+  /// A project without `[tool.asaman.sync]` may have been locked with `--exclude-newer` on the
+  /// command line. That option overrode the settings, so they impose no limit either.
   private DependencyCooldown configuredLimit(PinSource.Locked pins, ProjectConfig config, DependencyCooldown installerLimit) {
     if (!pins.pinFile().strict()
         || (request.packages().stated().isEmpty() && pins.entry().explicitCutoff().isPresent())) {
@@ -186,8 +191,8 @@ public record ExcludeNewerCheck(
         reason -> AsamanException.badFile(config.file(), reason, "correct exclude-newer"));
   }
 
-  /// Parses a date or a duration. asaman reads a date as the start of that day, whereas uv includes
-  /// the whole day.
+  /// Parses an `exclude-newer` value, which is a date or a duration. A date means the start of that
+  /// day, unlike in uv, which includes the whole day.
   private static DependencyCooldown parseExcludeNewer(String text) {
     Optional<Duration> minAge = DependencyCooldown.parseDuration(text);
     return new DependencyCooldown(

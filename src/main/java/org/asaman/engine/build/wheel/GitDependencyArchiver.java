@@ -37,8 +37,8 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// Archives the pinned commit of a git dependency. The archive takes the place of an sdist in build
-/// locks, bundles and build records.
+/// Packs the pinned commit of a git dependency into an archive. The rest of asaman then treats that
+/// archive as the dependency's sdist.
 public record GitDependencyArchiver(
     CacheStore store,
     SourceFetcher sourceFetcher,
@@ -47,19 +47,20 @@ public record GitDependencyArchiver(
     TargetSystem system,
     BuildToolSelector toolSelector,
     BuildFrontend frontend) {
-  /// The maximum number of tags that may have been added to a commit's history since it was locked.
-  /// New tags can change a version that is derived from git.
+  /// How many of the newest git tags may be ignored when checking a commit's locked version. Tools
+  /// like setuptools-scm derive the version from tags, so a tag added after locking can change it.
   private static final int MAX_LATER_TAGS = 2;
 
-  /// The cache entry for an archived commit. The component names are stored as JSON keys.
+  /// The cache entry for an archived commit. Do not rename these fields: they are the JSON keys in
+  /// the cache.
   ///
   /// @param time the commit's timestamp
   private record ArchivedCommit(String version, Digest archive, Instant time) {}
 
   /// Returns the source of a git dependency, archiving its commit unless the archive is cached.
   ///
-  /// @param cachePolicy controls whether a cached version number is reused, since a new tag may
-  ///   have changed it
+  /// @param cachePolicy controls whether the package's cached version number is reused. A new git
+  ///   tag can change the version of the same commit
   SourcePackage fetch(
       SdistRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -115,11 +116,11 @@ public record GitDependencyArchiver(
         "commit 1", target.source().commit(), target.source().subdirectory(), version.toString());
   }
 
-  /// Throws unless the commit has the version that the build lock claims, because the version
-  /// selects the package's settings and patches.
+  /// Throws if the lock file states the wrong version for a git dependency. The version matters
+  /// because it selects the package's settings and patches.
   ///
-  /// The version that the commit had before the newest tags were added is also accepted, provided
-  /// that it selects the same settings.
+  /// Git tags added after locking can change a commit's version. The earlier version is then still
+  /// accepted, provided that it selects the same settings.
   private void requireLockedVersion(
       Version lockedVersion,
       SdistRequest.FromRequirement request,
@@ -144,8 +145,8 @@ public record GitDependencyArchiver(
         .equals(config.forPackage(target.project(), lockedVersion).lockLines())) {
       for (int hiddenTags = 1; hiddenTags <= MAX_LATER_TAGS; hiddenTags++) {
         int count = hiddenTags;
-        // The backend may fail once tags are hidden. Treat that as a version mismatch, not as an
-        // error.
+        // The build backend may fail when git tags are left out of the checkout. Treat that as a
+        // version mismatch, not as an error.
         if (ValueOrProblem.capture(
                 request.subject(),
                 _ -> {},
@@ -164,8 +165,10 @@ public record GitDependencyArchiver(
             target.project().value()));
   }
 
-  /// Returns the commit's archive from an offline bundle. Only a bundle is trusted to identify the
-  /// archive by hash, because a lock alone could point to any file in the cache.
+  /// Returns a git dependency's archive when building offline from the output of `asaman bundle`.
+  ///
+  /// The archive is looked up in the cache by hash. This is allowed only for bundles, because a
+  /// tampered lock file could give the hash of any cached file.
   private ArchivedCommit readFromBundle(
       SdistRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -180,10 +183,10 @@ public record GitDependencyArchiver(
         version.get().toString(), archive.get(), file.uploadTime().orElse(Instant.EPOCH));
   }
 
-  /// Returns the package's version at the commit, which a requirements file does not state. Reads
-  /// it from `pyproject.toml`, or builds a wheel if the version is dynamic.
+  /// Returns the version of a git dependency at its pinned commit. Reads it from `pyproject.toml`,
+  /// or builds a wheel if the version is dynamic.
   ///
-  /// @param hiddenTags the number of newest tags to omit from the checkout
+  /// @param hiddenTags how many of the newest git tags to leave out of the checkout
   private Version determineVersion(
       SdistRequest.FromRequirement request,
       RequirementTarget.Git target,
@@ -212,8 +215,8 @@ public record GitDependencyArchiver(
             CachePolicy.USE,
             _ -> {});
     BuildRequirementProvider provider = toolSelector.selectIgnoringPins(plan, source);
-    // Build on a platform thread: the caller's may be virtual, and a sandbox is killed when the OS
-    // thread that started it exits.
+    // The sandbox process is killed when the OS thread that started it exits. The caller may be on
+    // a virtual thread, so run the build on a dedicated platform thread.
     BuildFrontend.Attempt attempt =
         ParallelTasks.map(
                 1,

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -22,8 +22,8 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Requirement;
 
-/// Reads a package's pinned build tools from the build lock, and throws if the lock no longer
-/// matches the package's source.
+/// Reads a package's pinned build tools from asaman's lock file. Throws if the lock is out of date,
+/// for example because the package's build requirements have changed.
 public final class LockedBuildTools {
   private LockedBuildTools() {}
 
@@ -44,7 +44,7 @@ public final class LockedBuildTools {
           "its sdist requires "
               + (source.buildRequirements().isEmpty()
                   ? "nothing"
-                  : BackendResponse.abbreviate(source.buildRequirements())));
+                  : BuildBackendResponse.abbreviate(source.buildRequirements())));
     }
     List<Requirement> directRequirements;
     try {
@@ -54,7 +54,7 @@ public final class LockedBuildTools {
               .filter(requirement -> requirement.appliesTo(interpreter.markers(), Set.of()))
               .toList();
     } catch (IllegalArgumentException e) {
-      throw staleLockError(pins, BackendResponse.abbreviate(String.valueOf(e.getMessage())));
+      throw staleLockError(pins, BuildBackendResponse.abbreviate(String.valueOf(e.getMessage())));
     }
     ResolvedBuildRequirements requirements =
         new ResolvedBuildRequirements(
@@ -64,7 +64,7 @@ public final class LockedBuildTools {
         throw staleLockError(
             pins,
             "no locked build requirement meets "
-                + BackendResponse.abbreviate(requirement.toString()));
+                + BuildBackendResponse.abbreviate(requirement.toString()));
       }
     }
     return requirements;
@@ -83,8 +83,8 @@ public final class LockedBuildTools {
   static ResolvedBuildRequirements forProject(
       SourcePackage source, BuildLock lock, PinFile pinFile, TargetSystem system) {
     LockedPackage entry = lock.projectEntry();
-    // Settings can add tools for the wheel, so the sdist build may require only a subset of the
-    // locked requirements.
+    // The lock covers both the sdist build and the wheel build. Settings can add tools for the
+    // wheel, so the sdist build may need only some of the locked requirements.
     if (!source.buildSystem().backend().equals(entry.backend())
         || !entry.requires().containsAll(source.buildRequirements())
         || (!source.isFolder() && !sdistAndWheelRequirements(source).equals(entry.requires()))) {
@@ -108,9 +108,9 @@ public final class LockedBuildTools {
         .toList();
   }
 
-  /// Returns the requirements that may justify a tool in a project's lock, even if the current
-  /// build does not need it. The sdist and the wheel share one set of tools, and settings or
-  /// extension flags can change the wheel's requirements.
+  /// Returns the build requirements that a project's lock file may pin, even if the current build
+  /// does not use them. One lock covers both the sdist build and the wheel build, and those can
+  /// need different tools.
   static List<String> allowedProjectRequirements(SourcePackage source, InstallerConfig installer) {
     return Stream.of(
             source.buildSystem().requires().stream(),

@@ -27,16 +27,16 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// Downloads the published wheels of `only-binary` packages, and checks them against the hashes in
-/// their requirements.
+/// Downloads the published wheels of `only-binary` packages, and verifies them against the hashes
+/// that the user pinned.
 public record PublishedWheelDownloader(
     SourceFetcher sourceFetcher,
-    PinnedFileCheck pinnedFileCheck,
+    PinnedFileCheck distributionVerifier,
     Interpreter interpreter,
     ProgressListener listener) {
 
-  /// Downloads wheels into the cache and returns their entries for the build lock. Throws if any
-  /// download fails.
+  /// Downloads wheels into the cache, and returns the name, URL and hash of each for the lock file.
+  /// Throws if any download fails.
   public List<DistributionFile> fetchAll(List<PublishedWheelPlan> plans)
       throws InterruptedException {
     List<ValueOrProblem<DistributionFile>> results = fetchEach(plans);
@@ -85,7 +85,7 @@ public record PublishedWheelDownloader(
       if (plan.lockedWheel().isPresent()
           && line.hashes().isEmpty()
           && line.target() instanceof RequirementTarget.Named) {
-        pinnedFileCheck.requireListed(
+        distributionVerifier.requireListed(
             new PinnedFileCheck.Pin(
                 plan.lockFile().orElseThrow(),
                 WheelName.parse(file.filename()).release(),

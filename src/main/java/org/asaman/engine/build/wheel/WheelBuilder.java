@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
@@ -26,32 +26,31 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.wheel.WheelName;
 
-/// Builds one wheel: fetches the source, selects the build tools, calls the backend, and then
-/// validates, canonicalizes and repairs the result. The numbered comments follow these steps.
+/// Builds one wheel: fetches the source, selects the build tools and calls the build backend. It
+/// then validates the wheel, rewrites it in reproducible form and runs auditwheel if needed.
 public record WheelBuilder(
     ProcessWideBuildContext context,
-    SourcePreparer sourcePreparer,
+    PackageSourcePreparer sourcePreparer,
     BuildToolSelector toolSelector,
     BuildFrontend frontend,
     BuildLogs logs,
-    CanonicalWheelCache canonicalWheels,
+    CachingWheelCanonicalizer canonicalizer,
     WheelRepairer repairer,
     BuildRecordFactory recordFactory,
     TargetSystem system,
     boolean keepRawWheels,
     ProgressListener listener) {
-  /// Builds a package that another build needs as a tool. Runs with several packages do not use
-  /// this overload: they fetch the source and select the tools themselves.
+  /// Fetches and builds a package that another package needs as a build requirement.
   public BuiltWheel build(PackagePlan plan) throws InterruptedException {
-    // 1. Fetch the source, check its hash, and apply its settings and pins.
+    // 1. Fetch the source, check its hash, and apply the user's settings and the lock file.
     SourcePackage source = sourcePreparer.prepare(plan);
 
     // 2. Select the build tools: the pinned versions, or else the newest as of a cutoff date.
     return build(source, toolSelector.select(plan, source), WheelRepairSettings.NONE);
   }
 
-  /// Returns `wheel`, or throws if its platform prevents other builds from using it as a build
-  /// tool.
+  /// Returns `wheel` if it can be installed as a build requirement of other builds. Throws if it
+  /// was built for the wrong platform.
   public BuiltWheel requireUsableAsTool(BuiltWheel wheel) {
     Optional<String> error =
         system.buildStrategy().findBuildToolProblem(WheelName.parse(wheel.fileName()));
@@ -61,8 +60,8 @@ public record WheelBuilder(
     return wheel;
   }
 
-  /// Builds a wheel while holding a lock on its source, so that concurrent runs do not build it at
-  /// the same time.
+  /// Builds a wheel while holding an exclusive lock, so that two asaman processes do not build the
+  /// same source at once.
   public BuiltWheel buildExclusively(
       SourcePackage source, BuildRequirementProvider provider, WheelRepairSettings repairSettings)
       throws InterruptedException {
@@ -79,7 +78,7 @@ public record WheelBuilder(
     // 3. Install the tools and run the backend in the sandbox, unless the cache has the result.
     BuildFrontend.Attempt attempt = frontend.build(fetchedSource, provider, BuildVariant.NONE);
 
-    BackendResponse.Built rawWheel = logs.requireWheel(fetchedSource, attempt.result());
+    BuildBackendResponse.Built rawWheel = logs.requireWheel(fetchedSource, attempt.result());
     SourcePackage source =
         fetchedSource.isFolder() ? fetchedSource.with(rawWheel.release()) : fetchedSource;
     Path _ = logs.save(source, attempt.result());
@@ -87,8 +86,8 @@ public record WheelBuilder(
     // 4. Validate and canonicalize the wheel. The build result is cached only if the wheel is
     // valid.
     listener.onEvent(new ProgressEvent.Phase(source.subject(), "check"));
-    CanonicalWheelCache.CanonicalForm canonicalForm =
-        canonicalWheels.canonicalize(source, rawWheel);
+    CachingWheelCanonicalizer.CanonicalForm canonicalForm =
+        canonicalizer.canonicalize(source, rawWheel);
     if (OperatingSystem.isWindows() && !canonicalForm.pure()) {
       throw BuildLogs.nativeCodeError(source);
     }
@@ -118,33 +117,33 @@ public record WheelBuilder(
   /// The result of post-processing a wheel.
   ///
   /// @param wheel the final wheel for the user
-  /// @param toolWheel the wheel that other builds install as a build tool
-  /// @param canonicalForm the wheel's properties after the repair, or before it under revision 1 of
-  ///   the build rules
+  /// @param toolWheel the file to install if another build requires this package
+  /// @param canonicalForm the wheel's properties, such as whether it is pure. Current `--hermetic`
+  ///   builds read them after auditwheel has run, and other builds before
   public record ProcessedWheel(
-      BackendResponse.Built wheel,
-      BackendResponse.Built toolWheel,
+      BuildBackendResponse.Built wheel,
+      BuildBackendResponse.Built toolWheel,
       Optional<RepairedWheel> repaired,
-      CanonicalWheelCache.CanonicalForm canonicalForm) {}
+      CachingWheelCanonicalizer.CanonicalForm canonicalForm) {}
 
-  /// Normalizes the name of a validated wheel, repairs it and adds its automatic build tag, each
-  /// where needed. `asaman stress` repeats these steps for every variant.
+  /// Applies the final steps to a validated wheel, each only if needed: normalizes the file name,
+  /// runs auditwheel, and adds the tag for `build-tag = "auto"`.
   ///
-  /// @param cachePolicy controls whether a cached repair is reused
+  /// @param cachePolicy controls whether a cached auditwheel result is reused
   public ProcessedWheel postProcess(
       SourcePackage source,
-      BackendResponse.Built rawWheel,
-      CanonicalWheelCache.CanonicalForm canonicalForm,
+      BuildBackendResponse.Built rawWheel,
+      CachingWheelCanonicalizer.CanonicalForm canonicalForm,
       WheelRepairSettings repairSettings,
       BuildVariant variant,
       CachePolicy cachePolicy)
       throws InterruptedException {
-    BackendResponse.Built unrepairedWheel =
+    BuildBackendResponse.Built unrepairedWheel =
         keepRawWheels
             ? rawWheel
             : !system.rules().normalizesWheelNames()
                 ? canonicalForm.wheel()
-                : new BackendResponse.Built(
+                : new BuildBackendResponse.Built(
                     WheelName.parse(canonicalForm.fileName()).normalized().fileName(),
                     canonicalForm.digest());
 
@@ -157,30 +156,28 @@ public record WheelBuilder(
             repairSettings,
             variant,
             cachePolicy);
-    Optional<CanonicalWheelCache.CanonicalForm> repairedForm =
-        repaired.map(repairedWheel -> canonicalWheels.canonicalize(source, repairedWheel.wheel()));
-    BackendResponse.Built wheel =
-        repairedForm.map(CanonicalWheelCache.CanonicalForm::wheel).orElse(unrepairedWheel);
+    Optional<CachingWheelCanonicalizer.CanonicalForm> repairedForm =
+        repaired.map(repairedWheel -> canonicalizer.canonicalize(source, repairedWheel.wheel()));
+    BuildBackendResponse.Built wheel =
+        repairedForm.map(CachingWheelCanonicalizer.CanonicalForm::wheel).orElse(unrepairedWheel);
     repairedForm.ifPresent(form -> requireTargetPlatform(source, form.wheel(), canonicalForm));
 
-    // Add the automatic build tag last, so that enabling it does not invalidate cached builds or
-    // repairs.
+    // Apply the setting build-tag = "auto" last. Turning it on then does not invalidate the cached
+    // results of the build or of auditwheel.
     return new ProcessedWheel(
         source.config().autoBuildTag() && !keepRawWheels
-            ? canonicalWheels.withAutoBuildTag(wheel)
+            ? canonicalizer.withAutoBuildTag(wheel)
             : wheel,
         system.bundlesLibraries() ? wheel : unrepairedWheel,
         repaired,
         repairedForm.filter(_ -> system.rules().bundlesExtraFiles()).orElse(canonicalForm));
   }
 
-  /// Throws if a wheel does not match the target platform.
-  ///
-  /// @param canonicalForm identifies the native files that were copied from the sdist
+  /// Throws if a wheel's platform tag or compiled code does not match the target platform.
   private void requireTargetPlatform(
       SourcePackage source,
-      BackendResponse.Built wheel,
-      CanonicalWheelCache.CanonicalForm canonicalForm) {
+      BuildBackendResponse.Built wheel,
+      CachingWheelCanonicalizer.CanonicalForm canonicalForm) {
     Optional<String> error =
         system
             .buildStrategy()
@@ -194,7 +191,7 @@ public record WheelBuilder(
   }
 
   public BuildRecord createRecord(BuiltWheel wheel) {
-    // 6. Record the build's inputs. Only output wheels need a record; build tools do not.
+    // 6. Record the build's inputs. This step is skipped for wheels that serve only as build tools.
     return recordFactory.create(wheel);
   }
 
@@ -203,9 +200,9 @@ public record WheelBuilder(
   private List<String> collectWarnings(
       SourcePackage source,
       BuildFrontend.Attempt attempt,
-      CanonicalWheelCache.CanonicalForm canonicalForm) {
-    // The pinned GCC and Rust map -march=native and its equivalents to a fixed CPU, but Clang does
-    // not.
+      CachingWheelCanonicalizer.CanonicalForm canonicalForm) {
+    // asaman configures its pinned GCC and Rust to treat -march=native as one fixed CPU, so they
+    // need no warning. Clang is not configured that way.
     boolean hasFixedTargetCpu =
         system.rules().configuresCompilers()
             && source.pins().packages().stream()

@@ -1,6 +1,5 @@
-/// The steps that turn one package into a wheel: fetching its source, selecting its build tools,
-/// building, validating and canonicalizing the wheel, and creating its build record. Build tools
-/// without a usable published wheel are built from source with the same steps.
+/// The steps that turn one package into a wheel: fetch the source, select the build tools, build,
+/// validate and canonicalize the wheel, and record the build's inputs.
 ///
 /// Start at [WheelBuilder].
 package org.asaman.engine.build.wheel;

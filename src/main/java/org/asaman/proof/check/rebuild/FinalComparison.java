@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.lock.file.MultiTargetLock;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -139,7 +139,7 @@ record FinalComparison(
 
   private ProofSearch.Outcome prove(HostedWheel wheel, Recipe recipe, Judged judged)
       throws InterruptedException {
-    RecipeRebuilder builds = pythons.of(recipe.pythonMinor()).orElseThrow();
+    PublishedWheelRebuilder builds = pythons.of(recipe.pythonMinor()).orElseThrow();
     ProofSearch proof =
         new ProofSearch(
             task.judge().of(wheel),

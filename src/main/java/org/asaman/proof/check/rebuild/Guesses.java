@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourcePackage;

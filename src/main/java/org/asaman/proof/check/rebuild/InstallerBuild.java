@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -29,18 +29,18 @@ final class InstallerBuild {
   /// @param found what the wheel has against its rebuild. Machine code that only looks like the
   ///   rebuild need not equal this build
   static List<Finding> notes(
-      RebuildTask task, Rebuild rebuild, List<Finding> found, RecipeRebuilder builds)
+      RebuildTask task, Rebuild rebuild, List<Finding> found, PublishedWheelRebuilder builds)
       throws InterruptedException {
     Recipe recipe = rebuild.recipe();
     Imitation way = recipe.imitation();
     if (way.equals(way.asInstaller())) {
       return List.of();
     }
-    RecipeRebuilder.RebuiltWheel made = rebuild.judged().made();
+    PublishedWheelRebuilder.RebuiltWheel made = rebuild.judged().made();
     CacheStore store = builds.store();
     try {
 
-      RecipeRebuilder.RebuiltWheel usual =
+      PublishedWheelRebuilder.RebuiltWheel usual =
           (way.switches().isEmpty() && way.mypyc().isEmpty()
                   ? way.asInstaller()
                   : way.asInstaller().withoutRepair())

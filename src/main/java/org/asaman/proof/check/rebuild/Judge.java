@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.wheel.WheelName;
@@ -32,16 +32,16 @@ record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<
 
   /// Grades a wheel of the store. One that is named otherwise is for other interpreters, whatever
   /// it holds, and never the same.
-  Judged judge(RecipeRebuilder.RebuiltWheel result) {
+  Judged judge(PublishedWheelRebuilder.RebuiltWheel result) {
     return judge(result, false);
   }
 
   /// The same, with a proof of its machine code where one succeeds.
-  Judged prove(RecipeRebuilder.RebuiltWheel result) {
+  Judged prove(PublishedWheelRebuilder.RebuiltWheel result) {
     return judge(result, true);
   }
 
-  private Judged judge(RecipeRebuilder.RebuiltWheel result, boolean proves) {
+  private Judged judge(PublishedWheelRebuilder.RebuiltWheel result, boolean proves) {
     Path folder = store.createTempFolder("reproduce");
     try {
       Path file = folder.resolve("made.whl");
@@ -59,10 +59,10 @@ record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<
   }
 
   private Judged judge(
-      RecipeRebuilder.RebuiltWheel built, Path file, WheelPair wheels, boolean proves)
+      PublishedWheelRebuilder.RebuiltWheel built, Path file, WheelPair wheels, boolean proves)
       throws IOException {
     // A hermetic release has the normalized name, whatever its backend called the wheel.
-    RecipeRebuilder.RebuiltWheel result =
+    PublishedWheelRebuilder.RebuiltWheel result =
         WheelName.tryParse(built.fileName())
             .map(name -> name.normalized().fileName())
             .filter(name ->

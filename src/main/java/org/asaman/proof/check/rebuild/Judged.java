@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.Concern;
 import org.asaman.proof.model.Difference;
@@ -24,7 +24,7 @@ record Judged(
     SameArchive archive,
     List<Finding> members,
     List<Cause> causes,
-    RecipeRebuilder.RebuiltWheel made,
+    PublishedWheelRebuilder.RebuiltWheel made,
     boolean sameName,
     boolean madeMachineCode,
     boolean differsWithAnyTools) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
@@ -33,13 +33,13 @@ import org.asaman.proof.recipe.Recipe;
 /// proven.
 record ProofSearch(
     Judge judge,
-    RecipeRebuilder builds,
+    PublishedWheelRebuilder builds,
     Rebuilder rebuilder,
     CrateChoice crates,
     ProgressListener listener) {
   /// Builds as a recipe says.
   interface Rebuilder {
-    RecipeRebuilder.RebuiltWheel build(Recipe recipe, Optional<Instant> cratesAsOf)
+    PublishedWheelRebuilder.RebuiltWheel build(Recipe recipe, Optional<Instant> cratesAsOf)
         throws InterruptedException;
   }
 
@@ -150,7 +150,7 @@ record ProofSearch(
 
   private Outcome build(Recipe recipe, Compilation way, Optional<Instant> cratesAsOf)
       throws InterruptedException {
-    RecipeRebuilder.RebuiltWheel made = rebuilder.build(recipe.with(way), cratesAsOf);
+    PublishedWheelRebuilder.RebuiltWheel made = rebuilder.build(recipe.with(way), cratesAsOf);
     return compare(recipe.with(way.withCratesOf(made, crates.cargo())), made);
   }
 
@@ -180,7 +180,7 @@ record ProofSearch(
     return conclude(recipe, built, compare(recipe, built.made()), false);
   }
 
-  private Outcome compare(Recipe recipe, RecipeRebuilder.RebuiltWheel made) {
+  private Outcome compare(Recipe recipe, PublishedWheelRebuilder.RebuiltWheel made) {
     phase("prove");
     Judged judged = judge.prove(made);
     List<CodeReport> reports = reports(judged).toList();

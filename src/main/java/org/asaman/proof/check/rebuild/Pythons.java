@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.formats.problem.AsamanException;
@@ -17,21 +17,21 @@ import org.asaman.formats.wheel.WheelTag;
 
 /// The interpreters that wheels can be made again with, each with what builds for it.
 public final class Pythons {
-  private final SortedMap<Version, RecipeRebuilder> byVersion = new TreeMap<>();
+  private final SortedMap<Version, PublishedWheelRebuilder> byVersion = new TreeMap<>();
   private final String preferred;
 
   /// @param builds one for each interpreter, the preferred one first; of one minor version the
   ///   first counts
-  public Pythons(List<RecipeRebuilder> builds) {
+  public Pythons(List<PublishedWheelRebuilder> builds) {
     builds.forEach(b -> byVersion.putIfAbsent(Version.parse(b.interpreter().minorVersion()), b));
     this.preferred = builds.getFirst().interpreter().minorVersion();
   }
 
-  Optional<RecipeRebuilder> of(String minorVersion) {
+  Optional<PublishedWheelRebuilder> of(String minorVersion) {
     return Optional.ofNullable(byVersion.get(Version.parse(minorVersion)));
   }
 
-  RecipeRebuilder any() {
+  PublishedWheelRebuilder any() {
     return of(preferred).orElseThrow();
   }
 
@@ -90,7 +90,7 @@ public final class Pythons {
   private List<String> likeliest(Instant moment, Optional<String> requiresPython) {
     List<String> then = new ArrayList<>();
     List<String> later = new ArrayList<>();
-    for (RecipeRebuilder builds : byVersion.values()) {
+    for (PublishedWheelRebuilder builds : byVersion.values()) {
       String minor = builds.interpreter().minorVersion();
       Version version = Version.parse(builds.interpreter().version());
       if (requiresPython.map(text -> SdistFinder.allowsPython(text, version)).orElse(true)) {

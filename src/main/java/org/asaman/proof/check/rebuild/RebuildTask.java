@@ -1,7 +1,7 @@
 package org.asaman.proof.check.rebuild;
 
 import java.util.Optional;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.proof.check.rebuild.Guesses.Guess;
@@ -17,15 +17,15 @@ record RebuildTask(
     CrateChoice crates,
     Judge judge) {
 
-  RecipeRebuilder.RebuiltWheel build(
-      RecipeRebuilder builds, Guess guess, Optional<Compilation> compilation)
+  PublishedWheelRebuilder.RebuiltWheel build(
+      PublishedWheelRebuilder builds, Guess guess, Optional<Compilation> compilation)
       throws InterruptedException {
     return guess
         .imitation()
         .build(builds, source, listing, guess.tools(), crates.upload(), compilation);
   }
 
-  RecipeRebuilder.RebuiltWheel build(RecipeRebuilder builds, Original.ByRecipe stated)
+  PublishedWheelRebuilder.RebuiltWheel build(PublishedWheelRebuilder builds, Original.ByRecipe stated)
       throws InterruptedException {
     new RecipeLimits(source, listing, judge.hosted()).require(stated, builds);
     return stated

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
@@ -21,7 +21,7 @@ import org.asaman.proof.recipe.Recipe;
 /// A recipe may be a stranger's. So it may only choose what the search for a recipe could have
 /// chosen for that source.
 record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel wheel) {
-  void require(Original.ByRecipe stated, RecipeRebuilder builds) throws InterruptedException {
+  void require(Original.ByRecipe stated, PublishedWheelRebuilder builds) throws InterruptedException {
     Recipe recipe = stated.recipe();
     PinFile file = new PinFile(stated.file(), PinFile.Kind.RECORD_OR_RECIPE);
     NativeDependencyScanner needs = new NativeDependencyScanner(source, builds.store());

@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
@@ -60,7 +60,7 @@ record RecipeSearch(
       return new Rebuild(
           recipe, task.judge().judge(task.build(pythons.any(), byRecipe)), List.of());
     }
-    RecipeRebuilder builds =
+    PublishedWheelRebuilder builds =
         pythons
             .of(recipe.pythonMinor())
             .orElseThrow(() ->
@@ -191,7 +191,7 @@ record RecipeSearch(
     List<Rebuild> tried = new ArrayList<>();
     for (HermeticBuild build : candidates) {
       listener.onEvent(new ProgressEvent.Phase(task.source().subject(), "recipe " + ++state.tries));
-      RecipeRebuilder.RebuiltWheel made;
+      PublishedWheelRebuilder.RebuiltWheel made;
       try {
         made = build.build(pythons.any(), source, new ToolSelection.Resolved(List.of(), asOf));
       } catch (AsamanException e) {
@@ -231,7 +231,7 @@ record RecipeSearch(
             recipe.imitation());
     try {
       state.tries++;
-      RecipeRebuilder.RebuiltWheel made =
+      PublishedWheelRebuilder.RebuiltWheel made =
           task.build(pythons.of(guess.python()).orElseThrow(), guess, recipe.compilation());
       return new Rebuild(
           recipe(guess, made, recipe.compilation()), task.judge().judge(made), found.leftOut());
@@ -292,7 +292,7 @@ record RecipeSearch(
       state.tries++;
       boolean byStyle = styled.equals(Optional.of(guess));
       listener.onEvent(new ProgressEvent.Phase(source.subject(), "recipe " + state.tries));
-      RecipeRebuilder builds = pythons.of(guess.python()).orElseThrow();
+      PublishedWheelRebuilder builds = pythons.of(guess.python()).orElseThrow();
       try {
         Judged judged = task.judge().judge(task.build(builds, guess, compilation));
         if (best.isEmpty() || Judged.NEAREST_FIRST.compare(judged, best.get().judged()) < 0) {
@@ -325,7 +325,7 @@ record RecipeSearch(
   }
 
   private Recipe recipe(
-      Guess guess, RecipeRebuilder.RebuiltWheel made, Optional<Compilation> compilation) {
+      Guess guess, PublishedWheelRebuilder.RebuiltWheel made, Optional<Compilation> compilation) {
     String python = pythons.of(guess.python()).orElseThrow().interpreter().version();
     return recipe(
         python, guess.tools().cutoff(), made, guess.imitation(), compilation, Optional.empty());
@@ -334,7 +334,7 @@ record RecipeSearch(
   private Recipe recipe(
       String python,
       Instant asOf,
-      RecipeRebuilder.RebuiltWheel made,
+      PublishedWheelRebuilder.RebuiltWheel made,
       Imitation imitation,
       Optional<Compilation> compilation,
       Optional<HermeticBuild> hermetic) {

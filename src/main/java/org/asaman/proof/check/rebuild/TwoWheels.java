@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.source.sdist.BuildSystemTable;
@@ -22,7 +22,7 @@ public final class TwoWheels {
   public static List<Finding> compare(
       WheelName name,
       Digest published,
-      RecipeRebuilder.RebuiltWheel built,
+      PublishedWheelRebuilder.RebuiltWheel built,
       Supplier<Project> source,
       CacheStore store) {
     try (ScratchFolder folder = store.createScratchFolder("compare")) {

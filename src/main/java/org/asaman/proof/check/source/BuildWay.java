@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.resolver.PythonReleaseDates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
@@ -20,12 +20,12 @@ import org.asaman.proof.recipe.ToolVersions;
 /// How a source is built: by the recipe of a rebuild, or else as an installer does it.
 ///
 /// @param tools the versions of its build tools
-record BuildWay(ToolSelection.Resolved tools, RecipeRebuilder builds, Optional<Recipe> recipe) {
+record BuildWay(ToolSelection.Resolved tools, PublishedWheelRebuilder builds, Optional<Recipe> recipe) {
   private static final SdistListing PLAIN_FILES = new SdistListing(new TreeMap<>(), Set.of());
 
   /// The way that takes nothing from the release: with the tools of the day after the commit. Tools
   /// that are older than the Python here may not run on it.
-  static BuildWay plain(SourcePackage commit, RecipeRebuilder builds) {
+  static BuildWay plain(SourcePackage commit, PublishedWheelRebuilder builds) {
     Instant day = commit.sdist().uploadTime().orElseThrow().plus(Duration.ofDays(1));
     return new BuildWay(
         new ToolSelection.Resolved(
@@ -46,11 +46,11 @@ record BuildWay(ToolSelection.Resolved tools, RecipeRebuilder builds, Optional<R
     return withVersions(List.of());
   }
 
-  RecipeRebuilder.RebuiltWheel build(SourcePackage source) throws InterruptedException {
+  PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source) throws InterruptedException {
     return build(source, PLAIN_FILES);
   }
 
-  RecipeRebuilder.RebuiltWheel build(SourcePackage source, SdistListing listing)
+  PublishedWheelRebuilder.RebuiltWheel build(SourcePackage source, SdistListing listing)
       throws InterruptedException {
     return recipe.isPresent()
         ? recipe.get().build(builds, source, listing, tools)

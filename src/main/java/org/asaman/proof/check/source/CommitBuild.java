@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -37,7 +37,7 @@ record CommitBuild(
     Release release,
     ReleaseFiles files,
     CommitFiles project,
-    RecipeRebuilder builds,
+    PublishedWheelRebuilder builds,
     Leftovers left) {
 
   void run(ProjectConfig config) throws InterruptedException {
@@ -76,13 +76,13 @@ record CommitBuild(
 
   private ReleaseFiles build(SourcePackage source, Path work) throws InterruptedException {
 
-    RecipeRebuilder.ToolSelection.Resolved tools =
-        new RecipeRebuilder.ToolSelection.Resolved(
+    PublishedWheelRebuilder.ToolSelection.Resolved tools =
+        new PublishedWheelRebuilder.ToolSelection.Resolved(
             Stream.concat(source.config().extraBuildRequires().stream(), cython().stream())
                 .toList(),
             project.commit().time().plus(Duration.ofDays(1)));
     if (files.isWheel()) {
-      RecipeRebuilder.RebuiltWheel made = builds.build(source, tools, BuildVariant.NONE);
+      PublishedWheelRebuilder.RebuiltWheel made = builds.build(source, tools, BuildVariant.NONE);
       return ReleaseFiles.read(
           made.fileName(), builds.store().verifiedPath(made.digest()), builds.store());
     }

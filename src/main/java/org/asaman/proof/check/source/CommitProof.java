@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -52,11 +52,11 @@ public record CommitProof(
     Digest content,
     Supplier<SourcePackage> commit,
     ScreenedFiles screened,
-    List<RecipeRebuilder> pythons,
+    List<PublishedWheelRebuilder> pythons,
     ProjectConfig config) {
   /// Reads a commit while its repository is open.
   public static Supplier<SourcePackage> read(
-      CommitTree tree, String folder, Release release, RecipeRebuilder builds, ProjectConfig config) {
+      CommitTree tree, String folder, Release release, PublishedWheelRebuilder builds, ProjectConfig config) {
     try {
       SourcePackage source =
           builds.readCommit(tree, release, CommitBuild.settings(config, release, folder));
@@ -97,12 +97,12 @@ public record CommitProof(
     }
   }
 
-  private record Built(BuildWay way, RecipeRebuilder.RebuiltWheel wheel) {}
+  private record Built(BuildWay way, PublishedWheelRebuilder.RebuiltWheel wheel) {}
 
   /// Takes the first way that gives a readable wheel of the release.
   private Built build(SourcePackage source, List<BuildWay> ways) throws InterruptedException {
     try {
-      RecipeRebuilder.RebuiltWheel made = ways.getFirst().build(source);
+      PublishedWheelRebuilder.RebuiltWheel made = ways.getFirst().build(source);
       open(made).close();
       if (WheelName.tryParse(made.fileName())
           .filter(name -> name.release().isBuildOf(release))
@@ -174,7 +174,7 @@ public record CommitProof(
 
   private ReleaseBuild reference(RebuildAttempt attempt, BuildWay plain, SourcePackage source)
       throws InterruptedException {
-    RecipeRebuilder first = pythons.getFirst();
+    PublishedWheelRebuilder first = pythons.getFirst();
     if (!Artifact.isSdist(file)) {
       return ReleaseBuild.ofWheel(file, content, source, plain);
     }
@@ -241,12 +241,12 @@ public record CommitProof(
     }
   }
 
-  private WheelTree open(RecipeRebuilder.RebuiltWheel made) {
+  private WheelTree open(PublishedWheelRebuilder.RebuiltWheel made) {
     return new WheelTree(made.fileName(), store().verifiedPath(made.digest()));
   }
 
   private List<Finding> differences(
-      ReleaseBuild reference, RecipeRebuilder.RebuiltWheel made, Supplier<Project> project) {
+      ReleaseBuild reference, PublishedWheelRebuilder.RebuiltWheel made, Supplier<Project> project) {
     return TwoWheels.compare(reference.name(), reference.wheel(), made, project, store()).stream()
         .filter(one -> !screened.reports(one, project.get().plan()))
         // The rebuild of the published wheel has reported it.

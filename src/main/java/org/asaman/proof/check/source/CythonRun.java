@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.commons.io.FilenameUtils;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -33,7 +33,7 @@ record CythonRun(
     Release release,
     ReleaseFiles files,
     CommitFiles project,
-    RecipeRebuilder builds,
+    PublishedWheelRebuilder builds,
     Leftovers left) {
   /// Cython cannot take such a path for an option or a pattern.
   private static final Pattern OUTPUT = Pattern.compile("\\w[\\w./-]*\\.(c|cpp)");
@@ -60,8 +60,8 @@ record CythonRun(
     // One version only, or a release could ask for any number of builds.
     Version cython = jobs.getFirst().cython();
     jobs.removeIf(job -> !job.cython().equals(cython));
-    RecipeRebuilder.ToolSelection.Resolved tools =
-        new RecipeRebuilder.ToolSelection.Resolved(
+    PublishedWheelRebuilder.ToolSelection.Resolved tools =
+        new PublishedWheelRebuilder.ToolSelection.Resolved(
             List.of("cython==" + cython, "setuptools"),
             project.commit().time().plus(Duration.ofDays(1)));
     Path wrapper = wrap(work);

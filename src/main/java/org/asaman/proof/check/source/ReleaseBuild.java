@@ -3,8 +3,8 @@ package org.asaman.proof.check.source;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
-import org.asaman.engine.build.rebuild.RecipeRebuilder.ToolSelection;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.formats.digest.Digest;
@@ -28,7 +28,7 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
 
   /// Builds the sdist of a release without a wheel.
   static ReleaseBuild ofSdist(SourcePackage sdist, BuildWay plain) throws InterruptedException {
-    RecipeRebuilder.RebuiltWheel made = plain.build(sdist, listing(sdist, plain.builds()));
+    PublishedWheelRebuilder.RebuiltWheel made = plain.build(sdist, listing(sdist, plain.builds()));
     return new ReleaseBuild(
         WheelName.parse(made.fileName()),
         made.digest(),
@@ -42,11 +42,11 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
   /// Builds again if the cache has lost the rebuilt wheel, or if the compiler may have changed
   /// since.
   static ReleaseBuild ofRebuild(
-      RebuildAttempt attempt, SourcePackage sdist, BuildWay plain, List<RecipeRebuilder> pythons)
+      RebuildAttempt attempt, SourcePackage sdist, BuildWay plain, List<PublishedWheelRebuilder> pythons)
       throws InterruptedException {
     Recipe recipe = attempt.recipe().orElseThrow();
     Rebuilt rebuilt = attempt.rebuilt().orElseThrow();
-    RecipeRebuilder builds =
+    PublishedWheelRebuilder builds =
         pythons.stream()
             .filter(one -> one.interpreter().minorVersion().equals(recipe.pythonMinor()))
             .findFirst()
@@ -65,7 +65,7 @@ record ReleaseBuild(WheelName name, Digest wheel, BuildWay way) {
         new BuildWay(recipe.versions(plain.tools().cutoff()), builds, attempt.recipe()));
   }
 
-  private static SdistListing listing(SourcePackage source, RecipeRebuilder builds) {
+  private static SdistListing listing(SourcePackage source, PublishedWheelRebuilder builds) {
     return SdistListing.read(source.sdist().fileName(), source.sdist().digest(), builds.store());
   }
 }

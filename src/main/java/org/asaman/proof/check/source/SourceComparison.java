@@ -3,7 +3,7 @@ package org.asaman.proof.check.source;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.source.git.CommitTree;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
@@ -52,7 +52,7 @@ public final class SourceComparison {
       ReleaseFiles files,
       CommitTree tree,
       String folder,
-      List<RecipeRebuilder> builds,
+      List<PublishedWheelRebuilder> builds,
       ProjectConfig config)
       throws InterruptedException {
     CommitFiles commit = new CommitFiles(tree, folder, files);
@@ -63,7 +63,7 @@ public final class SourceComparison {
     } else if (files.files() instanceof SdistTree sdist) {
       new SdistComparison(sdist, commit, project, left).run();
     }
-    for (RecipeRebuilder python : builds) {
+    for (PublishedWheelRebuilder python : builds) {
       if (left.ledger.all().isEmpty()) {
         break;
       }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class BuildActionFactoryTest {
 
   @Test
-  void runnerScriptReadsProcfsOnlyOnLinux() {
+  void buildScriptUsesProcFileSystemOnlyOnLinux() {
     assertThat(BuildActionFactory.loadRunnerScript("linux-x86_64"))
         .isEqualTo(Resource.text("engine/frontend/runner.py"))
         .contains("/proc/");

@@ -148,7 +148,7 @@ final class BuildFailureExplanationTest {
   }
 
   @Test
-  void suggestsApacheDevPackageForMissingApxs() {
+  void suggestsApacheDevPackageIfApxsCommandIsMissing() {
     assertThat(
             explain(
                     "RuntimeError: The 'apxs' command appears not to be installed or is not executable.",
@@ -199,14 +199,14 @@ final class BuildFailureExplanationTest {
           curl: (6) Could not resolve host: example.org | something from example.org
           urlretrieve("https://example.org/x.tgz", "x")\\nurlopen error [Errno -3] Temporary failure in name resolution | https://example.org/x.tgz
           """)
-  void identifiesBlockedDownload(String log, String expectedDownload) {
+  void reportsWhatBuildTriedToDownloadWithoutNetwork(String log, String expectedDownload) {
     assertThat(hintFor(log.replace("\\n", "\n")))
         .startsWith("the build downloads " + expectedDownload + ", and builds have no network")
         .contains("[tool.asaman.packages.demo");
   }
 
   @Test
-  void adaptsMissingModuleHintToBuildToolSource() {
+  void explainsWhereToAddMissingBuildRequirement() {
     String log = "ModuleNotFoundError: No module named 'numpy'";
     assertThat(explain(log, DEBIAN, BuildToolSource.PACKAGE).hint().text())
         .contains(
@@ -239,7 +239,7 @@ final class BuildFailureExplanationTest {
   }
 
   @Test
-  void suggestsPermissiveFlagForGcc14ErrorsButNotWarnings() {
+  void suggestsFpermissiveOnlyIfGccRejectsOldCCode() {
     assertThat(
             hintFor(
                 "a.c:3:5: error: implicit declaration of function 'f' [-Wimplicit-function-declaration]"))
@@ -263,7 +263,7 @@ final class BuildFailureExplanationTest {
           cc1: fatal error: src/speed.c: No such file or directory                                      | src/speed.c
           ../meson.build:3:0: ERROR: File core.c does not exist.                                        | core.c
           """)
-  void suggestsSourcesSettingForFileMissingFromSdist(String logLine, String file) {
+  void explainsHowToSupplyFileMissingFromSdist(String logLine, String file) {
     assertThat(hintFor(logLine)).contains("lacks " + file + ";", "the setting 'sources'");
   }
 
@@ -277,7 +277,7 @@ final class BuildFailureExplanationTest {
         "OSError: ORACLE_HOME environment variable is not set.",
         "help: set ORACLE_HOME=1 to go on"
       })
-  void suggestsEnvironmentSettingForUnsetVariable(String log) {
+  void explainsHowToSetMissingEnvironmentVariable(String log) {
     assertThat(hintFor(log)).contains("set ORACLE_HOME with the setting 'environment'");
   }
 
@@ -287,7 +287,7 @@ final class BuildFailureExplanationTest {
         "KeyError: 'NAME'",
         "FileNotFoundError: [Errno 2] No such file or directory: '/etc/hosts.conf'"
       })
-  void givesNoHintForUnrelatedKeyOrFileErrors(String log) {
+  void givesNoHintForUnrelatedPythonExceptions(String log) {
     assertThat(hintFor(log)).isEmpty();
   }
 }

@@ -45,8 +45,8 @@ final class BuildFailurePatternTest {
     return BuildFailurePattern.ALL.stream().map(BuildFailurePattern::regex);
   }
 
-  /// Builds each input line by repeating literals from the pattern itself, to cause many near
-  /// matches.
+  /// Provokes backtracking with long lines that almost match. Each line repeats a piece of literal
+  /// text taken from the regular expression under test.
   @ParameterizedTest
   @MethodSource("patterns")
   void avoidsCatastrophicBacktracking(Pattern pattern) {

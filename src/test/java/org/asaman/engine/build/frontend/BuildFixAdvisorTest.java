@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests the settings that `asaman sync --fix` would write for the log of a failed hermetic build.
+/// Tests which settings `asaman sync --fix` would write, given the log of a failed build.
 final class BuildFixAdvisorTest {
   private static final Path SETTINGS_FILE = Path.of("asaman.toml");
   private static final Release DEMO_RELEASE = Release.parse("demo==1.0");
@@ -89,7 +89,7 @@ final class BuildFixAdvisorTest {
           Compatibility with CMake < 3.5 has been removed from CMake. | CMAKE_POLICY_VERSION_MINIMUM = "3.5"
           LookupError: setuptools-scm was unable to detect version for /tmp | SETUPTOOLS_SCM_PRETEND_VERSION = "1.0"
           """)
-  void suggestsEachFixOnceWithExplanatoryComment(String logLine, String expectedSetting) {
+  void suggestsMatchingSettingForEachKnownBuildError(String logLine, String expectedSetting) {
     String settings = applyFix(logLine, "");
 
     assertThat(settings).contains(expectedSetting).containsPattern("(?m)^# [A-Z].*\\.$");
@@ -108,7 +108,7 @@ final class BuildFixAdvisorTest {
         "curl: (6) Could not resolve host: example.org",
         "undefined symbol: marker"
       })
-  void suggestsNoFixForUnknownNamesInLog(String logLine) {
+  void suggestsNoFixForUnknownModuleOrLibrary(String logLine) {
     assertThat(suggestFix(logLine, "")).isEmpty();
   }
 
@@ -148,13 +148,13 @@ final class BuildFixAdvisorTest {
   }
 
   @Test
-  void doesNotSuggestExcludedLibrary() {
+  void doesNotSuggestLibraryThatUserExcluded() {
     assertThat(suggestFix("ld: cannot find -lsnappy", "packages.demo.libraries = ['!snappy']"))
         .isEmpty();
   }
 
   @Test
-  void replacesDeclaredRequirementOnlyOnVersionConflict() {
+  void overridesBuildRequiresOnlyIfFixConflictsWithThem() {
     String log = "AttributeError: module 'pkgutil' has no attribute 'ImpImporter'.";
 
     assertThat(applyFix(log, "", "setuptools>60")).contains("extra-build-requires");
@@ -178,7 +178,7 @@ final class BuildFixAdvisorTest {
         "[packages.demo]\nenvironment.A = '1'\n",
         "[packages.demo.environment]\nA = '1'\n"
       })
-  void appliesFixToEveryTomlTableSyntax(String settings) {
+  void addsSettingToInlineDottedAndStandardTomlTables(String settings) {
     String updatedSettings = applyFix("undefined reference to `libiconv_open'", settings);
 
     assertThat(updatedSettings)

@@ -30,7 +30,7 @@ final class MarchNativeDetectorTest {
         "gcc -DX=-march=natively -c a.c -o a.o",
         "use CFLAGS=-march=native to make it faster"
       })
-  void ignoresConfigureProbesAndExplicitCpuTargets(String logLine) {
+  void ignoresLogLinesThatDoNotCompileWithMarchNative(String logLine) {
     assertThat(MarchNativeDetector.findWarning(logLine, Map.of())).isEmpty();
   }
 

@@ -6,11 +6,9 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 import org.junit.jupiter.api.Test;
 
-/// Guards `runner.py` against changes. Everything that determines wheel hashes must stay stable
-/// from asaman version 1 on.
-///
-/// `CanonicalWheelTest` and the tests of zip writing and compression guard the canonical wheel
-/// format, and `examples/wheels.sha256` pins the hashes of real wheels.
+/// Fails if `runner.py`, the script that calls the build backend, is edited. The script is an input
+/// of every build, so any change invalidates all cached builds and may change wheel hashes. Those
+/// hashes must stay the same across asaman releases.
 class RunnerScriptStabilityTest {
   private static final String FAILURE_MESSAGE =
       "runner.py is an input of every build: with another one each package is built anew, and two"

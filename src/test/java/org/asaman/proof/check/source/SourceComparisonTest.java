@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
-import org.asaman.engine.build.rebuild.RecipeRebuilder;
+import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.plan.VerificationInterpreters;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildRequest;
@@ -57,7 +57,7 @@ class SourceComparisonTest {
   private CachedClone copy;
   private Optional<CommitTree> tree = Optional.empty();
   private boolean wheel;
-  private Optional<RecipeRebuilder> builds = Optional.empty();
+  private Optional<PublishedWheelRebuilder> builds = Optional.empty();
 
   @BeforeEach
   void open() throws IOException {

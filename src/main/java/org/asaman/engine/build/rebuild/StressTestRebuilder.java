@@ -5,12 +5,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.asaman.engine.build.frontend.ActionRunner;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildActionRunner;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.project.BackendSdistBuilder;
+import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltDistribution;
@@ -40,13 +40,13 @@ import org.asaman.formats.problem.ProblemFormatter;
 ///
 /// @param fakeClockProbe supplies the reason why libfaketime cannot be used, or empty if it can
 /// @param cachePolicy controls whether cached rebuilds are reused
-public record VariantRebuilder(
+public record StressTestRebuilder(
     CacheStore store,
     TargetSystem system,
     BuildActionFactory actionFactory,
-    ActionRunner runner,
+    BuildActionRunner runner,
     WheelBuilder wheelBuilder,
-    BackendSdistBuilder sdistBuilder,
+    ReproducibleSdistBuilder sdistBuilder,
     List<ProjectSdist> projectSdists,
     Supplier<Optional<String>> fakeClockProbe,
     CachePolicy cachePolicy) {
@@ -62,14 +62,14 @@ public record VariantRebuilder(
     record Failure(String reason) implements RebuildResult {}
   }
 
-  /// Thrown when a rebuild with a fake clock times out. That is no evidence for or against the
-  /// wheel's reproducibility.
+  /// Thrown when a rebuild under libfaketime times out. Some programs hang with a fake clock, so
+  /// the timeout does not mean that the wheel is unreproducible.
   public static final class FakeClockTimeoutException extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
 
-  /// Returns the sdist that a wheel was built from, if this run built that sdist from a project
-  /// folder.
+  /// Returns the sdist that this run built from the user's project and then turned into `wheel`.
+  /// Returns empty for other wheels, such as dependencies.
   public Optional<BuiltWheel> findProjectSdist(BuiltWheel wheel) {
     return projectSdists.stream()
         .map(ProjectSdist::buildResult)
@@ -87,20 +87,21 @@ public record VariantRebuilder(
         || localExecutor.canAllocateTerminal();
   }
 
-  /// Returns the build record for the wheel's original build.
+  /// Returns the record of the inputs (source, tools, environment) of the wheel's original build.
   public BuildRecord createRecord(BuiltWheel wheel) {
     return wheelBuilder.createRecord(wheel);
   }
 
-  /// Returns the build record that the wheel would have if built with the toolchain of `cluster`.
+  /// Returns the record of a wheel's build inputs, listing the compilers of the remote `cluster`
+  /// instead of the original ones.
   public BuildRecord createRecord(BuiltWheel wheel, RemoteCluster cluster) {
     return wheelBuilder
         .recordFactory()
         .create(wheel, () -> cluster.toolchain(system.workerRequirements(wheel.source().pins())));
   }
 
-  /// Rebuilds a wheel under the variant's conditions. Successful results are cached by action
-  /// digest.
+  /// Rebuilds a wheel under changed conditions, such as another path or umask. Successful rebuilds
+  /// are cached.
   public RebuildResult rebuild(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
     Action action =
         actionFactory.withToolchain(runner.systemToolchain(), createAction(wheel, variant));
@@ -117,8 +118,8 @@ public record VariantRebuilder(
     return rebuild(wheel, UNCHANGED_REBUILD);
   }
 
-  /// Caches the wheel's own build as the result of [#rebuildUnchanged]. Use this when that build
-  /// was itself a rebuild.
+  /// Stores the build of `wheel` in the cache, so that a later [#rebuildUnchanged] returns it
+  /// without building. Call this only if `wheel` was freshly built to confirm an existing wheel.
   public void cacheAsUnchangedRebuild(BuiltWheel wheel) throws InterruptedException {
     runner
         .cache()
@@ -175,8 +176,8 @@ public record VariantRebuilder(
       RemoteCluster cluster, BuiltWheel wheel, ActionExecutor.Observer observer)
       throws InterruptedException {
     if (runner.executesRemotely() && wheel.repaired().isPresent()) {
-      // The primary cluster would repair the wheel that this cluster builds, and so would control
-      // both sides of the comparison.
+      // auditwheel would run on the first cluster for both wheels. That cluster could then make
+      // them match, so the comparison would prove nothing.
       return new RebuildResult.Failure(
           "a repaired wheel can be compared with one server at a time only");
     }
@@ -191,7 +192,7 @@ public record VariantRebuilder(
     SystemToolchain remoteToolchain =
         cluster.toolchain(system.workerRequirements(wheel.source().pins()));
     ActionExecutor executor = cluster.executor(system.workerRequirements(wheel.source().pins()));
-    runner.offerInputs(executor, wheel.source(), wheel.attempt().environment());
+    runner.registerInputs(executor, wheel.source(), wheel.attempt().environment());
     ActionResult result =
         executor.execute(
             actionFactory.withToolchain(remoteToolchain, createAction(wheel, BuildVariant.NONE)),
@@ -210,13 +211,13 @@ public record VariantRebuilder(
         return new RebuildResult.Failure(ProblemFormatter.oneLine(e.problem()));
       }
     }
-    return switch (BackendResponse.fromResult(result, store)) {
-      case BackendResponse.Built rawWheel -> postProcess(original, rawWheel, variant);
-      case BackendResponse.Requires(var requirements) ->
+    return switch (BuildBackendResponse.fromResult(result, store)) {
+      case BuildBackendResponse.Built rawWheel -> postProcess(original, rawWheel, variant);
+      case BuildBackendResponse.Requires(var requirements) ->
           new RebuildResult.Failure(
               "its backend asks for other build tools: "
-                  + BackendResponse.abbreviate(requirements));
-      case BackendResponse.Failed(String message) -> {
+                  + BuildBackendResponse.abbreviate(requirements));
+      case BuildBackendResponse.Failed(String message) -> {
         List<String> lines = wheelBuilder.logs().explain(original.source(), result).lines();
         yield new RebuildResult.Failure(
             lines.isEmpty() ? message : message + ": " + lines.getLast());
@@ -224,21 +225,21 @@ public record VariantRebuilder(
     };
   }
 
-  /// Validates and canonicalizes a rebuilt wheel. If the original was repaired, repeats the repair
-  /// under the rebuild's variant.
+  /// Validates and canonicalizes a rebuilt wheel. If auditwheel repaired the original, it also
+  /// repairs this wheel, under the same changed conditions as the rebuild.
   private RebuildResult postProcess(
-      BuiltWheel original, BackendResponse.Built rawWheel, BuildVariant variant)
+      BuiltWheel original, BuildBackendResponse.Built rawWheel, BuildVariant variant)
       throws InterruptedException {
     SourcePackage source = original.source();
     try {
       WheelRepairSettings repairSettings =
           original.repaired().map(RepairedWheel::settings).orElse(WheelRepairSettings.NONE);
-      BackendResponse.Built finalWheel =
+      BuildBackendResponse.Built finalWheel =
           wheelBuilder
               .postProcess(
                   source,
                   rawWheel,
-                  wheelBuilder.canonicalWheels().canonicalize(source, rawWheel),
+                  wheelBuilder.canonicalizer().canonicalize(source, rawWheel),
                   repairSettings,
                   variant,
                   cachePolicy)

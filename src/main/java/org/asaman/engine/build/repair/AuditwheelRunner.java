@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.build.frontend.ActionRunner;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildActionRunner;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
@@ -28,30 +28,29 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Executes the sandboxed actions that inspect or repair a wheel. Their inputs are the wheel, the
-/// repair tools, `repair.py` and its `request.json`.
-public record RepairActionRunner(
+/// Runs `repair.py`, asaman's wrapper around auditwheel, in the sandbox to inspect, repair or strip
+/// a wheel. The script reads its parameters from `request.json`.
+public record AuditwheelRunner(
     CacheStore store,
     TargetSystem system,
     BuildActionFactory actionFactory,
-    ActionRunner runner,
+    BuildActionRunner runner,
     ActionTimeout timeout) {
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
 
-  /// The result of a repair action, with its parsed JSON output.
+  /// The result of one auditwheel run, with its parsed JSON output.
   record Response(ActionResult result, JsonNode json, boolean cached) {}
 
-  /// Executes one repair action, or reuses its cached result, and parses the JSON output
-  /// `responseFile`.
+  /// Runs the auditwheel wrapper script on a wheel, or reuses a cached result.
   ///
-  /// @param parameters the fields of `request.json`; this method adds common ones such as the
-  ///   wheel's name and the umask
+  /// @param parameters the script's input. This method adds common fields, such as the wheel's name
+  /// @param responseFile the name of the JSON file that the script writes
   /// @param canReuse tests whether a cached result is still valid
   Response execute(
       SourcePackage source,
-      BackendResponse.Built wheel,
+      BuildBackendResponse.Built wheel,
       Map<String, Object> parameters,
       String responseFile,
       BuildEnvironmentFactory.PreparedEnvironment environment,
@@ -76,14 +75,14 @@ public record RepairActionRunner(
       runner.cache().put(action, result);
     }
     JsonNode json =
-        BackendResponse.readJson(result, responseFile, store)
+        BuildBackendResponse.readJson(result, responseFile, store)
             .orElseThrow(() -> repairError(source, "gave no answer", result));
     return new Response(result, json, cachedResult.isPresent());
   }
 
   private Action createAction(
       SourcePackage source,
-      BackendResponse.Built wheel,
+      BuildBackendResponse.Built wheel,
       Map<String, Object> parameters,
       BuildEnvironmentFactory.PreparedEnvironment environment,
       BuildVariant variant) {
@@ -114,7 +113,8 @@ public record RepairActionRunner(
     inputRoot.addDirectory(workingDirectory + "/env", environment.directoryDigest());
     SortedMap<String, String> variables =
         actionFactory.variables().baseVariables(source.release(), variant);
-    // auditwheel decodes RECORD with the locale's encoding.
+    // Force UTF-8, because auditwheel would otherwise read the wheel's RECORD file in the locale's
+    // encoding.
     variables.put("PYTHONUTF8", "1");
     variant.applyTo(variables);
     ActionCommand command =
@@ -129,12 +129,12 @@ public record RepairActionRunner(
     return new Action(
         store.put(command.toBytes()),
         inputRoot.store(store),
-        actionFactory.salt(runner.systemToolchain()),
+        actionFactory.hostCacheKey(runner.systemToolchain()),
         actionFactory.executionProperties(source.pins(), variant),
         timeout);
   }
 
-  /// Returns the error for a repair action that failed unexpectedly, including the last lines of
+  /// Returns the error for an auditwheel run that failed unexpectedly, including the last lines of
   /// its log.
   AsamanException repairError(SourcePackage source, String description, ActionResult result) {
     List<String> logLines = store.readText(result.log()).strip().lines().toList();

@@ -16,18 +16,18 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Requirement;
 
-/// Validates the build tools that a build lock, build record or recipe pins for a package. Each
-/// pinned tool must be required by the package, its backend or the user's settings, and every
-/// requirement must be satisfied.
-public final class BuildToolPinCheck {
+/// Validates the build tools that a lock file or similar file pins for a package. No required tool
+/// may be missing. No extra tool may be added: each must be required by the package, its build
+/// backend or the user's settings.
+public final class PinnedBuildToolValidator {
   private final CacheStore store;
   private final Map<String, String> markers;
   private final List<String> configuredPythonVersions;
   private final OnceMap<Digest, List<Requirement>> dependencyCache = new OnceMap<>();
 
-  /// @param configuredPythonVersions the values of `python_full_version` that the settings imply,
-  ///   or an empty list to accept any version
-  public BuildToolPinCheck(
+  /// @param configuredPythonVersions the full Python versions, such as `3.12.4`, that the user's
+  ///   settings select. An empty list accepts any version
+  public PinnedBuildToolValidator(
       CacheStore store, Map<String, String> markers, List<String> configuredPythonVersions) {
     this.configuredPythonVersions = configuredPythonVersions;
     this.store = store;
@@ -40,8 +40,8 @@ public final class BuildToolPinCheck {
         throws InterruptedException;
   }
 
-  /// Throws if a pinned tool is not required, or if a requirement or build constraint is not
-  /// satisfied.
+  /// Throws if the pinned build tools include an unneeded tool, lack a required one, or violate a
+  /// build constraint.
   ///
   /// @param allowedRequirements tools that may be pinned although the package does not declare them
   /// @param variant supplies the build's environment variables
@@ -58,16 +58,17 @@ public final class BuildToolPinCheck {
     boolean _ = graph.addOptional(allowedRequirements);
     if ((source.usesBackendRequirements() || source.kind() == SourcePackage.Kind.PROJECT_SDIST)
         && graph.unsatisfiedRequirements().isEmpty()) {
-      // Also query without the system's programs, because many backends request CMake or Ninja only
-      // if it is not installed. Query for an sdist build too, because a project's lock includes
-      // those tools.
+      // Query the backend for its build requirements in three ways:
+      // 1. For a normal wheel build.
+      // 2. With system programs hidden, as many backends request CMake or Ninja only if missing.
+      // 3. For an sdist build, as a project's lock file also pins the tools for that.
       for (BuildVariant queryVariant :
           List.of(
               variant,
               BuildEnvironmentVariables.withoutSystemPrograms(source, variant),
               variant.forSdist())) {
-        // Install a tool only after the backend has requested it. Otherwise a malicious tool could
-        // forge the response that justifies its own pin.
+        // Install a pinned tool only after the backend has requested it. If installed earlier, a
+        // malicious tool could tamper with the backend to make itself look required.
         boolean madeProgress = true;
         while (madeProgress && !graph.unreachableTools().isEmpty()) {
           madeProgress =
@@ -81,7 +82,7 @@ public final class BuildToolPinCheck {
           .invalidPin(
               source.subject()
                   + ": no requirement and no setting leads to the build tool "
-                  + BackendResponse.abbreviate(
+                  + BuildBackendResponse.abbreviate(
                       graph.unreachableTools().stream()
                           .map(tool -> tool.toPin().release().displayName())
                           .toList()));
@@ -100,14 +101,16 @@ public final class BuildToolPinCheck {
           .invalidPin(
               source.subject()
                   + ": its build tools do not meet "
-                  + BackendResponse.abbreviate(
+                  + BuildBackendResponse.abbreviate(
                       unmetRequirements.stream().map(Requirement::toString).toList()));
     }
   }
 
-  /// Throws if the Python patch release that a hermetic build lock pins adds or drops a build
-  /// requirement or constraint through an environment marker, compared with the Python version in
-  /// the settings.
+  /// Throws if the lock file's choice of Python patch release changes the build requirements or
+  /// constraints.
+  ///
+  /// For example, the user configures Python 3.12 and the lock pins 3.12.4. That pin alone must not
+  /// switch a requirement on or off through a marker such as `python_full_version >= "3.12.4"`.
   private void requireSameMarkerResults(
       SourcePackage source, PinFile pinFile, BuildToolDependencyGraph graph) {
     List<List<String>> differences =
@@ -121,7 +124,7 @@ public final class BuildToolPinCheck {
               .formatted(
                   source.subject(),
                   pinnedVersion,
-                  BackendResponse.abbreviate(differences.getFirst())),
+                  BuildBackendResponse.abbreviate(differences.getFirst())),
           "name " + pinnedVersion + " in the setting 'python'");
     }
   }
@@ -143,8 +146,8 @@ public final class BuildToolPinCheck {
         .toList();
   }
 
-  /// Returns true if a tool violates a build constraint. Hashes are not compared for a tool built
-  /// from source, because its sdist was checked when it was fetched.
+  /// Returns true if a build tool's version or hash violates a build constraint. For a tool built
+  /// from source only the version is checked, because the sdist's hash was checked on download.
   private boolean forbids(InstallerBuildSettings.Constraint constraint, BuildToolWheel tool) {
     return !constraint.allows(
         tool.toPin().release(),

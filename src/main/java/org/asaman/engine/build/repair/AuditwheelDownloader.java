@@ -16,12 +16,13 @@ import org.asaman.formats.resource.Resource;
 
 /// Provides auditwheel and the other tools that repair wheels. Their versions and hashes are pinned
 /// in the resource `repair-tools.txt`.
-public record RepairTools(
+public record AuditwheelDownloader(
     CacheStore store,
     TargetSystem system,
     BuildToolWheelProvider wheelProvider,
     Optional<String> offlineSource) {
-  /// A pinned repair tool, with the file name of its x86-64 wheel.
+  /// The pinned version of auditwheel or of a package that it needs, with the file name of its
+  /// x86-64 wheel.
   private record Tool(PinnedBuildRequirement pin, String fileName) {}
 
   private static final List<Tool> TOOLS =

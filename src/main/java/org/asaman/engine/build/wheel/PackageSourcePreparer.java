@@ -27,15 +27,14 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// Fetches a package's source, applies its settings, and pins the compilers and libraries that it
-/// needs.
+/// Prepares a package for building: fetches its source, applies the user's settings, and selects
+/// the compilers and libraries that it needs.
 ///
-/// @param sdistIndexCheck checks that the index lists the pinned sdists of the application's
-///   packages
-/// @param toolIndexCheck checks that the index lists the pinned sdists of build tools
-/// @param cachePolicy controls whether cached conda resolutions and versions of git dependencies
-///   are reused
-public record SourcePreparer(
+/// @param sdistIndexCheck confirms that a dependency's pinned sdist is on the package index
+/// @param toolIndexCheck confirms that a build tool's pinned sdist is on the package index
+/// @param cachePolicy controls reuse of two cached results: resolved conda packages, and the
+///   version numbers of git dependencies
+public record PackageSourcePreparer(
     SourceFetcher sourceFetcher,
     GitDependencyArchiver gitArchiver,
     TargetSystem system,
@@ -48,11 +47,11 @@ public record SourcePreparer(
     return withPins(plan, fetchCompatible(plan));
   }
 
-  /// Fetches a package's source and checks its `requires-python`. Unlike [#prepare], does not wait
-  /// for conda packages to be resolved.
+  /// Fetches a package's source and checks its `requires-python`. This is faster than [#prepare],
+  /// which also resolves compilers and libraries from conda-forge.
   public SourcePackage fetchCompatible(PackagePlan plan) throws InterruptedException {
-    // A verifier may use a different Python than the original build did, unless the lock pins the
-    // interpreter.
+    // Skip the requires-python check when verifying, because the verifier may have a different
+    // Python than the original builder. Keep the check if the lock pins the interpreter.
     boolean skipPythonCheck =
         plan.pins() instanceof PinSource.Recorded
             || plan.lockedPins()
@@ -76,8 +75,7 @@ public record SourcePreparer(
     return source.with(settings);
   }
 
-  /// Throws if a build tool's sdist violates a build constraint that has hashes. Constraints apply
-  /// to sdists as well as wheels.
+  /// Throws if a build tool's sdist does not match the hashes in the user's build constraints.
   private void checkBuildConstraints(SourcePackage tool, InstallerBuildSettings settings) {
     Path sdist = sourceFetcher.store().verifiedPath(tool.sdist().digest());
     for (InstallerBuildSettings.Constraint constraint :
@@ -116,8 +114,8 @@ public record SourcePreparer(
     };
   }
 
-  /// Pins the compilers and libraries for a project folder, using the project's build lock if it
-  /// has one.
+  /// Selects the compilers and libraries for building a project folder. They come from the
+  /// project's lock file if it has one.
   public SourcePackage withPins(ProjectPlan plan, SourcePackage folder) {
     SourcePackage source = folder.with(plan.installerSettings());
     return plan.lock()
@@ -159,8 +157,8 @@ public record SourcePreparer(
         : pinnedSource;
   }
 
-  /// Throws if the index does not list a pinned sdist. Skips the check if the user's own
-  /// requirement already pins that file.
+  /// Throws if asaman's lock file pins an sdist that the package index does not list. The check is
+  /// skipped if the user's requirements pin the same sdist, for example by hash.
   private SourcePackage requireListedOnIndex(
       PinFile pinFile, SdistRequest request, SourcePackage source) {
     switch (request) {

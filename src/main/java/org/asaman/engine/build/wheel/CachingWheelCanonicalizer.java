@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -25,9 +25,10 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Validates the wheels that backends build and rewrites them in canonical, reproducible form.
 /// Results are cached, so each wheel is processed only once.
-public record CanonicalWheelCache(CacheStore store, long epoch) {
+public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
 
-  /// A validated wheel in canonical form. The component names are stored in the cache as JSON keys.
+  /// A validated wheel, rewritten in reproducible form. Do not rename these fields: they are the
+  /// JSON keys in the cache.
   ///
   /// @param remarks warnings from validation
   /// @param compiled the native files that the build compiled
@@ -40,23 +41,23 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
       List<String> remarks,
       List<String> compiled,
       List<String> copied) {
-    BackendResponse.Built wheel() {
-      return new BackendResponse.Built(fileName, digest);
+    BuildBackendResponse.Built wheel() {
+      return new BuildBackendResponse.Built(fileName, digest);
     }
   }
 
   /// Returns a wheel's canonical form, after checking that the wheel is internally consistent and
   /// has the expected name and version.
-  public CanonicalForm canonicalize(SourcePackage source, BackendResponse.Built rawWheel) {
+  public CanonicalForm canonicalize(SourcePackage source, BuildBackendResponse.Built rawWheel) {
     Digest key = cacheKey(source, rawWheel);
     return JsonCache.find(store, key, CanonicalForm.class)
         .filter(form -> store.has(form.digest()))
         .orElseGet(() -> JsonCache.put(store, key, validateAndRewrite(source, rawWheel)));
   }
 
-  /// Returns a copy of a finished wheel with a build tag derived from its content, for `build-tag =
-  /// "auto"`.
-  public BackendResponse.Built withAutoBuildTag(BackendResponse.Built untaggedWheel) {
+  /// Implements the setting `build-tag = "auto"`. Returns a copy of the wheel with a build tag (the
+  /// optional part of the file name after the version) derived from the wheel's hash.
+  public BuildBackendResponse.Built withAutoBuildTag(BuildBackendResponse.Built untaggedWheel) {
     WheelName name = WheelName.parse(untaggedWheel.fileName());
     BuildTag tag = BuildTag.automatic(name, untaggedWheel.digest());
     Digest key =
@@ -70,10 +71,10 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
       taggedDigest = writeWithTag(untaggedWheel, tag);
       store.putValue(key, taggedDigest);
     }
-    return new BackendResponse.Built(name.withBuildTag(tag).fileName(), taggedDigest);
+    return new BuildBackendResponse.Built(name.withBuildTag(tag).fileName(), taggedDigest);
   }
 
-  private Digest writeWithTag(BackendResponse.Built untaggedWheel, BuildTag tag) {
+  private Digest writeWithTag(BuildBackendResponse.Built untaggedWheel, BuildTag tag) {
     Path folder = store.createTempFolder("wheel");
     try (ValidatedWheel wheel =
         ValidatedWheel.open(
@@ -85,7 +86,7 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
     }
   }
 
-  private Digest cacheKey(SourcePackage source, BackendResponse.Built rawWheel) {
+  private Digest cacheKey(SourcePackage source, BuildBackendResponse.Built rawWheel) {
     return Digest.ofLines(
         "canonical wheel 4",
         source.sdist().digest().toString(),
@@ -96,7 +97,7 @@ public record CanonicalWheelCache(CacheStore store, long epoch) {
         Long.toString(epoch));
   }
 
-  private CanonicalForm validateAndRewrite(SourcePackage source, BackendResponse.Built rawWheel) {
+  private CanonicalForm validateAndRewrite(SourcePackage source, BuildBackendResponse.Built rawWheel) {
     Path folder = store.createTempFolder("wheel");
     Path rawFile = folder.resolve(rawWheel.fileName());
     try {

@@ -16,13 +16,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The outcome of calling a PEP 517 build backend, parsed from an action's result. All of its
-/// content is untrusted.
-public sealed interface BackendResponse {
+/// The outcome of calling a PEP 517 build backend: a wheel, a list of missing build requirements,
+/// or a failure. The content is untrusted, because the package's own code produced it.
+public sealed interface BuildBackendResponse {
   /// Shells report a command that was killed by signal N as exit code 128 + N.
   int SIGNAL_EXIT_CODE_BASE = 128;
 
-  /// The exit code of `windows.py` when a build tries to compile native code.
+  /// The exit code of a Windows build that tried to compile native code. asaman's wrapper script
+  /// `windows.py` aborts such builds.
   int NATIVE_CODE_EXIT_CODE = 99;
 
   String REQUIRES_FILE = "requires.json";
@@ -35,16 +36,16 @@ public sealed interface BackendResponse {
 
   int MAX_DISPLAYED_REQUIREMENTS = 10;
 
-  /// Longer requirements are rejected, because they would be passed to the resolver and echoed in
-  /// its error messages.
+  /// The maximum length of a requirement string from a build backend. Without a limit, a huge
+  /// string would reach the resolver and its error messages.
   int MAX_REQUIREMENT_LENGTH = 1000;
 
   /// The backend listed its build requirements and built nothing.
   ///
-  /// @param missing the requirements that the build environment is not known to satisfy
-  record Requires(List<String> missing) implements BackendResponse {}
+  /// @param missing the requirements that may still have to be installed
+  record Requires(List<String> missing) implements BuildBackendResponse {}
 
-  record Built(String fileName, Digest digest) implements BackendResponse {
+  record Built(String fileName, Digest digest) implements BuildBackendResponse {
     public Release release() {
       try {
         return WheelName.parse(fileName).release();
@@ -61,10 +62,10 @@ public sealed interface BackendResponse {
   }
 
   /// The build failed. `message` is ready to be displayed to the user.
-  record Failed(String message) implements BackendResponse {}
+  record Failed(String message) implements BuildBackendResponse {}
 
   /// Parses the response from an action's exit code and output files.
-  static BackendResponse fromResult(ActionResult result, CacheStore store) {
+  static BuildBackendResponse fromResult(ActionResult result, CacheStore store) {
     return switch (result.exitCode()) {
       case 0 -> readOutputs(result, store);
       case ActionExecutor.TIMED_OUT ->
@@ -80,7 +81,7 @@ public sealed interface BackendResponse {
     };
   }
 
-  private static BackendResponse readOutputs(ActionResult result, CacheStore store) {
+  private static BuildBackendResponse readOutputs(ActionResult result, CacheStore store) {
     Optional<JsonNode> resultJson = readJson(result, "result.json", store);
     if (resultJson.isEmpty()
         && result
@@ -92,12 +93,12 @@ public sealed interface BackendResponse {
     return result
         .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
         .filter(_ -> fileName.endsWith(".whl"))
-        .<BackendResponse>map(file -> new Built(fileName, file.digest()))
+        .<BuildBackendResponse>map(file -> new Built(fileName, file.digest()))
         .orElseGet(() -> new Failed("the build left no wheel"));
   }
 
   /// Returns all build requirements that the backend reported, even if the build failed afterwards.
-  /// Returns an empty `Optional` if the action ended before reporting them.
+  /// Returns an empty `Optional` if the backend exited before reporting them.
   static Optional<List<String>> readRequirements(ActionResult result, CacheStore store) {
     return readRequirements(result, "requires", store);
   }
@@ -137,7 +138,7 @@ public sealed interface BackendResponse {
   /// Formats requirements for an error message, limiting both their number and their length.
   static String abbreviate(List<String> requirements) {
     return ProblemFormatter.abbreviateList(
-        requirements.stream().map(BackendResponse::abbreviate).toList(),
+        requirements.stream().map(BuildBackendResponse::abbreviate).toList(),
         MAX_DISPLAYED_REQUIREMENTS);
   }
 

@@ -57,15 +57,16 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// Builds the build requirements that cannot be installed as wheels from an index: tools with a
-/// custom source (a folder, git repository or URL), tools that publish only an sdist, and tools
-/// that the settings require to be built from source.
-public final class SourceToolBuilder {
-  /// Limits how deeply tool builds can nest, so that one sdist cannot trigger an endless chain of
-  /// builds.
+/// Builds a package's build requirements ("tools") from source when no wheel from the index can be
+/// used. A tool may come from a folder, git repository or URL, publish only an sdist, or be listed
+/// in a setting such as `no-binary`.
+public final class BuildDependencyBuilder {
+  /// Building a tool from source may require building another tool first. This limits the depth of
+  /// that chain, so that one sdist cannot trigger endless builds.
   private static final int MAX_BUILD_DEPTH = 10;
 
-  /// Build results, keyed by the tool's folder, or by its sdist request and settings.
+  /// The result of each tool build in this run, so that no tool is built twice. The key is either a
+  /// source folder, or a pair of sdist and settings.
   private final Map<Object, ValueOrProblem<BuildToolWheel>> resultsBySource = new HashMap<>();
 
   private final Map<PinnedBuildRequirement, LocalTool> toolsByPin = new ConcurrentHashMap<>();
@@ -83,7 +84,7 @@ public final class SourceToolBuilder {
   private final boolean buildAllFromSource;
   private final ProgressListener listener;
 
-  public SourceToolBuilder(
+  public BuildDependencyBuilder(
       Interpreter interpreter,
       BuildRequirementResolver resolver,
       SourceFetcher sourceFetcher,
@@ -104,8 +105,8 @@ public final class SourceToolBuilder {
     this.listener = listener;
   }
 
-  /// Builds a tool like any other wheel. The build may re-enter [SourceToolBuilder] for the tool's
-  /// own build requirements.
+  /// Builds the wheel of a build requirement. This may recurse into [BuildDependencyBuilder],
+  /// because that package has build requirements too.
   public interface BuildCallback {
     BuiltWheel build(PackagePlan plan) throws InterruptedException;
 
@@ -121,7 +122,7 @@ public final class SourceToolBuilder {
 
   /// Options for resolving build requirements.
   ///
-  /// @param cutoffs the cutoff dates to try, in order, until resolution succeeds
+  /// @param cutoffs the `exclude-newer` dates to try, in order, until resolution succeeds
   public record ResolveOptions(
       ExcludeNewerDateCandidates cutoffs, InstallerConfig installer, OnMissingWheel onMissingWheel) {
     boolean buildsTools() {
@@ -223,8 +224,8 @@ public final class SourceToolBuilder {
   /// A tool that must be built from source, with the error to throw if that is not possible.
   private record MissingTool(Requirement requirement, AsamanException failure) {}
 
-  /// Returns the tool that may have caused a resolution failure, because it has a custom source or
-  /// no wheel.
+  /// Examines a failed resolution for a build tool that could be built from source instead. That is
+  /// a tool with a path, git or URL source, or one that publishes no wheel.
   private static Optional<Requirement> findMissingTool(
       Problem problem, InstallerConfig installer, Predicate<ProjectName> needsCustomSource) {
     if (!(problem instanceof Problem.UnresolvedBuildRequirements resolutionError)
@@ -239,8 +240,8 @@ public final class SourceToolBuilder {
         .or(() -> UvError.findRequirementWithoutWheel(resolutionError));
   }
 
-  /// Builds the tools that the lock pins as source, and returns `tools` with their pins replaced by
-  /// those of the built wheels.
+  /// Builds a wheel for each build tool that the lock file pins only as source. Returns a copy of
+  /// `tools` that points to the new wheels.
   ResolvedBuildRequirements buildLockedTools(
       SourcePackage requester,
       ResolvedBuildRequirements tools,
@@ -278,7 +279,8 @@ public final class SourceToolBuilder {
             pin.release(), requester.installer(), lockedTool.lock().fromSource())) {
       throw lockedTool.staleLockError();
     }
-    // With --build-deps=source, a separate step builds all tools in dependency order.
+    // A tool pinned as a wheel needs no build. With --build-deps=source, nothing is built here
+    // either: a separate step builds all tools in dependency order.
     if (!lockedRequirement.isSourceOnly() || buildAllFromSource) {
       return pin;
     }
@@ -288,8 +290,8 @@ public final class SourceToolBuilder {
         new SdistRequest.BuildTool(
             pin.release(), pin.hashes(), installer.config(), Optional.of(sdist));
     toolIndexCheck.requireListed(sourceFetcher.fetch(request).toPin(lockedTool.pinFile(), sdist));
-    // Without a lock entry, the tool's own build requirements would be resolved as of a date that
-    // the untrusted lock controls.
+    // When verifying, the lock must also pin this tool's own build requirements. Otherwise they
+    // would be resolved by date, and a tampered lock could choose that date.
     if (lockedTool.entry().isEmpty()
         && lockedTool.pinFile().strict()
         && lockedTool.pinFile().kind() == PinFile.Kind.REQUIREMENTS_LOCK) {
@@ -300,9 +302,11 @@ public final class SourceToolBuilder {
     return build(requester, name, new PackagePlan(request, lockedTool.entry(), installer)).toPin();
   }
 
-  /// Returns true if the index lists the archive that a requirement points to. The lock claims this
-  /// by recording an upload time. Throws if the index does not confirm that claim for the user's
-  /// file.
+  /// Returns true if the sdist at a requirement's URL or path is also published on the package
+  /// index.
+  ///
+  /// The lock file marks such an sdist with an upload time. The lock is untrusted, so this method
+  /// checks the index and throws if the sdist is not there.
   private boolean isConfirmedByIndex(RequirementLine line, LockedTool lockedTool) {
     Optional<DistributionFile> datedSdist =
         lockedTool.lock().requestedPackages().stream()
@@ -332,8 +336,8 @@ public final class SourceToolBuilder {
     }
   }
 
-  /// Adds the `[tool.uv.sources]` of a git dependency, which may declare custom sources for its own
-  /// build tools.
+  /// If `requester` is a git dependency, returns `installer` extended with that dependency's
+  /// `[tool.uv.sources]`. That table may say where its build tools come from.
   private InstallerConfig withDependencySources(
       SourcePackage requester, InstallerConfig installer) {
     return requester.isCommit()
@@ -356,8 +360,8 @@ public final class SourceToolBuilder {
                     .isPresent());
   }
 
-  /// Returns true if a tool's custom source is an sdist that the index also lists. The tool is then
-  /// the same project as the one on the index.
+  /// Returns true if the user points a build tool to an sdist that is also published on the package
+  /// index. Such a tool is treated like any other package from the index.
   private static boolean isCopyOfIndexSdist(
       ProjectName name, InstallerConfig installer, Predicate<RequirementLine> isListed) {
     return installer
@@ -424,8 +428,9 @@ public final class SourceToolBuilder {
     return tool;
   }
 
-  /// Returns the sdist to build a tool from: the version that the application pins if it satisfies
-  /// the constraints, and otherwise the newest version before the cutoff date.
+  /// Chooses the sdist for a build tool that must be built from source. Prefers the version in the
+  /// application's dependencies, if the build constraints allow it. Otherwise takes the newest
+  /// version before the cutoff date.
   private Optional<SdistRequest> findSdist(
       Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
     ProjectConfig config = options.installer().config();
@@ -499,7 +504,7 @@ public final class SourceToolBuilder {
       buildStack.addLast(name.value());
       try {
         result =
-            ValueOrProblem.capture(name.value(), _ -> {}, () -> register(buildStep.run(), name));
+            ValueOrProblem.capture(name.value(), _ -> {}, () -> rememberBuiltTool(buildStep.run(), name));
         resultsBySource.put(sourceKey, result);
       } catch (InterruptedException _) {
         throw ParallelTasks.cancelled("interrupted while building " + name);
@@ -515,7 +520,7 @@ public final class SourceToolBuilder {
     return result.value().orElseThrow();
   }
 
-  private BuildToolWheel register(BuiltWheel wheel, ProjectName name) {
+  private BuildToolWheel rememberBuiltTool(BuiltWheel wheel, ProjectName name) {
     if (!wheel.source().name().equals(name)) {
       throw AsamanException.badFile(
           wheel.subject(), "is not the source of " + name, "correct [tool.uv.sources]");

@@ -23,8 +23,9 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 
-/// Vendors the Rust crates that packages need into the cache, once per package and run.
-public final class CrateProvider {
+/// Downloads and vendors the Rust crates that a package needs, so that Cargo can build offline.
+/// This happens once per package in each run.
+public final class RustCrateProvider {
   /// The Python build tools that invoke Cargo.
   private static final List<String> RUST_BUILD_TOOLS = List.of("maturin", "setuptools-rust");
 
@@ -36,8 +37,9 @@ public final class CrateProvider {
       new ConcurrentHashMap<>();
   private final Set<String> warnedPackages = ConcurrentHashMap.newKeySet();
 
-  /// @param writesLock true if this run pins the crate versions that it chooses in the build lock
-  public CrateProvider(
+  /// @param writesLock true if the chosen crate versions will be saved in asaman's lock file. If
+  ///   false, a package without `Cargo.lock` causes a warning
+  public RustCrateProvider(
       CacheStore store,
       Function<SourcePackage, CrateVendorer> vendorerFactory,
       boolean writesLock,
@@ -53,8 +55,8 @@ public final class CrateProvider {
         .anyMatch(wheel -> RUST_BUILD_TOOLS.contains(wheel.name().toString()));
   }
 
-  /// Returns the vendored crates for a build, or empty if the package has no Cargo project or none
-  /// of its build tools invokes Cargo.
+  /// Returns the vendored Rust crates for a build, or empty if it needs none. A build needs crates
+  /// if it has both a Cargo project and a build tool that runs Cargo, such as maturin.
   ///
   /// @param installedTools an empty `Optional` if the installed build tools are unknown
   Optional<VendoredCrates> vendorIfNeeded(
@@ -65,8 +67,9 @@ public final class CrateProvider {
       throws InterruptedException {
     boolean needsCrates =
         !source.cargo().isEmpty()
-            && installedTools.map(CrateProvider::hasRustBuildTool).orElse(true);
-    // Locked crates are checked even if the build does not use them, as the SBOM lists them.
+            && installedTools.map(RustCrateProvider::hasRustBuildTool).orElse(true);
+    // The crates in the lock file end up in the SBOM, so validate them even if the build does not
+    // use them.
     if (provider instanceof BuildRequirementProvider.Locked locked
         && locked
             .crates()
@@ -91,8 +94,10 @@ public final class CrateProvider {
     return Optional.of(vendoredCrates);
   }
 
-  /// Returns advice on pinning crate versions. The user's own project must use `Cargo.lock`: its
-  /// build lock pins no crates, because it has to stay valid for later commits.
+  /// Returns advice on how to pin Rust crate versions.
+  ///
+  /// For a dependency, asaman's lock file can pin them. The user's own project needs a `Cargo.lock`
+  /// instead, so that asaman's lock file stays valid when later commits change the crates.
   private static String pinningHint(SourcePackage source) {
     return switch (source.kind()) {
       case ARCHIVE, COMMIT, UNVERSIONED_COMMIT ->
@@ -184,7 +189,8 @@ public final class CrateProvider {
         BuildEnvironmentVariables.rustFlags(source.release()));
   }
 
-  /// Converts vendored crates to the form stored in build locks and build records.
+  /// Converts vendored crates to the form saved in lock files: the list of crates and the text of
+  /// each generated `Cargo.lock`.
   public static LockedCrates toLockedCrates(
       Optional<VendoredCrates> vendoredCrates, CacheStore store) {
     SortedMap<String, String> lockContents = new TreeMap<>();

@@ -25,9 +25,9 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 
-/// Executes REAPI actions for the target system, in a local sandbox or on a remote cluster. Callers
-/// look up and store the results themselves, through [#cache].
-public final class ActionRunner {
+/// Runs build commands, described as Remote Execution API (REAPI) actions, in a local sandbox or on
+/// a remote cluster. Results are not cached automatically: callers read and write [#cache].
+public final class BuildActionRunner {
   private final OnceMap<PackagePins, LocalExecutor> localExecutors = new OnceMap<>();
   private final TargetSystem system;
   private final Optional<RemoteCluster> executionCluster;
@@ -37,7 +37,7 @@ public final class ActionRunner {
   private final ActionCache cache;
   private final Supplier<SystemToolchain> systemToolchain;
 
-  public ActionRunner(
+  public BuildActionRunner(
       TargetSystem system,
       Optional<RemoteCluster> cluster,
       SourceFetcher sourceFetcher,
@@ -65,7 +65,8 @@ public final class ActionRunner {
     return executionCluster.isPresent();
   }
 
-  /// Executes an action for a package, and reports its progress under the label `phase`.
+  /// Runs a sandboxed command for a package. The progress display shows the label `phase`, such as
+  /// `repair`.
   public ActionResult execute(
       SourcePackage source, String phase, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
@@ -74,8 +75,8 @@ public final class ActionRunner {
         source, action, environment, progressObserver(source.subject(), phase));
   }
 
-  /// Executes a build action and records its duration. The package's previous build duration, if
-  /// known, is reported to the listener as an estimate.
+  /// Runs a package's build and saves how long it took. The progress display uses the saved
+  /// duration as an estimate for the next build.
   ActionResult executeBuild(
       SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
@@ -97,7 +98,7 @@ public final class ActionRunner {
     return result;
   }
 
-  /// Executes an action that needs neither a package's source nor its pinned compilers.
+  /// Runs a sandboxed command without a package's source tree or package-specific compilers.
   public ActionResult execute(String subject, String phase, Action action)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, phase));
@@ -122,7 +123,6 @@ public final class ActionRunner {
     };
   }
 
-  /// Executes an action for a package, and reports its progress to `observer`.
   public ActionResult executeWithObserver(
       SourcePackage source,
       Action action,
@@ -130,13 +130,13 @@ public final class ActionRunner {
       ActionExecutor.Observer observer)
       throws InterruptedException {
     ActionExecutor executor = executorFor(source);
-    offerInputs(executor, source, environment);
+    registerInputs(executor, source, environment);
     return executor.execute(action, observer);
   }
 
-  /// Registers the large input directories (source, compilers, build environment) with an executor,
-  /// which materializes them in the form that it needs.
-  public void offerInputs(
+  /// Tells `executor` how to obtain the large input directories: the source, the compilers and the
+  /// build environment. The executor can then prepare them in the form that it needs.
+  public void registerInputs(
       ActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
     executor.registerInput(sourceFetcher.inputDirectory(source));
     system.compilers().map(Supplier::get).ifPresent(executor::registerInput);
@@ -145,10 +145,10 @@ public final class ActionRunner {
             environmentFactory.asActionInput(source.subject(), preparedEnvironment)));
   }
 
-  /// Returns the local or remote executor for a package's actions.
+  /// Returns the local or remote executor for a package's build commands.
   ///
-  /// Remote workers have no network access, so an action that needs it runs locally. That fallback
-  /// requires a rootfs, which gives local and remote builds the same system.
+  /// Remote workers have no network access, so a build with `allow-network` runs locally instead.
+  /// This requires `--root`, so that the local build sees the same system files as a remote one.
   public ActionExecutor executorFor(SourcePackage source) {
     return executorFor(source.pins());
   }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildLogs;
@@ -32,7 +32,7 @@ import org.asaman.formats.problem.Problem;
 
 /// Builds an sdist by calling the build backend in the sandbox, and rewrites the archive in
 /// canonical, reproducible form.
-public record BackendSdistBuilder(
+public record ReproducibleSdistBuilder(
     CacheStore store,
     TargetSystem system,
     BuildSettings settings,
@@ -51,7 +51,7 @@ public record BackendSdistBuilder(
         sdist.fileName(),
         sdist.digest(),
         sdist.rawDigest(),
-        new BackendResponse.Built(sdist.fileName(), sdist.digest()),
+        new BuildBackendResponse.Built(sdist.fileName(), sdist.digest()),
         /* pure= */ true,
         /* prebuiltBinaries= */ List.of(),
         /* changes= */ List.of(),
@@ -63,12 +63,12 @@ public record BackendSdistBuilder(
         startNanos);
   }
 
-  /// Reads the sdist from an action's outputs and stores its canonical form in the cache. Throws if
-  /// the action produced no sdist.
+  /// Takes the sdist that a build produced, rewrites it in reproducible form and caches it. Throws
+  /// if the build produced no sdist.
   public BuiltDistribution readSdist(
       SourcePackage source, ActionResult result, ResolvedBuildRequirements requirements) {
     String fileName =
-        BackendResponse.readJson(result, "result.json", store)
+        BuildBackendResponse.readJson(result, "result.json", store)
             .map(json -> json.path(SDIST).asString(""))
             .filter(text -> text.matches("[^/]+\\.tar\\.gz"))
             .orElse("");
@@ -80,8 +80,8 @@ public record BackendSdistBuilder(
                     source,
                     result,
                     result.exitCode() != 0
-                            && BackendResponse.fromResult(result, store)
-                                instanceof BackendResponse.Failed(String reason)
+                            && BuildBackendResponse.fromResult(result, store)
+                                instanceof BuildBackendResponse.Failed(String reason)
                         ? reason
                         : "the build backend made no source distribution"))
             .digest();
@@ -107,8 +107,8 @@ public record BackendSdistBuilder(
     }
   }
 
-  /// Returns the files to add to the sdist: the project's build lock, if the build is hermetic.
-  /// Verifiers need that lock, and few backends would include it.
+  /// Returns the extra files to put into the sdist. With `--hermetic`, that is asaman's lock file:
+  /// others need it to reproduce the build, and few build backends would include it.
   private Map<String, Path> extraFiles(SourcePackage source) {
     return new MerkleTreeStore(store)
         .findFile(source.tree(), source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
@@ -117,16 +117,17 @@ public record BackendSdistBuilder(
         .orElse(Map.of());
   }
 
-  /// Materializes a cached sdist in `folder` under its file name, and returns its path.
+  /// Writes an sdist from the cache into `folder`, and returns the new file's path.
   public Path materialize(BuiltWheel sdist, Path folder) {
     Path file = folder.resolve(sdist.fileName());
     ExceptionTranslator.write(file, "", () -> store.materialize(sdist.digest(), file));
     return file;
   }
 
-  /// Returns the modification time for the sdist's entries, in epoch seconds. A release uses the
-  /// cutoff date of its build tools, normally derived from its commit, so that a verifier can
-  /// resolve the same tools.
+  /// Returns the modification time for the files in the sdist, in epoch seconds.
+  ///
+  /// A release build uses the cutoff date (`exclude-newer`) of its build tools. `asaman verify`
+  /// later reads that date from the sdist to resolve the same tool versions.
   private long archiveTimestamp(ResolvedBuildRequirements requirements) {
 
     if (settings.layout() != OutputFolderLayout.RELEASE

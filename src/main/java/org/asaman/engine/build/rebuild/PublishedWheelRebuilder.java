@@ -9,17 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.asaman.engine.build.frontend.BackendResponse;
+import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.BuildVariant;
-import org.asaman.engine.build.frontend.CrateProvider;
-import org.asaman.engine.build.project.BackendSdistBuilder;
+import org.asaman.engine.build.frontend.RustCrateProvider;
+import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.build.wheel.CanonicalWheelCache;
+import org.asaman.engine.build.wheel.CachingWheelCanonicalizer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
@@ -55,11 +55,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 
-/// Rebuilds published wheels with one Python interpreter, following recipes that list the build
-/// tools and conditions. By default, a rebuilt wheel keeps the bytes that the backend wrote.
+/// Rebuilds published wheels from source for `asaman verify`, using one Python interpreter. The
+/// caller chooses the build tools and conditions. By default, a rebuilt wheel is left exactly as
+/// the build backend wrote it.
 ///
-/// @param rebuilderFactory creates a rebuilder for a plan with a different target system
-public record RecipeRebuilder(
+/// @param rebuilderFactory creates another rebuilder when different compilers are needed
+public record PublishedWheelRebuilder(
     BuildPlan plan,
     ProcessWideBuildContext context,
     UvRunner uv,
@@ -67,28 +68,27 @@ public record RecipeRebuilder(
     BuildToolSelector toolSelector,
     BuildFrontend frontend,
     WheelBuilder wheelBuilder,
-    BackendSdistBuilder sdistBuilder,
+    ReproducibleSdistBuilder sdistBuilder,
     Supplier<SystemToolchain> systemToolchain,
     TargetSystemFactory systemFactory,
-    Function<BuildPlan, RecipeRebuilder> rebuilderFactory) {
+    Function<BuildPlan, PublishedWheelRebuilder> rebuilderFactory) {
 
   /// Specifies the build tools for a rebuild.
   public sealed interface ToolSelection {
-    /// Resolves the package's build requirements together with the additional `pins`, as of a
-    /// cutoff date.
+    /// Resolves the package's build requirements plus the extra requirements in `pins`. Only
+    /// versions published before `cutoff` are considered.
     record Resolved(List<String> pins, Instant cutoff) implements ToolSelection {}
 
-    /// Installs exactly the tools that a recipe pins, ignoring the requirements of the package and
-    /// its backend.
+    /// Installs exactly the tools in `pins`, ignoring the package's declared build requirements.
     ///
-    /// @param recipeFile used only in error messages
+    /// @param recipeFile the file that the pins were read from, for error messages
     record Exact(List<PinnedBuildRequirement> pins, Path recipeFile) implements ToolSelection {}
   }
 
   /// A rebuilt wheel in the cache, with the inputs of its build.
   ///
   /// @param crates the Rust crates, each as `NAME VERSION sha256:HASH`
-  /// @param libraries the shared libraries that a hermetic build bundled into the wheel
+  /// @param libraries the shared libraries that auditwheel bundled into the wheel
   public record RebuiltWheel(
       String fileName,
       Digest digest,
@@ -115,19 +115,20 @@ public record RecipeRebuilder(
     return systemToolchain.get().fingerprint();
   }
 
-  /// Returns the provider of conda toolchains, which lists their versions and download sizes.
+  /// Returns the provider that lists the available conda-forge compilers, with their versions and
+  /// download sizes.
   public CondaToolchainProvider toolchainProvider() {
     return systemFactory.condaProvider(plan);
   }
 
   /// Returns a rebuilder that uses `toolchain`. Its first build downloads the toolchain.
-  public RecipeRebuilder withToolchain(PinnedToolchain toolchain) {
+  public PublishedWheelRebuilder withToolchain(PinnedToolchain toolchain) {
     return rebuilderFactory.apply(systemFactory.pinToolchain(plan, toolchain));
   }
 
-  /// Returns a rebuilder whose builds see only the toolchain's packages, even if the user specified
-  /// a rootfs.
-  public RecipeRebuilder withHermeticToolchain(PinnedToolchain toolchain, long epoch) {
+  /// Returns a rebuilder whose sandbox contains only the conda packages of `toolchain`. Any
+  /// `--root` option is ignored.
+  public PublishedWheelRebuilder withHermeticToolchain(PinnedToolchain toolchain, long epoch) {
     return rebuilderFactory.apply(
         systemFactory.pinToolchain(
             plan.withSettings(plan.request().settings().withEpoch(epoch)), toolchain));
@@ -144,7 +145,8 @@ public record RecipeRebuilder(
     return sourceFetcher.fetch(request);
   }
 
-  /// Reads a folder as the source of a release. Temporary files go to `workDirectory`.
+  /// Packs `projectFolder` into an archive that can be built in place of the sdist of `release`.
+  /// Temporary files go to `workDirectory`.
   public SourcePackage readFolder(
       Path projectFolder, Release release, PackageBuildConfig config, Path workDirectory) {
     String archiveName = "repository.tar.gz";
@@ -155,8 +157,8 @@ public record RecipeRebuilder(
         config);
   }
 
-  /// Reads a commit, including a `.git` folder, as the source of a release. The archive is cached
-  /// by commit ID and tag.
+  /// Packs a git commit into an archive that can be built in place of the sdist of `release`. The
+  /// archive includes a `.git` folder, and is cached by commit ID and tag.
   public SourcePackage readCommit(CommitTree commit, Release release, PackageBuildConfig config) {
     String archiveName = "commit.tar.gz";
     List<String> tags = List.of(commit.tag().orElse("v" + release.version()));
@@ -210,11 +212,10 @@ public record RecipeRebuilder(
     return sourceFetcher.store();
   }
 
-  /// Throws unless each build tool in a third party's recipe is required by the package and listed
-  /// on the index.
+  /// Validates build tools that a third party has pinned for a rebuild. Throws unless each tool is
+  /// required by the package and listed on the package index.
   ///
-  /// @param allowedRequirements the tools that the recipe's build method needs in addition to the
-  ///   package's requirements
+  /// @param allowedRequirements extra tools to accept although the package does not require them
   public void checkUntrustedTools(
       SourcePackage source,
       ToolSelection.Exact tools,
@@ -238,7 +239,7 @@ public record RecipeRebuilder(
     SourcePackage source = applyToolSelection(originalSource, tools);
     BuildFrontend.Attempt attempt =
         frontend.build(source, requirementProvider(source, tools), variant);
-    BackendResponse.Built response = frontend.logs().requireWheel(source, attempt.result());
+    BuildBackendResponse.Built response = frontend.logs().requireWheel(source, attempt.result());
     Action action = frontend.cacheResult(attempt, response.isForAnyPlatform());
     RebuiltWheel rebuiltWheel = toRebuiltWheel(response, attempt, action, List.of());
     return source.buildSystem().canonical()
@@ -276,14 +277,14 @@ public record RecipeRebuilder(
                 wheelBuilder.build(
                     pinnedSource, requirementProvider(pinnedSource, tools), repairSettings));
     return toRebuiltWheel(
-        new BackendResponse.Built(wheel.fileName(), wheel.digest()),
+        new BuildBackendResponse.Built(wheel.fileName(), wheel.digest()),
         wheel.attempt(),
         wheel.action(),
         wheel.repaired().map(RepairedWheel::graftedLibraries).orElse(List.of()));
   }
 
   private RebuiltWheel toRebuiltWheel(
-      BackendResponse.Built response,
+      BuildBackendResponse.Built response,
       BuildFrontend.Attempt attempt,
       Action action,
       List<BuildRecord.Graft> libraries) {
@@ -292,7 +293,7 @@ public record RecipeRebuilder(
         response.digest(),
         attempt.toolWheels(),
         action.digest(),
-        CrateProvider.toLockedCrates(attempt.crates(), store()).crates().stream()
+        RustCrateProvider.toLockedCrates(attempt.crates(), store()).crates().stream()
             .map(Object::toString)
             .toList(),
         libraries);
@@ -326,7 +327,7 @@ public record RecipeRebuilder(
         });
   }
 
-  /// Returns the cutoff date for build tools, if the user specified one.
+  /// Returns the user's `--exclude-newer` date for build tools, if any.
   public Optional<Instant> requestedCutoff() {
     return plan.request().settings().cutoff().map(ExcludeNewerCutoff::instant);
   }
@@ -334,9 +335,9 @@ public record RecipeRebuilder(
   /// Rewrites a rebuilt wheel in canonical form, with `epoch` as the timestamp of its files.
   public RebuiltWheel canonicalize(SourcePackage source, RebuiltWheel rebuiltWheel, long epoch) {
     Digest digest =
-        new CanonicalWheelCache(store(), epoch)
+        new CachingWheelCanonicalizer(store(), epoch)
             .canonicalize(
-                source, new BackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
+                source, new BuildBackendResponse.Built(rebuiltWheel.fileName(), rebuiltWheel.digest()))
             .digest();
     return new RebuiltWheel(
         rebuiltWheel.fileName(),
