@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.git.AmbiguousRevisionCheck;
+import org.asaman.engine.source.git.AmbiguousGitRevisionCheck;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.engine.source.git.LocalGitRevision;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -176,13 +176,13 @@ public record Baseline(String reference, Map<String, String> environment) {
     Path file = Path.of(reference);
     return !file.isAbsolute()
         && !reference.matches("\\..*|.*\\.(txt|in|lock|toml|old|bak|orig)\\b[^/]*")
-        && (AmbiguousRevisionCheck.forRevision(reference).stream()
-                .anyMatch(AmbiguousRevisionCheck::looksLikeRevision)
+        && (AmbiguousGitRevisionCheck.forRevision(reference).stream()
+                .anyMatch(AmbiguousGitRevisionCheck::looksLikeRevision)
             || LocalGitRevision.mayBeCommitted(file, environment));
   }
 
   private void requireOneMeaning(GitRunner git) {
-    for (AmbiguousRevisionCheck name : AmbiguousRevisionCheck.forRevision(reference)) {
+    for (AmbiguousGitRevisionCheck name : AmbiguousGitRevisionCheck.forRevision(reference)) {
       List<String> meanings = name.findConflicts(git);
       throwUsageIf(
           !meanings.isEmpty(),

@@ -9,11 +9,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.GitCommitTree;
 
 /// Checks what `git archive` writes for `$Format:...$`. Most values follow from the commit. The
 /// others depend on the publisher's tags and branches, and may hold nothing but their names.
-record ExportSubst(CommitTree commit) {
+record ExportSubst(GitCommitTree commit) {
   private static final int MOST_PLACEHOLDERS = 50;
   private static final Pattern FORMAT = Pattern.compile("\\$Format:([^$]{0,500}+)\\$");
   private static final Pattern PLACEHOLDER =

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.source.git.CommitTree.Entry;
-import org.asaman.engine.source.git.CommitTree.Mode;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitCommitTree.Entry;
+import org.asaman.engine.source.git.GitCommitTree.Mode;
 import org.asaman.formats.problem.AsamanException;
 
 /// The files of a project's folder in a commit. Links are followed inside the repository.
@@ -30,7 +30,7 @@ public final class CommitFiles implements FileTree {
   private static final int MOST_FILES = 500_000;
   private static final int MOST_TARGET_BYTES = 4096;
 
-  private final CommitTree tree;
+  private final GitCommitTree tree;
   private final String folder;
   private final ReleaseFiles release;
   private final NavigableMap<String, Entry> files = new TreeMap<>();
@@ -41,7 +41,7 @@ public final class CommitFiles implements FileTree {
   /// The folder of the repository at which the release starts.
   private String top;
 
-  private CommitFiles(CommitTree tree, ReleaseFiles release, String folder) {
+  private CommitFiles(GitCommitTree tree, ReleaseFiles release, String folder) {
     this.tree = tree;
     this.folder = FilePaths.asFolder(folder);
     this.top = this.folder;
@@ -50,7 +50,7 @@ public final class CommitFiles implements FileTree {
 
   /// Only these files of a folder.
   public static CommitFiles some(
-      CommitTree tree, String folder, List<String> names, ReleaseFiles release) {
+      GitCommitTree tree, String folder, List<String> names, ReleaseFiles release) {
     CommitFiles some = new CommitFiles(tree, release, folder);
     names.forEach(name ->
         some.resolve(some.folder + name)
@@ -62,7 +62,7 @@ public final class CommitFiles implements FileTree {
   /// Lists the folder, and the submodules that the release has files of.
   ///
   /// @param folder of the project in the repository; empty for the top
-  public CommitFiles(CommitTree tree, String folder, ReleaseFiles release) {
+  public CommitFiles(GitCommitTree tree, String folder, ReleaseFiles release) {
     this(tree, release, folder);
     list(this.folder, "", true);
     enter(path -> release.files().hasFolder(path + "/"));
@@ -235,7 +235,7 @@ public final class CommitFiles implements FileTree {
   }
 
   /// The submodule that a path lies in, if git could not fetch it.
-  public Optional<CommitTree.Submodule> unavailable(String path) {
+  public Optional<GitCommitTree.Submodule> unavailable(String path) {
     return tree.findSubmodule(top + path).filter(module -> module.unavailableReason().isPresent());
   }
 
@@ -247,7 +247,7 @@ public final class CommitFiles implements FileTree {
         .toList();
   }
 
-  public CommitTree commit() {
+  public GitCommitTree commit() {
     return tree;
   }
 

@@ -14,7 +14,7 @@ import org.asaman.engine.host.files.FileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.buildrecord.UserLockFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
-import org.asaman.engine.source.checkout.GeneratedDirectories;
+import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -189,7 +189,7 @@ public record SyncOutputFolder(
     List<Path> found = new ArrayList<>();
     if (levels > 0) {
       subfolders(top)
-          .filter(child -> !isSamePath(child, wheels) && !GeneratedDirectories.isGenerated(child))
+          .filter(child -> !isSamePath(child, wheels) && !GeneratedDirectoryDetector.isGenerated(child))
           .forEach(child -> {
             found.add(child);
             found.addAll(descendants(child, wheels, levels - 1));

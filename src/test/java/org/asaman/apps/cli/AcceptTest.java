@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.commands.AcceptedFiles;
-import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.config.AcceptedFinding;
 import org.asaman.formats.config.AcceptedFindingsFile;
 import org.asaman.formats.evidence.SigningKey;
@@ -86,7 +86,7 @@ final class AcceptTest {
   }
 
   private void git(String... words) throws Exception {
-    GitFixtures.git(folder.resolve("app"), words);
+    GitTestCommands.git(folder.resolve("app"), words);
   }
 
   private void commit() throws Exception {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.asaman.apps.cli.ReleaseWorld.Upload;
-import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.Commands;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -165,8 +165,8 @@ class InstallerPropertyTest {
                 .start()
                 .waitFor())
         .isZero();
-    GitFixtures.commitAll(top.resolve("commit"));
-    GitFixtures.git(top.resolve("commit"), "tag", "v1.0");
+    GitTestCommands.commitAll(top.resolve("commit"));
+    GitTestCommands.git(top.resolve("commit"), "tag", "v1.0");
     for (String name : List.of("guard", "helper")) {
       String wheel = name + "-1.0-py3-none-any.whl";
       world.index.add(name, wheel, Files.readAllBytes(top.resolve("dependencies/" + wheel)));

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
 import org.asaman.engine.execution.sandbox.Libfaketime;
-import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
@@ -216,8 +216,8 @@ final class StressCommandTest {
             .backend(
                 "if os.path.isdir('.git'): open('branch', 'w').write(open('.git/HEAD').read())")
             .writeProject(folder.resolve("project"));
-    GitFixtures.git(project, "init", "-q");
-    GitFixtures.commitAll(project);
+    GitTestCommands.git(project, "init", "-q");
+    GitTestCommands.commitAll(project);
     Commands.Result stressed = run("stress", project.toString(), "--vary", "nothing");
     assertThat(stressed.exitCode()).as(stressed.err() + stressed.out()).isZero();
     assertThat(project.resolve("dist")).doesNotExist();

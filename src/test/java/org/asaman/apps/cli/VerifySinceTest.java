@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.evidence.VerifyingKey;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
@@ -149,7 +149,7 @@ class VerifySinceTest {
     write(TXT, "-r middle.in");
     write("middle.in", "-r pins");
     write("pins", lock(TXT));
-    GitFixtures.commitAll(project);
+    GitTestCommands.commitAll(project);
     write("pins", lock(TXT) + " --hash=sha256:" + host("tool-1.0-py3-none-win32.whl"));
     assertThat(verify(TXT, "HEAD").path("wheels")).isEmpty();
     write("pins", lock(TXT) + " --hash=sha256:" + host(SECOND));
@@ -179,7 +179,7 @@ class VerifySinceTest {
     String absolute = "-r " + write("pins", lock(TXT));
     assertThat(checked(TXT, absolute, absolute)).hasSize(1);
     assertThat(verify(TXT, write("old.txt", "-r pins")).path("wheels")).hasSize(1);
-    GitFixtures.commitAll(project);
+    GitTestCommands.commitAll(project);
     write(".python-version", "3");
     assertThat(verify("uv.lock", "HEAD").path("wheels")).hasSize(1);
     write("pdm.lock", lock("pdm.lock"));
@@ -284,7 +284,7 @@ class VerifySinceTest {
 
   private void change(String name, String before, String after) throws Exception {
     write(name, before);
-    GitFixtures.commitAll(project);
+    GitTestCommands.commitAll(project);
     write(name, after);
   }
 

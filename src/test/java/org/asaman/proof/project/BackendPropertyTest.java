@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Chain;
 import org.asaman.proof.model.Finding;
@@ -88,7 +88,7 @@ class BackendPropertyTest {
     Path repository = project.resolve("repository");
     run("git", "init", "-q", repository.toString());
     run("git", "-C", repository.toString(), "add", "-f", ".");
-    GitFixtures.commitAll(repository);
+    GitTestCommands.commitAll(repository);
     Path sdist = project.resolve("honest/demo-1.0.tar.gz");
     Path wheel = project.resolve("honest/wheel.zip");
     WheelName name = WheelName.parse(Files.readString(project.resolve("honest/name")));

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.rebuild.Chain;
 import org.asaman.proof.model.Finding;
@@ -46,7 +46,7 @@ class CasesTest {
       Files.createDirectories(repository.resolve(file.getKey()).getParent());
       Files.writeString(repository.resolve(file.getKey()), file.getValue(), ISO_8859_1);
     }
-    GitFixtures.commitAll(repository);
+    GitTestCommands.commitAll(repository);
     Map<String, String> published = files(name, "built", "wheel");
     WheelName wheelName =
         WheelName.parse(

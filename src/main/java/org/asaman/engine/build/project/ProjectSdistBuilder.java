@@ -21,7 +21,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.OutputFolderLayout;
-import org.asaman.engine.source.checkout.ProjectCheckout;
+import org.asaman.engine.source.checkout.LocalProjectCheckout;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -47,11 +47,11 @@ public record ProjectSdistBuilder(
   private static final int MAX_LISTED_FILES = 50;
 
   /// A copy of a project's files in the cache.
-  public record ProjectSnapshot(ProjectCheckout checkout, SourcePackage source) {}
+  public record ProjectSnapshot(LocalProjectCheckout checkout, SourcePackage source) {}
 
   public ProjectSnapshot readProject(Path projectFolder) {
-    ProjectCheckout checkout =
-        ProjectCheckout.read(
+    LocalProjectCheckout checkout =
+        LocalProjectCheckout.read(
             projectFolder,
             settings.output(),
             isRelease(),
@@ -185,7 +185,7 @@ public record ProjectSdistBuilder(
     }
   }
 
-  private void warnAboutLocalChanges(ProjectCheckout checkout, BuiltWheel sdist) {
+  private void warnAboutLocalChanges(LocalProjectCheckout checkout, BuiltWheel sdist) {
     if (checkout.readCommitTime().isEmpty()) {
       listener.warn(
           sdist.subject()

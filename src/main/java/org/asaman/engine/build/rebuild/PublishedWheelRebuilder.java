@@ -34,11 +34,11 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.source.checkout.GeneratedDirectories;
+import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.sdist.CommitArchive;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
@@ -151,7 +151,7 @@ public record PublishedWheelRebuilder(
       Path projectFolder, Release release, PackageBuildConfig config, Path workDirectory) {
     String archiveName = "repository.tar.gz";
     return sourceFetcher.readArchive(
-        new CommitArchive(plan.request().settings().epoch(), GeneratedDirectories::isGenerated)
+        new CommitArchive(plan.request().settings().epoch(), GeneratedDirectoryDetector::isGenerated)
             .pack(projectFolder, workDirectory, archiveName),
         release,
         config);
@@ -159,7 +159,7 @@ public record PublishedWheelRebuilder(
 
   /// Packs a git commit into an archive that can be built in place of the sdist of `release`. The
   /// archive includes a `.git` folder, and is cached by commit ID and tag.
-  public SourcePackage readCommit(CommitTree commit, Release release, PackageBuildConfig config) {
+  public SourcePackage readCommit(GitCommitTree commit, Release release, PackageBuildConfig config) {
     String archiveName = "commit.tar.gz";
     List<String> tags = List.of(commit.tag().orElse("v" + release.version()));
     Digest key = Digest.ofUtf8("checkout 1\n" + commit.commit() + tags);

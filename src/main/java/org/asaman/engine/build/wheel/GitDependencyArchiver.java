@@ -21,9 +21,9 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.fetch.SourcePackage.Kind;
 import org.asaman.engine.source.fetch.SourcePackage.SdistFile;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.CommitCheckout;
-import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCheckoutWriter;
+import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.engine.source.sdist.CommitArchive;
@@ -228,8 +228,8 @@ public record GitDependencyArchiver(
 
   private ArchivedCommit archiveCommit(
       RequirementTarget.Git target, Optional<Version> version, int hiddenTags) {
-    try (CachedClone repository =
-        new GitCache(store, environment, GitHostAllowlist.includingParentServer())
+    try (CachedGitClone repository =
+        new GitCloneCache(store, environment, GitHostAllowlist.includingParentServer())
             .open(GitRemote.fromUser(target.source().repositoryUrl()))) {
       CommitArchive.PackedCommit<Instant> packedCommit =
           CommitArchive.packCommit(
@@ -237,8 +237,8 @@ public record GitDependencyArchiver(
               BuildSettings.DEFAULT_EPOCH,
               CommitArchive.GitDirectory.INCLUDE,
               tree -> {
-                CommitCheckout checkout =
-                    CommitCheckout.fetch(repository, target.source().commit(), tree);
+                GitCheckoutWriter checkout =
+                    GitCheckoutWriter.fetch(repository, target.source().commit(), tree);
                 if (version.isPresent()) {
                   checkout.write(List.of(version.get().toString(), "v" + version.get()));
                 } else {

@@ -16,12 +16,11 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.FolderListing;
 
-/// Selects the files of a checkout that go into a [CheckoutSnapshot], and decides which symlinks to
-/// follow.
+/// Selects which files and symlinks of a local project are copied into the build sandbox.
 ///
-/// @param outputFolder this run's output folder, whose wheels and sdists are excluded
-/// @param versionFromGit true if git determines the project's version. `.egg-info` folders are then
-///   excluded, because they may hold a stale version.
+/// @param outputFolder the folder for built wheels and sdists, which are not copied
+/// @param versionFromGit true if the project's version comes from git. `.egg-info` folders are then
+///   skipped, because they may hold a stale version.
 record CheckoutFileSelector(
     CheckoutSnapshot snapshot,
     Path project,
@@ -32,12 +31,13 @@ record CheckoutFileSelector(
   private static final Pattern BUILD_OUTPUT_PATTERN =
       Pattern.compile(".*\\.(whl(\\..*json.*)?|tar\\.gz)");
 
-  /// Adds the tracked files and the git history of a work tree and its submodules. Returns that
-  /// work tree, followed by those of the submodules.
+  /// Adds the tracked files and git history of `tree` to the snapshot, including submodules.
+  ///
+  /// @return `tree`, followed by the work tree of each submodule
   List<GitWorkTree> addTracked(GitWorkTree tree, boolean detached) throws IOException {
     List<GitWorkTree> trees = new ArrayList<>(List.of(tree));
     Optional<WindowsCheckoutNormalizer> normalizer = tree.createWindowsNormalizer();
-    new SandboxGitDirectory(tree, snapshot, detached).addToSnapshot(normalizer);
+    new SandboxGitDirectoryWriter(tree, snapshot, detached).addToSnapshot(normalizer);
     for (var entry : tree.indexEntries().entrySet()) {
       Path path = tree.root().resolve(entry.getKey());
       if (snapshot.isTooLarge() || !isSafeTrackedPath(path, detached)) {
@@ -50,7 +50,8 @@ record CheckoutFileSelector(
       } else if (!entry.getValue().isSubmodule() || Files.isSymbolicLink(path)) {
         addFileOrSymlink(path);
         if (!snapshot.contains(path) && Files.isSymbolicLink(path)) {
-          // Keep the symlink itself, or git would report it as deleted.
+          // The symlink's target is not available to the build. Add the symlink anyway, or git
+          // would report it as deleted.
           snapshot.addSymlink(path, Files.readSymbolicLink(path));
         }
       } else if (Files.exists(path.resolve(".git"))) {
@@ -62,10 +63,10 @@ record CheckoutFileSelector(
     return trees;
   }
 
-  /// Returns true if `path` is inside the snapshot's root and has no symlink among its parents. The
-  /// git index is untrusted and can list any path.
+  /// Returns true if `path` is inside the repository and no parent folder is a symlink. A malicious
+  /// git index could otherwise make asaman read any file on the machine.
   ///
-  /// @param forRelease if true, a folder that is spelled differently on disk than in git is an
+  /// @param forRelease if true, a name mismatch such as `Data` on disk and `data` in git is an
   ///   error instead of a warning
   private boolean isSafeTrackedPath(Path path, boolean forRelease) throws IOException {
     Path folder = path.resolveSibling("");
@@ -75,8 +76,8 @@ record CheckoutFileSelector(
       return false;
     }
     Path realPath = folder.toRealPath();
-    // macOS ignores case and Unicode normalization in file names, so a folder's name can differ
-    // from the tracked name without git reporting a change.
+    // On macOS, a folder can be `Data` on disk and `data` in git without git noticing. The same
+    // goes for different Unicode forms of a name.
     if (!realPath.equals(folder)
         && FileNameNormalizer.fold(realPath.toString())
             .equals(FileNameNormalizer.fold(folder.toString()))) {
@@ -93,8 +94,8 @@ record CheckoutFileSelector(
     return realPath.equals(folder);
   }
 
-  /// Adds a folder's contents recursively, except for generated folders and the outputs of earlier
-  /// builds.
+  /// Adds a folder's contents to the snapshot, recursively. Skips caches, virtual environments, and
+  /// previously built wheels and sdists.
   void addFolder(Path folder) throws IOException {
     if (!folder.equals(project)
         && !snapshot.contains(folder.resolve("config"))
@@ -125,7 +126,7 @@ record CheckoutFileSelector(
   }
 
   private boolean isGenerated(Path folder) {
-    return GeneratedDirectories.isGenerated(folder)
+    return GeneratedDirectoryDetector.isGenerated(folder)
         || (versionFromGit && folder.toString().endsWith(".egg-info"));
   }
 
@@ -150,9 +151,11 @@ record CheckoutFileSelector(
     }
   }
 
-  /// Adds a symlink, unless its target is outside the snapshot's root: that would expose the user's
-  /// other files to the build. As an exception, a shared licence or README in a parent folder is
-  /// copied.
+  /// Adds a symlink to the snapshot. Skips links that point outside the checkout, because they
+  /// would expose the user's other files to the build.
+  ///
+  /// A link to a document such as `../LICENSE` or `../README.md` is the exception, and is replaced
+  /// by a copy.
   private void addSymlink(Path link) throws IOException {
     Path target = Files.readSymbolicLink(link);
     if (!Files.exists(link)) {
@@ -174,7 +177,7 @@ record CheckoutFileSelector(
           && !("/" + snapshot.relativePath(realPath)).contains("/.")) {
         snapshot.addFile(realPath, realPath);
       }
-    } else if (isSharedDocument(realPath)) {
+    } else if (isDocumentInParentFolder(realPath)) {
       snapshot.addFile(link, realPath);
     } else {
 
@@ -189,7 +192,7 @@ record CheckoutFileSelector(
     }
   }
 
-  private boolean isSharedDocument(Path file) {
+  private boolean isDocumentInParentFolder(Path file) {
     return Files.isRegularFile(file)
         && project.startsWith(file.resolveSibling(""))
         && String.valueOf(file.getFileName())

@@ -15,8 +15,8 @@ import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Collects the files of a checkout that are visible to a build. Reading them is deferred to
-/// [#readIntoCache], so that the size limits can be checked first.
+/// Collects the files of a local checkout that will be copied into the build sandbox. File contents
+/// are not read until [#readIntoCache], so an oversized checkout is rejected cheaply.
 final class CheckoutSnapshot {
   static final String LIMITS_DESCRIPTION = "2 GiB or 100,000 files";
 

@@ -11,11 +11,11 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.requirements.PortablePath;
 
-/// Copies the objects, refs and index of a git directory into a snapshot without running git. This
-/// is used if git is missing or rejects the repository, and for untracked nested repositories.
+/// Copies a `.git` directory for the build sandbox without running git. This is the fallback for
+/// when git is missing or rejects the repository. It also handles untracked nested repositories.
 ///
-/// Only allowlisted files are copied, because reflogs, hooks and `FETCH_HEAD` can contain
-/// credentials, just like the config.
+/// Only known-safe files such as objects, refs and the index are copied. Reflogs, hooks and
+/// `FETCH_HEAD` can contain credentials.
 record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> listener) {
   private static final Pattern ALLOWED_FOLDERS =
       Pattern.compile("(objects|refs|modules|worktrees)(/.*)?|info");
@@ -25,31 +25,33 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
               + "|objects/(\\w\\w/\\w+|pack/[\\w-]+\\.(pack|idx)|info/alternates)"
               + "|worktrees/[^/]+/(HEAD|index|commondir)");
 
-  /// Folders that hold only object data. They have no config or reflogs, so they are not searched
-  /// for credentials.
+  /// Matches the folders in `.git` that hold only object data. The search for credentials skips
+  /// them.
   private static final Pattern OBJECT_FOLDERS =
       Pattern.compile("objects/(\\w\\w|pack|info/commit-graphs?)|lfs/objects");
 
   private static final Pattern CREDENTIALS_PATTERN =
       Pattern.compile("(?i)//[^/@\\s]*@|\\[(http|credential)");
 
-  /// Returns true if `folder` is a git directory that must be filtered by [#copy]. A repository
-  /// that is not named `.git` may be test data, so it is filtered only if it may contain
-  /// credentials.
+  /// Returns true if `folder` is a git directory that must be stripped of credentials before a
+  /// build sees it. That always applies to `.git`. A bare repository with another name may be test
+  /// data, so it stays intact unless it seems to contain credentials.
   static boolean needsFiltering(Path folder) throws IOException {
     return folder.endsWith(".git")
         || (isGitDirectory(folder) && mayContainCredentials(folder, folder));
   }
 
-  /// Searches the files that [#copy] would omit for credentials. A file that is too large to search
-  /// is assumed to contain some.
+  /// Searches a git directory's config, reflogs, hooks and similar files for credentials. A file
+  /// that is too large to search counts as a match.
   private static boolean mayContainCredentials(Path gitDirectory, Path path) throws IOException {
     String relativePath = PortablePath.relativize(gitDirectory, path);
     if (!Files.isReadable(path) || OBJECT_FOLDERS.matcher(relativePath).matches()) {
       return false;
     }
     if (relativePath.equals("reftable")) {
-      return true; // A reftable's reflogs are compressed, so they cannot be searched.
+      // Git's reftable format compresses the reflogs, so they cannot be searched. Assume that they
+      // contain credentials.
+      return true;
     }
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       for (Path child : listReadable(path)) {
@@ -60,8 +62,8 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
       return false;
     }
     return !ALLOWED_FILES.matcher(relativePath).matches()
-        && (Files.size(path) >= SandboxGitDirectory.MAX_TEXT_BYTES
-            || CREDENTIALS_PATTERN.matcher(SandboxGitDirectory.readTextOrEmpty(path)).find());
+        && (Files.size(path) >= SandboxGitDirectoryWriter.MAX_TEXT_BYTES
+            || CREDENTIALS_PATTERN.matcher(SandboxGitDirectoryWriter.readTextOrEmpty(path)).find());
   }
 
   private static List<Path> listReadable(Path folder) throws IOException {
@@ -74,7 +76,7 @@ record GitDirectoryCopier(CheckoutSnapshot snapshot, Consumer<ProgressEvent> lis
 
   private static String readConfig(Path gitDirectory) throws IOException {
     Path file = gitDirectory.resolve("config");
-    return Files.isReadable(file) ? SandboxGitDirectory.readTextOrEmpty(file) : "";
+    return Files.isReadable(file) ? SandboxGitDirectoryWriter.readTextOrEmpty(file) : "";
   }
 
   void copy(Path gitDirectory) throws IOException {

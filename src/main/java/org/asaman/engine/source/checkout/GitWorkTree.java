@@ -91,9 +91,10 @@ record GitWorkTree(
     return git.folder();
   }
 
-  /// Returns true if `folder` belongs to this repository. Ignored folders do not. Neither do
-  /// untracked folders if the repository is rooted at the home directory, as a dotfiles repository
-  /// is.
+  /// Returns true if `folder` is part of this repository, meaning that git does not ignore it.
+  ///
+  /// A dotfiles repository in the home directory also encloses unrelated projects. There, only
+  /// folders with tracked files count.
   boolean owns(Path folder) {
     if (folder.equals(root())) {
       return true;

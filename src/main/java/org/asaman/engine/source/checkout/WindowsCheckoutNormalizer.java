@@ -36,7 +36,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
     Path file = workTree.root().resolve(path);
     boolean executable = entry.mode().equals("100755");
     if (entry.mode().equals(SYMLINK_MODE)) {
-      snapshot.addSymlink(file, SandboxGitDirectory.readTextOrEmpty(file));
+      snapshot.addSymlink(file, SandboxGitDirectoryWriter.readTextOrEmpty(file));
     } else if (isConverted(path)) {
       snapshot.addBytes(file, readWithLfEndings(file), executable);
     } else {
@@ -44,7 +44,7 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
     }
   }
 
-  /// Returns true if git converted the file to CRLF, and it matches `entry` when converted back.
+  /// Returns true if the file differs from its committed version only by git's CRLF conversion.
   boolean matchesAfterNormalizing(String path, GitWorkTree.Entry entry) throws IOException {
     return isConverted(path)
         && GitWorkTree.matchesBlob(entry, readWithLfEndings(workTree.root().resolve(path)));
@@ -59,8 +59,9 @@ record WindowsCheckoutNormalizer(GitWorkTree workTree, Set<String> convertedPath
     return Files.readString(file, ISO_8859_1).replace("\r\n", "\n").getBytes(ISO_8859_1);
   }
 
-  /// Creates a git index for the normalized files. With the user's index, git would report a file
-  /// as modified if its size has changed, or if it is a symlink that was replaced by a copy.
+  /// Creates a fresh git index, so that git in the sandbox sees a clean work tree. The user's index
+  /// cannot be reused: it holds the sizes of the CRLF files, so the LF files would look modified.
+  /// Symlinks are marked as unchanged, because they may be replaced by copies.
   byte[] createIndex(CacheStore store) throws IOException {
     try (ScratchFolder folder = store.createScratchFolder("index")) {
       GitRunner git =

@@ -1,6 +1,6 @@
-/// Takes the snapshot of a local project that its build backend sees. The snapshot includes the
-/// tracked files and git history of the enclosing repository, but no git credentials, hooks or
-/// outputs of earlier builds.
+/// Copies a local project for use in the build sandbox. The copy includes the tracked files and git
+/// history of the enclosing repository. It omits git credentials, hooks and the outputs of earlier
+/// builds.
 ///
-/// Start at [ProjectCheckout].
+/// Start at [LocalProjectCheckout].
 package org.asaman.engine.source.checkout;

@@ -13,9 +13,9 @@ import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.CommitCheckout;
-import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCheckoutWriter;
+import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.sdist.CommitArchive;
 import org.asaman.engine.source.sdist.SdistReader;
@@ -129,15 +129,15 @@ record GitCrateVendorer(
           crate.remote(), "is not " + offlineLocation.get(), "a crate from git needs the network");
     }
 
-    try (CachedClone repository =
-        new GitCache(store, environment, new GitHostAllowlist(List.of())).open(crate.remote())) {
+    try (CachedGitClone repository =
+        new GitCloneCache(store, environment, new GitHostAllowlist(List.of())).open(crate.remote())) {
       Digest archive =
           CommitArchive.packCommit(
                   store,
                   0,
                   CommitArchive.GitDirectory.EXCLUDE,
                   tree -> {
-                    CommitCheckout.fetch(repository, crate.commit(), tree).write(List.of());
+                    GitCheckoutWriter.fetch(repository, crate.commit(), tree).write(List.of());
                     return tree;
                   })
               .archive();

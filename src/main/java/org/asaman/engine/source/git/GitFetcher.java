@@ -29,12 +29,12 @@ import org.asaman.formats.problem.AsamanException;
 /// Fetches git objects into a cached clone. Fetches into the same clone are serialized across
 /// threads and processes.
 final class GitFetcher {
-  /// The history depth of a clone's first fetch. The tag of a recent release is usually within this
-  /// many commits of its branch tip.
+  /// The `--depth` of the first fetch into a clone. It is usually enough to reach the tag of a
+  /// recent release.
   private static final int INITIAL_DEPTH = 50;
 
-  /// Each fetched tip gets a ref under this prefix, so that later fetches can tell the server which
-  /// commits the clone already has.
+  /// The prefix of the local refs that point at fetched commits. Git uses these refs to avoid
+  /// downloading the same commits again.
   private static final String FETCHED_REF_PREFIX = "refs/fetched/";
 
   /// Serializes fetches between threads, because a file lock only excludes other processes.
@@ -69,8 +69,8 @@ final class GitFetcher {
     return missingIds;
   }
 
-  /// Fetches commits and their recent ancestors. Only a clone's first fetch limits the depth, so a
-  /// complete history never becomes shallow again.
+  /// Fetches commits and their recent ancestors. Uses `--depth` only if the clone is still empty,
+  /// because it would otherwise truncate history that was already fetched.
   void fetchRecentHistory(Collection<String> ids) {
     withFetchLock(() -> {
       if (git.run("for-each-ref", "--count=1").isEmpty()) {
@@ -108,11 +108,11 @@ final class GitFetcher {
     }
   }
 
-  /// Fetches objects without telling the server which ones the clone already has. In an open HTTP
-  /// session this takes a single request.
+  /// Fetches objects without first telling the server what the clone already has. Skipping that
+  /// negotiation reduces the fetch to one HTTP request.
   ///
-  /// @param depth the history depth, or 0 for blobs and trees. A positive depth requires a clone
-  ///   without commits.
+  /// @param depth the `--depth` for commits, or 0 to fetch blobs and trees. Commits may only be
+  ///   fetched this way into an empty clone.
   private void fetchWithoutNegotiation(Collection<String> ids, int depth) {
     if (!ids.isEmpty()) {
       executeWithSizeLimit(remoteGit ->
@@ -162,8 +162,8 @@ final class GitFetcher {
     }
   }
 
-  /// Writes the response's shallow boundary to `.git/shallow`. Then creates refs for the fetched
-  /// commits, if their history is complete up to that boundary.
+  /// Finishes a shallow fetch as `git fetch` would. Writes `.git/shallow`, checks that no commit is
+  /// missing, and creates a ref for each of `ids`.
   private ChildProcess.ProcessResult recordFetchedCommits(
       GitRunner remoteGit, Collection<String> ids, String response) throws IOException {
     List<String> shallowCommits =
@@ -224,7 +224,8 @@ final class GitFetcher {
                 "--stdin"));
     command.addAll(List.of(options));
     if (client.isLocal()) {
-      // By default, a repository on this machine would send every version of every file.
+      // Enable `--filter` for a local repository. Git otherwise ignores the filter and copies every
+      // version of every file.
       command.add("--upload-pack=git -c uploadpack.allowFilter=true upload-pack");
     }
     command.add(GitRemoteClient.REMOTE_NAME);

@@ -41,8 +41,8 @@ final class GitHostTokens {
     return credentialsByServer.containsKey(server);
   }
 
-  /// Configures git to send the token for `server` to that server. The token is passed in the
-  /// environment, because other users can read a process's arguments.
+  /// Adds variables to `environment` that make git authenticate to `server` with the user's token.
+  /// Command-line arguments are avoided, because other users can read them.
   void addBasicAuth(Map<String, String> environment, String server) {
     String encodedCredentials =
         Base64.getEncoder()
@@ -50,7 +50,8 @@ final class GitHostTokens {
     addAuthorizationHeader(environment, server, "Basic " + encodedCredentials);
   }
 
-  /// Configures git to send the token for `server` to that server's REST API at `apiUrl`.
+  /// Adds variables to `environment` that make git send the server's token to its REST API at
+  /// `apiUrl`.
   void addBearerAuth(Map<String, String> environment, String server, String apiUrl) {
     addAuthorizationHeader(
         environment,

@@ -49,7 +49,8 @@ final class GitHttpSession implements AutoCloseable {
     shutdownHook = new ShutdownHook(() -> ChildProcess.killTree(process));
   }
 
-  /// Returns false once the helper process has exited, as it does after any failed request.
+  /// Returns true while the `git remote-https` process is running. The process exits after any
+  /// failed request.
   boolean isUsable() {
     return helper.isAlive();
   }
@@ -72,11 +73,11 @@ final class GitHttpSession implements AutoCloseable {
                 : Optional.empty());
   }
 
-  /// Downloads a packfile with the given objects and their trees to `pack`. The result's output has
-  /// a `shallow ID` line for each commit whose parents were omitted. Returns empty if the server
-  /// does not support shallow, filtered fetches.
+  /// Downloads a git packfile with the objects `ids`, and writes it to `pack`.
   ///
-  /// @param depth the history depth, or 0 if only blobs and trees are requested
+  /// @param depth the `--depth` for commits, or 0 to fetch blobs and trees
+  /// @return the server's text response, including any `shallow ID` lines; empty if the server does
+  ///   not support `--depth` and `--filter`
   Optional<ChildProcess.ProcessResult> fetch(
       Collection<String> ids, int depth, OutputStream pack, long maxBytes, Duration timeout) {
     List<String> arguments =
@@ -110,18 +111,19 @@ final class GitHttpSession implements AutoCloseable {
     }
   }
 
-  /// Stops the helper process and returns a failed result. The helper's stderr precedes `reason`,
-  /// because it contains the HTTP status.
+  /// Stops `git remote-https` and returns a failed result. The error text starts with git's stderr,
+  /// which contains the HTTP status, and ends with `reason`.
   private Optional<ChildProcess.ProcessResult> abort(@Nullable String reason) {
     String helperErrors = "";
-    // Closing stdin makes the helper exit. The close fails only if the helper has already exited.
+    // Close stdin to make `git remote-https` exit. An error here only means that it has already
+    // exited.
     ExceptionTranslator.runQuietly(helper.getOutputStream()::close);
     try {
       helperErrors = stderr.get(2, TimeUnit.SECONDS);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException _) {
-      // The helper is still waiting for the server, so continue without its stderr.
+      // Git is still waiting for the server, so report the failure without git's stderr.
     }
     ChildProcess.killTree(helper);
     return Optional.of(new ChildProcess.ProcessResult(1, "", helperErrors + "\nfatal: " + reason));
@@ -165,8 +167,8 @@ final class GitHttpSession implements AutoCloseable {
         throw new IOException("the answer is too large");
       }
     }
-    // The helper sends an end-of-response packet even after a failed request. Only a final flush
-    // packet shows that the response is complete.
+    // A complete response ends with a flush packet (`0000`). The end-of-response packet proves
+    // nothing, because git also sends it after a failed request.
     if (!endedWithFlush) {
       throw new EOFException("the answer is incomplete");
     }
@@ -179,7 +181,8 @@ final class GitHttpSession implements AutoCloseable {
     if (!handshakeSent) {
       handshakeSent = true;
       send("stateless-connect git-upload-pack\n");
-      // The helper replies with an empty line if it has connected, and otherwise with "fallback".
+      // `git remote-https` replies with an empty line if it has connected, and otherwise with
+      // "fallback".
       if (readExactly(1)[0] == '\n') {
         for (int length = readPacketLength();
             length != 0 && capabilities.size() < 1000;

@@ -17,7 +17,8 @@ final class GitRateLimiter {
   private Instant pausedUntil = Instant.EPOCH;
   private @Nullable AsamanException permanentFailure;
 
-  /// Blocks until the current backoff has ended. Throws if [#giveUp] has been called.
+  /// Blocks until requests to the rate-limited server may resume. Throws if a thread has given up
+  /// on the server.
   synchronized void await() {
     while (permanentFailure == null && Instant.now().isBefore(pausedUntil)) {
       try {

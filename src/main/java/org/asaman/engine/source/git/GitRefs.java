@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The branches and tags of a repository. Pull request refs are excluded, because anyone can open a
-/// pull request.
+/// The branches and tags of a repository. Pull request refs are excluded as untrusted, because
+/// anyone can open a pull request.
 ///
 /// @param mainBranches the branches with a conventional name such as `main` or `master`, or the
 ///   repository's only branch
@@ -90,7 +90,8 @@ public record GitRefs(List<Ref> branches, List<Ref> mainBranches, List<Ref> tags
         .toList();
   }
 
-  /// Returns the branches whose name is `prefix` followed by one of [#MAIN_BRANCH_NAMES].
+  /// Returns the branches with a conventional name such as `main` or `master`. With the prefix
+  /// `origin/`, looks for `origin/main` and so on.
   private static List<Ref> findMainBranches(List<Ref> branches, String prefix) {
     return MAIN_BRANCH_NAMES.stream()
         .flatMap(name -> branches.stream().filter(branch -> branch.name().equals(prefix + name)))

@@ -4,12 +4,12 @@ import java.util.Locale;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// The location of a git repository, and whether the user or a package supplied it.
+/// The location of a git repository.
 ///
 /// @param url a URL or an absolute path
-/// @param fromUser true if the user specified the repository. Only then may git use credential
-///   helpers, because a malicious package could point at a private repository to get its contents
-///   printed.
+/// @param fromUser true if the user specified the URL, and false if it came from a package. Git may
+///   use credential helpers only for the user's URLs. Otherwise a malicious package could link to a
+///   private repository, and leak its code into asaman's output.
 public record GitRemote(String url, boolean fromUser) {
   public static GitRemote fromUser(String url) {
     return new GitRemote(url, /* fromUser= */ true);
@@ -39,8 +39,8 @@ public record GitRemote(String url, boolean fromUser) {
     return url.replaceFirst("://[^/]*@", "://");
   }
 
-  /// Creates the error for a repository that exceeds a size limit. Unlike a failed fetch, this
-  /// error is permanent.
+  /// Creates the error for a repository that exceeds a size limit. [#isLimitError] tells this
+  /// permanent error apart from a network failure, which is worth retrying.
   AsamanException limitError(String message) {
     return AsamanException.badArchive(toString(), "", message);
   }

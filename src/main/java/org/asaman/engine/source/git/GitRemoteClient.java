@@ -27,8 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// Sends git requests to one remote repository. Handles redirects, retries and rate limits, and
 /// decides when the user's token may be sent.
 ///
-/// The remote's URL is never written to the clone's config, so other git commands cannot fetch
-/// implicitly.
+/// The URL is passed with each request instead of being saved in `.git/config`. That stops other
+/// git commands from fetching on their own and bypassing these rules.
 final class GitRemoteClient implements AutoCloseable {
   static final String REMOTE_NAME = "asaman";
   private static final Duration LIST_REFS_TIMEOUT = Duration.ofMinutes(1);
@@ -39,12 +39,12 @@ final class GitRemoteClient implements AutoCloseable {
   private static final String GITHUB_API_URL = "https://api.github.com/";
   private static final String GITHUB_URL = "https://github.com/";
 
-  /// The web page that is requested to test whether a repository is public. GitHub serves it only
-  /// to visitors who may read the code.
+  /// The GitHub page that is requested anonymously to test whether a repository is public. The page
+  /// loads only for visitors who may read the code.
   private static final String PROBE_PAGE_PATH = "/tags";
 
-  private final GitCache cache;
-  private final GitRemoteState remoteState;
+  private final GitCloneCache cache;
+  private final SharedGitClientState remoteState;
   private final GitRemote remote;
   private final boolean allowPrivate;
   private final GitRunner metadataGit;
@@ -61,10 +61,10 @@ final class GitRemoteClient implements AutoCloseable {
 
   /// Creates a client, without any network access.
   ///
-  /// @param allowPrivate if true, the token may be sent without first confirming that the
-  ///   repository is public
-  /// @param git a runner for any cached clone
-  GitRemoteClient(GitCache cache, GitRemote remote, boolean allowPrivate, GitRunner git) {
+  /// @param allowPrivate whether the user's token may be used to read a private repository. If
+  ///   false, the token is sent only once the repository is known to be public
+  /// @param git supplies the working directory and environment for git commands
+  GitRemoteClient(GitCloneCache cache, GitRemote remote, boolean allowPrivate, GitRunner git) {
     this.cache = cache;
     this.remoteState = cache.remoteState();
     this.remote = remote;
@@ -98,7 +98,7 @@ final class GitRemoteClient implements AutoCloseable {
   /// Returns an HTTP session, reusing the current one if possible. Returns empty if the remote does
   /// not use HTTP.
   ///
-  /// @param git the runner that [#execute] passed to the request
+  /// @param git a runner that [#execute] has configured with the remote's URL and credentials
   Optional<GitHttpSession> openSession(GitRunner git) {
     if (!isHttp()) {
       return Optional.empty();
@@ -152,8 +152,8 @@ final class GitRemoteClient implements AutoCloseable {
         .toLowerCase(Locale.ROOT);
   }
 
-  /// Runs `request`, handling retries and redirects, and returns its output. The request receives a
-  /// runner in which the remote [#REMOTE_NAME] is configured.
+  /// Runs `request` and returns its stdout, handling retries and redirects. Each attempt gets a git
+  /// runner that is configured with the remote's URL and credentials.
   ///
   /// @throws SetupException if rate limiting persists, or the server rejects the token
   String execute(GitRunner git, Function<GitRunner, ChildProcess.ProcessResult> request) {
@@ -200,9 +200,11 @@ final class GitRemoteClient implements AutoCloseable {
     }
   }
 
-  /// Returns true if a rejected anonymous request may be retried with the token. Throws if the
-  /// repository is missing or private. This needs a separate probe, because GitHub also responds
-  /// with 401 when it is rate-limiting.
+  /// Returns true if a rejected anonymous request may be retried with the user's token. Throws if
+  /// the repository is private or missing.
+  ///
+  /// GitHub sends 401 both for private repositories and when rate-limiting. This method makes an
+  /// extra request to tell the two apart.
   private boolean canRetryWithToken(GitServerResponse response) {
     boolean unauthorized = response.kind() == Kind.UNAUTHORIZED;
     if (!unauthorized && !hasToken()) {
@@ -249,8 +251,9 @@ final class GitRemoteClient implements AutoCloseable {
     return remoteState.publicRepositories.contains(effectiveUrl());
   }
 
-  /// Checks whether the repository is public, and caches a positive result for [#isKnownPublic].
-  /// Tries GitHub's API first, because anonymous requests for web pages are rate-limited too.
+  /// Checks whether the repository is public, and if so, records that for [#isKnownPublic]. Prefers
+  /// GitHub's API with the user's token. The fallback is to load the web page anonymously, which
+  /// may be rate-limited.
   private Kind probeVisibility() {
     Optional<Boolean> isPrivate =
         !isKnownPublic() && onGitHub && hasToken() ? fetchPrivateFlag() : Optional.empty();
@@ -264,12 +267,14 @@ final class GitRemoteClient implements AutoCloseable {
     return Kind.PAGE;
   }
 
-  /// Returns true if GitHub's API reports the repository as private or missing, or empty if the
-  /// result is unknown. A mirror's token is only sent to an API on that mirror.
+  /// Asks GitHub's API whether the repository is private. A missing repository counts as private.
+  /// Returns empty if the API gives no answer.
   private Optional<Boolean> fetchPrivateFlag() {
     String apiUrl = applyInsteadOf(GITHUB_API_URL);
     Matcher repositoryMatcher =
         Pattern.compile("/([\\w-]+/[\\w.-]+?)(\\.git)?/?$").matcher(effectiveUrl());
+    // If git is configured to use a mirror, the token belongs to that mirror. Never send it to an
+    // API on another server.
     if (!repositoryMatcher.find()
         || !apiUrl.startsWith(serverUrl().equals(GITHUB_URL) ? GITHUB_API_URL : serverUrl())) {
       return Optional.empty();
@@ -288,7 +293,8 @@ final class GitRemoteClient implements AutoCloseable {
               .header("location")
               .filter(url -> url.matches(Pattern.quote(apiUrl) + "repositories/\\d+"));
       if (redirectUrl.isPresent()) {
-        // Use a new file, or git would try to resume the first download.
+        // Download the redirect target to a new file. Git would treat the existing file as a
+        // partial download and resume it.
         file = folder.resolve("second");
         response = download(git, redirectUrl.get(), file);
       }
@@ -314,9 +320,11 @@ final class GitRemoteClient implements AutoCloseable {
             url));
   }
 
-  /// Marks the repository as public if its web page loads without credentials, while the page of a
-  /// nonexistent repository returns 404. This is only valid on GitHub: on other hosts, a public
-  /// project can have private code.
+  /// Marks the repository as public if its web page loads without credentials. Also checks that a
+  /// made-up repository gives 404, to rule out a server that answers every URL.
+  ///
+  /// This test is only valid on GitHub. Other hosts can show a public page for a project with
+  /// private code.
   private Kind probeWebPage() {
     while (!isKnownPublic() && onGitHub) {
       String repositoryUrl = remoteUrl.replaceFirst("(\\.git)?/?$", "");
@@ -344,15 +352,19 @@ final class GitRemoteClient implements AutoCloseable {
   }
 
   /// Requests the repository's web page through git, so that git's proxy and certificate settings
-  /// apply. The trailing `?` turns the `/info/refs` that git appends into a query string.
+  /// apply.
+  ///
+  /// Git appends `/info/refs` to every URL. Ending the URL with `?` turns that suffix into a
+  /// harmless query string.
   private GitServerResponse fetchProbePage(String repositoryUrl) {
     return new GitServerResponse(
         prepareAnonymous(repositoryUrl + PROBE_PAGE_PATH + "?")
             .runAllowingFailure(remote, "", "ls-remote", REMOTE_NAME));
   }
 
-  /// Follows a redirect to an allowed host or within the same server, which may be the user's
-  /// mirror. Git's own redirect handling is disabled, because it would follow to any host.
+  /// Follows an HTTP redirect if it leads to an allowed host or stays on the same server. The
+  /// latter keeps the user's own mirrors working. Git's built-in redirect handling is disabled,
+  /// because git would follow redirects to any host.
   private void followRedirect(GitServerResponse response, String suffix) {
     if (++redirectCount > MAX_REDIRECTS) {
       throw toException(response);
@@ -368,8 +380,7 @@ final class GitRemoteClient implements AutoCloseable {
     String server = serverUrl();
     String target = location.matches("/[^/].*") ? server + location.substring(1) : location;
     if (target.startsWith(server)) {
-      // Keep the URL's credentials. The identity `insteadOf` rule below stops git from rewriting
-      // the URL a second time.
+      // The server is the same, so replace only the path and keep any credentials in the URL.
       remoteUrl =
           effectiveUrl().replaceFirst("(://[^/]*/).*", "$1") + target.substring(server.length());
     } else if (cache
@@ -387,6 +398,8 @@ final class GitRemoteClient implements AutoCloseable {
               + ", which is not on a known code host",
           "");
     }
+    // Add an `insteadOf` rule that maps the server to itself. This stops the user's own rules from
+    // rewriting the redirected URL a second time.
     rewriteConfig = List.of("url.%1$s.insteadOf=%1$s".formatted(server));
     effectiveUrl = null;
   }
@@ -405,8 +418,8 @@ final class GitRemoteClient implements AutoCloseable {
       config.add("credential.helper=");
     }
     Map<String, String> environment = new HashMap<>(git.environment());
-    // The curl trace is the only way to get HTTP headers from git. It goes to stderr, so it is
-    // never written to disk.
+    // Enable git's curl trace, which is the only way to see HTTP response headers. The value 2
+    // sends the trace to stderr rather than to a file.
     environment.putAll(
         Map.of("GIT_TRACE_CURL", "2", "GIT_TRACE_CURL_NO_DATA", "1", "GIT_TRACE_REDACT", "1"));
     // Limit git's memory allocations, because a small pack can decompress to a huge object.
@@ -415,8 +428,8 @@ final class GitRemoteClient implements AutoCloseable {
       remoteState.tokens.addBasicAuth(environment, serverUrl());
     }
     if (isHttp()) {
-      // Disable redirects for this exact URL too, because a per-URL setting in the user's config
-      // would override the general one.
+      // Set `followRedirects=false` for this exact URL. The global setting is not enough, because a
+      // per-URL setting in the user's git config would override it.
       config.add("http." + GitRemote.withoutCredentials(effectiveUrl()) + ".followRedirects=false");
     }
     return git.withConfig(config, environment);

@@ -86,8 +86,8 @@ public record GitRunner(
           "fetch.recurseSubmodules=false",
           "safe.bareRepository=explicit");
 
-  /// Variables that are removed from git's environment. If a git hook starts asaman, they are
-  /// inherited and point to the hook's repository.
+  /// The environment variables that are removed before running git. When a git hook starts asaman,
+  /// they would make every git command operate on the hook's repository.
   private static final Set<String> REPOSITORY_VARIABLES =
       Set.of(
           "GIT_DIR",

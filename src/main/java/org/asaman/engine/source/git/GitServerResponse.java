@@ -67,8 +67,8 @@ record GitServerResponse(ChildProcess.ProcessResult result) {
     return Pattern.compile("(?m)^(fatal|error): .*(" + regex + ")").matcher(result.stderr()).find();
   }
 
-  /// Returns true if the header trace shows HTTP 404. For a plain file download, git's error
-  /// message omits the status.
+  /// Returns true if git's curl trace shows HTTP 404. Use this for plain file downloads, where
+  /// git's error message omits the HTTP status.
   boolean hasNotFoundInTrace() {
     return Pattern.compile("<= Recv header: HTTP/\\S+ 404\\b").matcher(result.stderr()).find();
   }

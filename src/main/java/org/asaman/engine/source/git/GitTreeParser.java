@@ -8,8 +8,8 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.source.git.CommitTree.Entry;
-import org.asaman.engine.source.git.CommitTree.Mode;
+import org.asaman.engine.source.git.GitCommitTree.Entry;
+import org.asaman.engine.source.git.GitCommitTree.Mode;
 
 /// Parses a binary git tree object, which lists the entries of one folder.
 final class GitTreeParser {

@@ -50,8 +50,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
   /// Resolves `revision` to a commit. For `A...B`, resolves `A`.
   public static LocalGitRevision resolve(
       Path folder, String revision, Map<String, String> environment) {
-    // Get the root as a relative path. On a Windows drive that maps to a folder or network share,
-    // git's absolute path would differ from Java's.
+    // Use `--show-cdup` to get the repository root as a relative path. On a mapped Windows drive,
+    // git and Java would disagree about the absolute path.
     Path root =
         RealPath.of(folder)
             .resolve(
@@ -66,8 +66,9 @@ public record LocalGitRevision(GitRunner git, String commit) {
             .orElseThrow(() -> unknownRevisionError(git, baseRevision)));
   }
 
-  /// Returns true if the file at a relative path may come from the repository. Only the first path
-  /// component is checked, which also covers files behind a tracked symlink or in a submodule.
+  /// Returns true if the file at a relative path may have been committed to git. For `a/b/c.txt`,
+  /// checks only whether git tracks anything at `a`. This also catches files behind a committed
+  /// symlink or inside a submodule.
   public static boolean mayBeCommitted(Path path, Map<String, String> environment) {
     Path folder = Path.of("").toAbsolutePath();
     try {
@@ -85,8 +86,8 @@ public record LocalGitRevision(GitRunner git, String commit) {
         .filter(commit -> commit.matches("\\p{XDigit}+"));
   }
 
-  /// Returns the path that a file had in this commit, using git's rename detection. A rename counts
-  /// only if the file name is unchanged or both names end in `.txt`.
+  /// Returns the path that a since-moved file had in this commit, using git's rename detection. The
+  /// file must have kept its name, except that one `.txt` name may change to another.
   ///
   /// @param currentPath the file's path relative to the repository root
   public String findPathBeforeRename(Path currentPath) {
@@ -130,11 +131,11 @@ public record LocalGitRevision(GitRunner git, String commit) {
                 "git does not know '" + revision + "'", "check the name, or run git fetch"));
   }
 
-  /// Writes this commit's version of each of `files`, skipping files that the commit lacks.
-  /// Symlinks are followed only within the commit.
+  /// Extracts files from this commit into `targetRoot`. Skips files that the commit lacks, and
+  /// symlinks that point outside the repository.
   ///
-  /// @param targetRoot a scratch folder that corresponds to the repository root; files outside it
-  ///   are skipped
+  /// @param files the destination paths; for example, `targetRoot/a/b.txt` receives the commit's
+  ///   `a/b.txt`. Paths outside `targetRoot` are skipped
   public void extractFiles(Collection<Path> files, Path targetRoot) {
     List<Path> filesToCopy =
         files.stream()

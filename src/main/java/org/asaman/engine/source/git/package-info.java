@@ -3,5 +3,5 @@
 /// limits. This package also decides which hosts may be contacted, and when the user's tokens are
 /// sent.
 ///
-/// Start at [GitCache] for remote repositories, and at [LocalGitRevision] for the user's own.
+/// Start at [GitCloneCache] for remote repositories, and at [LocalGitRevision] for the user's own.
 package org.asaman.engine.source.git;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.source.checkout.GeneratedDirectories;
+import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.DirectReference;
@@ -71,7 +71,7 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   }
 
   private static boolean isMadeByTools(Path folder) {
-    return folder.endsWith(".git") || GeneratedDirectories.isGenerated(folder);
+    return folder.endsWith(".git") || GeneratedDirectoryDetector.isGenerated(folder);
   }
 
   private boolean computesName() {

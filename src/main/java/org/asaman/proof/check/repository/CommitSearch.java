@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.engine.source.git.GitCommit;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRefs.Ref;
@@ -21,7 +21,7 @@ import org.asaman.proof.check.repository.ReleaseTags.Prefix;
 
 /// Finds the commits that a release may come from, and a branch that holds them.
 record CommitSearch(
-    CachedClone copy, GitRefs refs, ReleaseTags tags, Overlap overlap, Optional<Instant> uploaded) {
+    CachedGitClone copy, GitRefs refs, ReleaseTags tags, Overlap overlap, Optional<Instant> uploaded) {
   /// How many commits before the upload are searched: first on the main branch, then on all.
   private static final int NEAR = 100;
 
@@ -46,7 +46,7 @@ record CommitSearch(
     return new Candidate(commit, tag, Optional.empty(), place, overlap.score(commit, place));
   }
 
-  CommitTree files(Candidate candidate) {
+  GitCommitTree files(Candidate candidate) {
     // Another project's tag says nothing of this one's version.
     return copy.openTree(
         candidate.commit(),

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexProjectListing;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.digest.Digest;
@@ -41,7 +41,7 @@ import org.asaman.proof.tree.ReleaseFiles;
 /// A takeover often brings several releases. So it asks the release before, and also the last one
 /// that is 30 days older. Of a younger project it takes the first, and without dates the fifth
 /// before.
-record EarlierReleases(IndexClient index, GitCache git) {
+record EarlierReleases(IndexClient index, GitCloneCache git) {
   private static final Duration SETTLED = Duration.ofDays(30);
   private static final int SETTLED_RELEASES = 5;
   private static final int MOST_SEARCHED = 10;
@@ -114,9 +114,9 @@ record EarlierReleases(IndexClient index, GitCache git) {
   }
 
   /// Whether two addresses have the same branch. It may have advanced since this run listed them.
-  static boolean share(GitCache git, GitRemote old, GitRemote claimed, Ref branch) {
-    try (CachedClone before = git.open(old);
-        CachedClone copy = git.open(claimed)) {
+  static boolean share(GitCloneCache git, GitRemote old, GitRemote claimed, Ref branch) {
+    try (CachedGitClone before = git.open(old);
+        CachedGitClone copy = git.open(claimed)) {
       if (before.refs().branches().contains(branch)) {
         return true;
       }

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.source.git.CommitTree.Entry;
-import org.asaman.engine.source.git.CommitTree.Mode;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitCommitTree.Entry;
+import org.asaman.engine.source.git.GitCommitTree.Mode;
 import org.asaman.engine.source.git.GitCommit;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.project.Project;
@@ -44,7 +44,7 @@ final class Overlap {
     final Map<String, Score> scores = new HashMap<>();
   }
 
-  private final CachedClone copy;
+  private final CachedGitClone copy;
   private final Map<String, List<String>> ids = new HashMap<>();
   private final ProjectFolders projects;
   private final FileTree files;
@@ -52,7 +52,7 @@ final class Overlap {
   private int count;
 
   /// @param like any id of the repository
-  Overlap(CachedClone copy, Release release, ReleaseFiles files, String like) {
+  Overlap(CachedGitClone copy, Release release, ReleaseFiles files, String like) {
     this.copy = copy;
     this.files = files.files();
     this.projects = new ProjectFolders(release, files);
@@ -109,7 +109,7 @@ final class Overlap {
   /// Whether a commit declares the project, or has the path of one of its Python files. A read-me
   /// or a licence is in any repository. A `setup.py` may compute any name.
   boolean hasProject(GitCommit commit) {
-    CommitTree tree = copy.openTree(commit, Optional.empty());
+    GitCommitTree tree = copy.openTree(commit, Optional.empty());
     String folder = FilePaths.asFolder(place(commit));
     List<String> paths = new ArrayList<>();
     tree.walk("", entry -> paths.add(entry.path()));

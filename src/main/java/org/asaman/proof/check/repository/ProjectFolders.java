@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -31,17 +31,17 @@ final class ProjectFolders {
   }
 
   /// Tests and samples count only if there is no other. Empty if code computes the name.
-  List<String> in(CommitTree tree) {
+  List<String> in(GitCommitTree tree) {
     return byCommit.computeIfAbsent(tree.commit(), _ -> search(tree));
   }
 
-  private List<String> search(CommitTree tree) {
+  private List<String> search(GitCommitTree tree) {
     CommitFiles.some(tree, "", Project.USUAL_FILES, files).prefetch(Project.USUAL_FILES);
     CommitFiles top = CommitFiles.some(tree, "", Project.SETTINGS, files);
     if (top.paths().stream().anyMatch(top::isInRelease) && declares(top)) {
       return List.of("");
     }
-    Map<String, List<CommitTree.Entry>> settings = new TreeMap<>();
+    Map<String, List<GitCommitTree.Entry>> settings = new TreeMap<>();
     tree.walk(
         "",
         entry -> {

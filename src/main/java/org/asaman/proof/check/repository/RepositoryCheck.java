@@ -14,9 +14,9 @@ import org.asaman.engine.index.Attestation;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
@@ -41,13 +41,13 @@ import org.asaman.proof.tree.ReleaseFiles;
 public final class RepositoryCheck {
   private final IndexClient index;
   private final GitRepositoryConfig config;
-  private final GitCache git;
+  private final GitCloneCache git;
   private final ProgressListener listener;
 
   /// One of the ways of [SourceComparison]: with or without a build.
   public interface FileComparison {
     SourceComparison.Outcome compare(
-        Release release, ReleaseFiles files, CommitTree commit, String folder)
+        Release release, ReleaseFiles files, GitCommitTree commit, String folder)
         throws InterruptedException;
   }
 
@@ -78,7 +78,7 @@ public final class RepositoryCheck {
     this.index = index;
     this.config = config;
     this.listener = listener;
-    this.git = new GitCache(store, environment, new GitHostAllowlist(config.hosts()));
+    this.git = new GitCloneCache(store, environment, new GitHostAllowlist(config.hosts()));
   }
 
   /// Checks one release. What keeps it from comparing becomes an obstacle of the outcome.
@@ -195,7 +195,7 @@ public final class RepositoryCheck {
     Source source = Source.of(claim.remote().toString(), claim.by());
     Optional<Compared> found = Optional.empty();
     boolean lacksProject = false;
-    try (CachedClone copy = git.open(claim.remote())) {
+    try (CachedGitClone copy = git.open(claim.remote())) {
       GitRefs refs = copy.refs();
       CommitSearch search =
           new CommitSearch(

@@ -14,7 +14,7 @@ import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -56,7 +56,7 @@ public record CommitProof(
     ProjectConfig config) {
   /// Reads a commit while its repository is open.
   public static Supplier<SourcePackage> read(
-      CommitTree tree, String folder, Release release, PublishedWheelRebuilder builds, ProjectConfig config) {
+      GitCommitTree tree, String folder, Release release, PublishedWheelRebuilder builds, ProjectConfig config) {
     try {
       SourcePackage source =
           builds.readCommit(tree, release, CommitBuild.settings(config, release, folder));

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Identity;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -43,7 +43,7 @@ final class Leftovers {
     strays.add(path);
   }
 
-  void unavailable(CommitTree.Submodule submodule) {
+  void unavailable(GitCommitTree.Submodule submodule) {
     obstacles.add(
         new RepositoryOutcome.Obstacle(
             RepositoryOutcome.Reason.SUBMODULE,

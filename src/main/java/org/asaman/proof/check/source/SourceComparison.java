@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.source.git.CommitTree;
+import org.asaman.engine.source.git.GitCommitTree;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -50,7 +50,7 @@ public final class SourceComparison {
   public static Outcome compare(
       Release release,
       ReleaseFiles files,
-      CommitTree tree,
+      GitCommitTree tree,
       String folder,
       List<PublishedWheelRebuilder> builds,
       ProjectConfig config)

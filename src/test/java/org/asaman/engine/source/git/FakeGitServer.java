@@ -50,8 +50,8 @@ public final class FakeGitServer implements AutoCloseable {
   /// If true, the server also simulates GitHub's API, and rate limiting applies to web pages too.
   public volatile boolean servesApiAndThrottlesPages;
 
-  /// The HTTP status for throttled requests. 200 sends a git `ERR` packet, and 0 closes the
-  /// connection.
+  /// The HTTP status with which the server rejects rate-limited requests. Two values are special:
+  /// 200 sends a git protocol error in the body, and 0 closes the connection.
   public volatile int throttleStatus = 429;
 
   public volatile String retryAfter = "0";
@@ -258,7 +258,7 @@ insteadOf = ssh://
   }
 
   public void git(String repository, String... arguments) throws Exception {
-    GitFixtures.git(root.resolve(repository), arguments);
+    GitTestCommands.git(root.resolve(repository), arguments);
   }
 
   @Override

@@ -14,7 +14,7 @@ class GitHostAllowlistTest {
     "https://own/a/b, https://own:x@other/a/c,",
     "https://own/a/b, file:///a,"
   })
-  void allowsSubmoduleOnParentServerButNotUnknownHosts(
+  void allowsSubmoduleOnSameHostAsParentRepository(
       String parentUrl, String submoduleUrl, String expectedUrl) {
     Optional<GitRemote> remote =
         GitHostAllowlist.includingParentServer()

@@ -57,9 +57,10 @@ class GitRemoteClientTest {
     store.close();
   }
 
-  /// Creates a cache whose CA certificate is configured through `GIT_CONFIG_COUNT`. This verifies
-  /// that adding a token preserves the user's own `GIT_CONFIG_*` entries.
-  private GitCache createCache(FakeGitServer gitServer, String tokens) throws IOException {
+  /// Creates a clone cache that trusts the test server's certificate. The certificate is
+  /// deliberately set through `GIT_CONFIG_*` variables, so the tests fail if adding a token
+  /// overwrites those variables.
+  private GitCloneCache createCache(FakeGitServer gitServer, String tokens) throws IOException {
     Map<String, String> environment = new HashMap<>(gitServer.createEnvironment(""));
     environment.put("GIT_CONFIG_COUNT", "1");
     environment.put("GIT_CONFIG_KEY_0", "http.sslCAInfo");
@@ -67,10 +68,10 @@ class GitRemoteClientTest {
     environment.put("GIT_TRACE2", folder.resolve("trace").toString());
     environment.put("GIT_TRACE2_CONFIG_PARAMS", "http.*");
     environment.put(GitHostTokens.ENVIRONMENT_VARIABLE, tokens);
-    return new GitCache(store, environment, new GitHostAllowlist(List.of()));
+    return new GitCloneCache(store, environment, new GitHostAllowlist(List.of()));
   }
 
-  private GitCache createCacheWithToken() throws IOException {
+  private GitCloneCache createCacheWithToken() throws IOException {
     return createCache(server, "other.example=x\n" + server.hostAndPort() + "=" + TOKEN);
   }
 
@@ -82,16 +83,16 @@ class GitRemoteClientTest {
     return GitRemote.fromPackage("https://github.com/o/" + name);
   }
 
-  private static CommitTree fetchMainTree(CachedClone clone) {
+  private static GitCommitTree fetchMainTree(CachedGitClone clone) {
     List<GitRefs.Ref> mainBranches = clone.refs().mainBranches();
     clone.fetchHistory(mainBranches);
     return clone.openTree(
         clone.findCommit(mainBranches.getFirst().commit()).orElseThrow(), Optional.empty());
   }
 
-  private static String fetchTestFile(GitCache cache, GitRemote remote) {
-    try (CachedClone clone = cache.open(remote)) {
-      CommitTree tree = fetchMainTree(clone);
+  private static String fetchTestFile(GitCloneCache cache, GitRemote remote) {
+    try (CachedGitClone clone = cache.open(remote)) {
+      GitCommitTree tree = fetchMainTree(clone);
       return new String(tree.readBlob(tree.findEntry("a").orElseThrow(), 100).orElseThrow(), UTF_8);
     }
   }
@@ -103,8 +104,8 @@ class GitRemoteClientTest {
 
   @ParameterizedTest
   @ValueSource(ints = {401, 403, 429, 200})
-  void retriesWhenRateLimitedThenStopsContactingHost(int status) throws Exception {
-    GitCache cache = createCache(server, "");
+  void stopsContactingHostAfterRepeatedRateLimiting(int status) throws Exception {
+    GitCloneCache cache = createCache(server, "");
     throttle(status, 3);
     assertThat(fetchTestFile(cache, fromPackage("demo"))).isEqualTo("public");
     server.commit("o/next", Map.of("a", "next"));
@@ -123,8 +124,8 @@ class GitRemoteClientTest {
   @ValueSource(ints = {502, 0})
   void retriesAfterTransientServerError(int status) throws Exception {
     throttle(status, 1);
-    try (CachedClone clone = createCache(server, "").open(fromPackage("demo"))) {
-      CommitTree tree = fetchMainTree(clone);
+    try (CachedGitClone clone = createCache(server, "").open(fromPackage("demo"))) {
+      GitCommitTree tree = fetchMainTree(clone);
       throttle(status, 1);
       assertThat(tree.readBlob(tree.findEntry("a").orElseThrow(), 100)).isPresent();
     }
@@ -138,13 +139,13 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void checksVisibilityViaApiWhenWebPagesAreRateLimited() throws Exception {
+  void usesGitHubApiToDetectPrivateRepositoryWhenRateLimited() throws Exception {
     server.servesApiAndThrottlesPages = true;
     server.commit("o/secret", Map.of("a", "secret"));
     server.privateRepositories.add("/o/secret");
     server.redirects.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));
     throttle(429, 100);
-    GitCache cache = createCacheWithToken();
+    GitCloneCache cache = createCacheWithToken();
     for (String name : List.of("secret", "decoy", "missing")) {
       assertThatThrownBy(() -> fetchTestFile(cache, fromPackage(name)))
           .hasMessageContaining("does not exist, or needs a login");
@@ -170,12 +171,12 @@ class GitRemoteClientTest {
 
   @ParameterizedTest
   @ValueSource(ints = {401, 429, 200})
-  void sendsTokenToPackageSuppliedRepositoryOnlyIfPublic(int status) throws Exception {
+  void sendsNoTokenToPrivateRepositoryFromPackageMetadata(int status) throws Exception {
     server.commit("o/secret", Map.of("a", "secret"));
     server.privateRepositories.add("/o/secret");
     server.redirects.putAll(Map.of("/o/old", "/o/demo", "/o/decoy", "/o/secret"));
     for (int requestCount : List.of(0, 100)) {
-      GitCache cache = createCacheWithToken();
+      GitCloneCache cache = createCacheWithToken();
       throttle(status, requestCount);
       for (String name : List.of("secret", "decoy")) {
         assertThatThrownBy(() -> fetchTestFile(cache, fromPackage(name)))
@@ -197,7 +198,7 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void withholdsTokenFromSubmoduleAndReportsRateLimit() throws Exception {
+  void sendsNoTokenToPrivateSubmodule() throws Exception {
     Map<String, String> pinnedCommits = new HashMap<>();
     StringBuilder gitmodules = new StringBuilder();
     for (String name : List.of("secret", "open")) {
@@ -212,7 +213,7 @@ class GitRemoteClientTest {
     }
     server.privateRepositories.add("/o/secret");
     server.commit("o/demo", Map.of(".gitmodules", gitmodules.toString()));
-    try (CachedClone clone = createCacheWithToken().open(fromUser("demo"))) {
+    try (CachedGitClone clone = createCacheWithToken().open(fromUser("demo"))) {
       assertThat(
               fetchMainTree(clone)
                   .findSubmodule("secret")
@@ -222,8 +223,8 @@ class GitRemoteClientTest {
           .contains("needs a login");
     }
     assertThat(server.authorizationByPath.keySet()).allMatch(path -> path.startsWith("/o/demo/"));
-    try (CachedClone clone = createCache(server, "").open(fromUser("demo"))) {
-      CommitTree tree = fetchMainTree(clone);
+    try (CachedGitClone clone = createCache(server, "").open(fromUser("demo"))) {
+      GitCommitTree tree = fetchMainTree(clone);
       throttle(401, 100);
       assertThatThrownBy(() -> tree.findSubmodule("open")).isInstanceOf(SetupException.class);
     }
@@ -245,13 +246,13 @@ class GitRemoteClientTest {
   }
 
   @Test
-  void listsAndFetchesOverOneConnection() throws Exception {
+  void usesOneConnectionToListRefsAndFetch() throws Exception {
     assertThat(fetchTestFile(createCache(server, ""), fromPackage("demo"))).isEqualTo("public");
     assertThat(server.requests).filteredOn(path -> path.endsWith("/info/refs")).hasSize(1);
   }
 
   @Test
-  void supportsServerWithoutProtocolV2OrFilters() throws Exception {
+  void supportsServerWithoutProtocolV2OrPartialClone() throws Exception {
     server.supportsFilters = false;
     assertThat(fetchTestFile(createCache(server, ""), fromPackage("demo"))).isEqualTo("public");
     server.supportsProtocolV2 = false;
@@ -261,15 +262,15 @@ class GitRemoteClientTest {
 
   @Test
   void retriesWhenRateLimitedMidSession() throws Exception {
-    try (CachedClone clone = createCache(server, "").open(fromPackage("demo"))) {
-      CommitTree tree = fetchMainTree(clone);
+    try (CachedGitClone clone = createCache(server, "").open(fromPackage("demo"))) {
+      GitCommitTree tree = fetchMainTree(clone);
       throttle(429, 2);
       assertThat(tree.readBlob(tree.findEntry("a").orElseThrow(), 100)).isPresent();
     }
   }
 
   @Test
-  void retriesAnonymouslyWhenTokenIsForbidden() throws Exception {
+  void retriesWithoutTokenAfterHttp403() throws Exception {
     server.forbidsCredentials = true;
     assertThat(fetchTestFile(createCacheWithToken(), fromPackage("demo"))).isEqualTo("public");
     assertThat(server.authorizationByPath).isNotEmpty();
@@ -281,7 +282,7 @@ class GitRemoteClientTest {
     String otherCommit = server.commit("o/demo", Map.of("a", "marker"));
     Files.writeString(
         folder.resolve("o/demo/.git/packed-refs"), otherCommit + " refs/tags/1.0\u2003\n");
-    try (CachedClone clone = createCache(server, "").open(fromPackage("demo"))) {
+    try (CachedGitClone clone = createCache(server, "").open(fromPackage("demo"))) {
       assertThat(clone.refs().tags())
           .extracting(GitRefs.Ref::commit)
           .hasSize(2)

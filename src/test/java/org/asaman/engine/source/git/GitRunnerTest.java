@@ -24,12 +24,12 @@ class GitRunnerTest {
     Files.createSymbolicLink(repository.resolve("link"), Path.of("large file"));
     Files.createSymbolicLink(repository.resolve("outside"), repository.resolve("large file"));
     Files.writeString(repository.resolve(".gitattributes"), "* filter=upper\n");
-    GitFixtures.commitAll(repository);
+    GitTestCommands.commitAll(repository);
   }
 
   @Test
-  void copiesCommittedBytesWithoutFilters() throws Exception {
-    GitFixtures.git(repository, "config", "filter.upper.smudge", "tr x X");
+  void extractsFilesWithoutRunningSmudgeFilters() throws Exception {
+    GitTestCommands.git(repository, "config", "filter.upper.smudge", "tr x X");
     LocalGitRevision.findMergeBase(repository, "HEAD", GIT_HOOK_ENVIRONMENT)
         .extractFiles(
             Stream.of("absent", "outside", "link").map(targetFolder::resolve).toList(),
@@ -58,8 +58,8 @@ class GitRunnerTest {
 
   @Test
   void reportsRevisionMissingFromShallowClone() throws Exception {
-    GitFixtures.commitAll(repository);
-    GitFixtures.git(targetFolder, "clone", "--depth=1", repository.toUri().toString(), ".");
+    GitTestCommands.commitAll(repository);
+    GitTestCommands.git(targetFolder, "clone", "--depth=1", repository.toUri().toString(), ".");
     assertThatThrownBy(
             () -> LocalGitRevision.findMergeBase(targetFolder, "HEAD~1", GIT_HOOK_ENVIRONMENT))
         .hasMessageContaining("shallow clone lacks 'HEAD~1'");

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
@@ -77,15 +77,15 @@ public final class Chain {
   /// @param repository has one commit
   public static List<Finding> repository(CacheStore store, Path repository, Path sdist, Path wheel)
       throws Exception {
-    try (CachedClone copy =
-            new GitCache(
+    try (CachedGitClone copy =
+            new GitCloneCache(
                     store, Map.of("PATH", System.getenv("PATH")), new GitHostAllowlist(List.of()))
                 .open(GitRemote.fromUser(repository.toString()));
         ReleaseFiles files = ReleaseFiles.read(sdist.getFileName().toString(), sdist, store);
         WheelTree installed = new WheelTree("wheel", wheel)) {
       List<GitRefs.Ref> branches = copy.refs().branches();
       copy.fetchHistory(branches);
-      CommitTree tree =
+      GitCommitTree tree =
           copy.openTree(
               copy.findCommit(branches.getFirst().commit()).orElseThrow(), Optional.empty());
       SourceComparison.Outcome outcome = SourceScreen.compare(RELEASE, files, tree, "");

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.source.git.CachedClone;
+import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.FakeGitServer;
-import org.asaman.engine.source.git.GitCache;
+import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.engine.source.git.GitRemote;
@@ -23,13 +23,13 @@ class EarlierReleasesTest {
   void aBranchMayAdvanceDuringARunButNotDropTheRelease(@TempDir Path folder) throws Exception {
     try (FakeGitServer host = new FakeGitServer(folder);
         CacheStore store = CacheStore.open(folder.resolve("cache"))) {
-      GitCache git =
-          new GitCache(store, host.createEnvironment(""), new GitHostAllowlist(List.of()));
+      GitCloneCache git =
+          new GitCloneCache(store, host.createEnvironment(""), new GitHostAllowlist(List.of()));
       host.redirects.put("/o/old", "/o/new");
       host.commit("o/new", Map.of("a", "first"));
       host.commit("o/new", Map.of("a", "released"));
       Ref listed;
-      try (CachedClone copy = git.open(CLAIMED)) {
+      try (CachedGitClone copy = git.open(CLAIMED)) {
         listed = copy.refs().branches().getFirst();
         copy.fetchHistory(List.of(listed));
       }

@@ -21,7 +21,7 @@ import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.IndexProjectListing;
-import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.digest.Digest;
@@ -89,7 +89,7 @@ class ReleaseJobsTest {
         "demo/made.txt",
         "$Format:%H %h %t %p|%cI %ci %ct %an <%ae> %s%n%d$\nrefs: $Format:%D$\nname: $Format:%(describe:tags=true,match=*[0-9]*)$\n");
     tag("v1.0");
-    GitFixtures.git(repository, "archive", "-o", "../all.zip", "v1.0");
+    GitTestCommands.git(repository, "archive", "-o", "../all.zip", "v1.0");
     try (ZipFile all = new ZipFile(folder.resolve("o/all.zip").toFile())) {
       for (var entry : all.stream().filter(one -> !one.isDirectory()).toList()) {
         sdist.put(entry.getName(), Content.text(all.getInputStream(entry).readAllBytes()));
@@ -161,7 +161,7 @@ class ReleaseJobsTest {
     both("demo/schema/VERSION", "7\n");
     tag("other-1.0");
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
-    GitFixtures.git(repository, "tag", "v1.0");
+    GitTestCommands.git(repository, "tag", "v1.0");
     verified();
     for (String changed :
         List.of(
@@ -202,7 +202,7 @@ class ReleaseJobsTest {
     moveCommitTo("lib/");
     tag("v1.0");
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
-    GitFixtures.git(repository, "tag", "demo-v1.0");
+    GitTestCommands.git(repository, "tag", "demo-v1.0");
     verified();
   }
 
@@ -298,11 +298,11 @@ class ReleaseJobsTest {
   void findsTheCommitOfACheckoutOnWindows() throws Exception {
     both("tools/run.sh", "echo \\\none\n");
     both("demo/run.sh", "");
-    GitFixtures.commitAll(write());
+    GitTestCommands.commitAll(write());
     sdist.replaceAll((_, text) -> text.replace("\n", "\r\n"));
     for (int later = 2; later < 5; later++) {
       commit.put(INIT, "a = " + later + "\n");
-      GitFixtures.commitAll(write());
+      GitTestCommands.commitAll(write());
     }
     verified();
     finds(INIT, "a = 1\r\n#\r" + MARKER);
@@ -349,7 +349,7 @@ class ReleaseJobsTest {
 
   @Test
   void readsARepositoryWithSha256() throws Exception {
-    GitFixtures.git(repository, "init", "-q", "--object-format=sha256");
+    GitTestCommands.git(repository, "init", "-q", "--object-format=sha256");
     tag("v1.0");
     assertThat(verified().source().orElseThrow().commit().orElseThrow()).hasSize(64);
     finds(INIT, MARKER);
@@ -357,9 +357,9 @@ class ReleaseJobsTest {
 
   @Test
   void takesTheAttestedCommitIfABranchHasIt() throws Exception {
-    GitFixtures.commitAll(write());
+    GitTestCommands.commitAll(write());
     String first = head();
-    GitFixtures.commitAll(repository);
+    GitTestCommands.commitAll(repository);
     attest(first);
     RepositoryOutcome outcome = verified();
     assertThat(outcome.source().orElseThrow().commit()).contains(first);
@@ -370,12 +370,12 @@ class ReleaseJobsTest {
     sdist.put(INIT, MARKER);
     assertThat(check().source().orElseThrow().commit()).contains(first);
 
-    GitFixtures.git(repository, "checkout", "-q", "--detach");
+    GitTestCommands.git(repository, "checkout", "-q", "--detach");
     both(INIT, MARKER);
-    GitFixtures.commitAll(write());
-    GitFixtures.git(repository, "update-ref", "refs/pull/1/head", "HEAD");
+    GitTestCommands.commitAll(write());
+    GitTestCommands.git(repository, "update-ref", "refs/pull/1/head", "HEAD");
     attest(head());
-    GitFixtures.git(repository, "checkout", "-q", "-");
+    GitTestCommands.git(repository, "checkout", "-q", "-");
     assertThat(check().status()).isEqualTo(Status.DIFFERS);
     assertThat(check().remarks()).anyMatch(note -> note.contains("on no branch"));
   }
@@ -449,8 +449,8 @@ class ReleaseJobsTest {
   }
 
   private void tag(String name) throws Exception {
-    GitFixtures.commitAll(write());
-    GitFixtures.git(repository, "tag", name);
+    GitTestCommands.commitAll(write());
+    GitTestCommands.git(repository, "tag", name);
   }
 
   private RepositoryOutcome verified() throws Exception {

@@ -18,10 +18,10 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.plan.VerificationInterpreters;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.source.git.CachedClone;
-import org.asaman.engine.source.git.CommitTree;
-import org.asaman.engine.source.git.GitCache;
-import org.asaman.engine.source.git.GitFixtures;
+import org.asaman.engine.source.git.CachedGitClone;
+import org.asaman.engine.source.git.GitCommitTree;
+import org.asaman.engine.source.git.GitCloneCache;
+import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRefs;
 import org.asaman.engine.source.git.GitRemote;
@@ -54,8 +54,8 @@ class SourceComparisonTest {
   private final Map<String, String> release = new TreeMap<>(Map.of("PKG-INFO", HEAD));
   private Path repository;
   private BuildService service;
-  private CachedClone copy;
-  private Optional<CommitTree> tree = Optional.empty();
+  private CachedGitClone copy;
+  private Optional<GitCommitTree> tree = Optional.empty();
   private boolean wheel;
   private Optional<PublishedWheelRebuilder> builds = Optional.empty();
 
@@ -72,8 +72,8 @@ class SourceComparisonTest {
   }
 
   /// A run lists the branches once.
-  private CachedClone newRun() {
-    return new GitCache(
+  private CachedGitClone newRun() {
+    return new GitCloneCache(
             service.store(),
             Map.of(
                 "PATH",
@@ -351,7 +351,7 @@ class SourceComparisonTest {
   void comparesSubmodulesAtTheirPinnedCommit() throws Exception {
     Path module = repository.resolve("project/vendor");
     both("vendor/a.c", "int a;\n");
-    GitFixtures.commitAll(module);
+    GitTestCommands.commitAll(module);
     committed(
         "../.gitmodules",
         "[submodule \"v\"]\npath = project/vendor\nurl = https://github.com/project/vendor\n");
@@ -464,7 +464,7 @@ class SourceComparisonTest {
 
   private Outcome compare(Map<String, String> texts) throws Exception {
     if (tree.isEmpty()) {
-      GitFixtures.commitAll(repository);
+      GitTestCommands.commitAll(repository);
       copy.close();
       copy = newRun();
       List<GitRefs.Ref> branches = copy.refs().branches();

@@ -6,10 +6,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Recognizes the cache folders and virtual environments that tools create inside a project.
-public final class GeneratedDirectories {
+public final class GeneratedDirectoryDetector {
   private static final Set<String> NAMES = Set.of("__pycache__", "node_modules", ".tox", ".nox");
 
-  private GeneratedDirectories() {}
+  private GeneratedDirectoryDetector() {}
 
   public static boolean isGenerated(Path folder) {
     return NAMES.contains(String.valueOf(folder.getFileName()))

@@ -15,24 +15,24 @@ import java.util.function.Function;
 import org.asaman.engine.host.files.ConfinedDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.source.git.CommitTree.Entry;
-import org.asaman.engine.source.git.CommitTree.Mode;
+import org.asaman.engine.source.git.GitCommitTree.Entry;
+import org.asaman.engine.source.git.GitCommitTree.Mode;
 import org.asaman.formats.problem.AsamanException;
 
 /// Writes a commit's files to a folder exactly as git stores them, without applying
 /// `.gitattributes` or filters.
-final class CommitExporter {
+final class GitCommitExporter {
   private static final int BATCH_SIZE = 10_000;
   private static final int DISK_BLOCK_BYTES = 4096;
-  private final CommitTree tree;
-  private final Function<Entry, CachedClone> cloneForEntry;
+  private final GitCommitTree tree;
+  private final Function<Entry, CachedGitClone> cloneForEntry;
   private final Path target;
   private final long maxBytes;
   private final List<Entry> batch = new ArrayList<>();
   private long bytesWritten;
 
-  CommitExporter(
-      CommitTree tree, Function<Entry, CachedClone> cloneForEntry, Path target, long maxBytes) {
+  GitCommitExporter(
+      GitCommitTree tree, Function<Entry, CachedGitClone> cloneForEntry, Path target, long maxBytes) {
     this.tree = tree;
     this.cloneForEntry = cloneForEntry;
     this.target = target;
@@ -73,8 +73,8 @@ final class CommitExporter {
     ConfinedDirectory.requireValidPath(entry.path());
     Path file = target;
     for (Path name : target.getFileSystem().getPath(entry.path())) {
-      // Do not follow symlinks: on a case-insensitive file system, an earlier symlink could have
-      // this folder's name.
+      // Do not follow symlinks. On a case-insensitive file system, a symlink `A` could redirect the
+      // file `a/b` out of the target folder.
       if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
         Files.createDirectory(file);
       }

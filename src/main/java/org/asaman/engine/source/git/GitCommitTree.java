@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The files of one commit, including the files of its submodules at their pinned commits.
+/// The files of one git commit, including those of its submodules. Paths are relative to the
+/// repository root, which is `""`.
 ///
-/// Paths are relative to the repository root, which is `""`. Folders, submodules and blobs are
-/// fetched on demand, so any method may throw an `AsamanException`. That means loading failed, not
-/// that a file is missing or different.
-public interface CommitTree {
+/// Content is fetched on demand, so any method may throw an `AsamanException`. Callers must not
+/// mistake such a failure for a missing or changed file.
+public interface GitCommitTree {
   enum Mode {
     FILE,
     EXECUTABLE,
@@ -47,9 +47,9 @@ public interface CommitTree {
   /// Returns all tags that currently point at the commit.
   List<String> tags();
 
-  /// Expands one `git log` format placeholder, such as `%an`. Each character of the result
-  /// represents one byte. Returns empty for placeholders that depend on more than the commit
-  /// itself, such as ref names.
+  /// Expands one `git log --format` placeholder for this commit, such as `%an` (author name). The
+  /// result holds raw bytes, decoded as ISO-8859-1. Returns empty for placeholders whose value can
+  /// change later, such as `%d` (ref names).
   Optional<String> expandPlaceholder(String placeholder);
 
   /// Returns the entry at `path`, descending into submodules but not following symlinks. This is

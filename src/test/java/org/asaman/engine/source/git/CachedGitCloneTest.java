@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CachedCloneTest {
+class CachedGitCloneTest {
   private static final GitRemote REMOTE = GitRemote.fromPackage("https://github.com/o/demo");
   private static final GitHostAllowlist ALLOWED_HOSTS =
       new GitHostAllowlist(List.of("code.example:8443"));
@@ -45,40 +45,40 @@ class CachedCloneTest {
     store.close();
   }
 
-  private GitCache createCache(String config) throws IOException {
-    return new GitCache(store, server.createEnvironment(config), ALLOWED_HOSTS);
+  private GitCloneCache createCache(String config) throws IOException {
+    return new GitCloneCache(store, server.createEnvironment(config), ALLOWED_HOSTS);
   }
 
-  private static CommitTree fetchMainTree(CachedClone clone) {
+  private static GitCommitTree fetchMainTree(CachedGitClone clone) {
     List<GitRefs.Ref> mainBranches = clone.refs().mainBranches();
     clone.fetchHistory(mainBranches);
     return clone.openTree(
         clone.findCommit(mainBranches.getFirst().commit()).orElseThrow(), Optional.empty());
   }
 
-  private static String readText(CommitTree tree, String path) {
+  private static String readText(GitCommitTree tree, String path) {
     return new String(
         tree.readBlob(tree.findEntry(path).orElseThrow(), 1 << 20).orElseThrow(), UTF_8);
   }
 
   @Test
-  void fetchesBlobsLazilyAndEnforcesSizeLimit() throws Exception {
+  void appliesSizeLimitOnlyToFilesActuallyRead() throws Exception {
     byte[] randomBytes = new byte[200_000];
     new Random(1).nextBytes(randomBytes);
     server.commit(
         "o/demo", Map.of("a/b.py", "small", "large", HexFormat.of().formatHex(randomBytes)));
-    GitCache smallCache =
-        new GitCache(
+    GitCloneCache smallCache =
+        new GitCloneCache(
             store,
             server.createEnvironment(""),
             ALLOWED_HOSTS,
             Duration.ofMinutes(1),
             50_000,
-            new GitRemoteState(new GitHostTokens(server.createEnvironment(""))));
+            new SharedGitClientState(new GitHostTokens(server.createEnvironment(""))));
     for (GitRemote remote :
         List.of(REMOTE, GitRemote.fromUser(folder.resolve("o/demo").toString()))) {
-      try (CachedClone clone = smallCache.open(remote)) {
-        CommitTree tree = fetchMainTree(clone);
+      try (CachedGitClone clone = smallCache.open(remote)) {
+        GitCommitTree tree = fetchMainTree(clone);
         assertThat(tree.readBlob(tree.findEntry("a/b.py").orElseThrow(), 4)).isEmpty();
         assertThat(readText(tree, "a/b.py")).isEqualTo("small");
         assertThatThrownBy(() -> readText(tree, "large"))
@@ -89,12 +89,12 @@ class CachedCloneTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void sharesCloneAcrossThreadsAndFetchesNewCommits(boolean supportsFilters) throws Exception {
+  void reusesCloneAcrossThreadsAndRuns(boolean supportsFilters) throws Exception {
     server.supportsFilters = supportsFilters;
     Map<String, String> environment = server.createEnvironment("");
     Callable<String> readTask =
         () -> {
-          try (CachedClone clone = new GitCache(store, environment, ALLOWED_HOSTS).open(REMOTE)) {
+          try (CachedGitClone clone = new GitCloneCache(store, environment, ALLOWED_HOSTS).open(REMOTE)) {
             return readText(fetchMainTree(clone), "a/b");
           }
         };
@@ -112,7 +112,7 @@ class CachedCloneTest {
   }
 
   @Test
-  void exportsPinnedSubmodulesWithoutHooksOrFilters() throws Exception {
+  void exportsSubmodulesWithoutRunningGitHooksOrFilters() throws Exception {
     String pinnedCommit = server.commit("o/lib", Map.of("lib.c", "pinned"));
     server.commit("o/lib", Map.of("lib.c", "later"));
     server.commit(
@@ -140,10 +140,10 @@ url = %s
         Files.writeString(
             folder.resolve("reference-transaction"), "#!/bin/sh\ntouch " + folder.resolve("ran"));
     assertThat(hook.toFile().setExecutable(true)).isTrue();
-    try (CachedClone clone =
+    try (CachedGitClone clone =
         createCache("[core]\nhooksPath=" + folder + "\n[filter \"mark\"]\nsmudge=" + hook)
             .open(REMOTE)) {
-      CommitTree tree = fetchMainTree(clone);
+      GitCommitTree tree = fetchMainTree(clone);
       assertThat(tree.findEntry("link")).isPresent();
       assertThat(server.requests).noneMatch(path -> path.startsWith("/o/lib"));
       tree.export(Files.createDirectory(folder.resolve("out")));
@@ -160,10 +160,10 @@ url = %s
   @Test
   void usesCredentialHelperOnlyForUserSuppliedUrls() throws Exception {
     server.status = 401;
-    GitCache cache =
+    GitCloneCache cache =
         createCache("[credential]\nhelper = \"!touch " + folder.resolve("asked") + "; true\"");
     for (boolean fromUser : List.of(false, true)) {
-      try (CachedClone clone = cache.open(new GitRemote(REMOTE.url(), fromUser))) {
+      try (CachedGitClone clone = cache.open(new GitRemote(REMOTE.url(), fromUser))) {
         assertThatThrownBy(clone::refs).hasMessageContaining("needs a login");
         assertThat(Files.exists(folder.resolve("asked"))).isEqualTo(fromUser);
       }
@@ -174,14 +174,14 @@ url = %s
   void timesOutOnUnresponsiveServer() throws Exception {
     server.status = 0;
     createCache("").open(REMOTE).close();
-    try (CachedClone clone =
-        new GitCache(
+    try (CachedGitClone clone =
+        new GitCloneCache(
                 store,
                 server.createEnvironment(""),
                 ALLOWED_HOSTS,
                 Duration.ofMillis(100),
                 1 << 20,
-                new GitRemoteState(new GitHostTokens(server.createEnvironment(""))))
+                new SharedGitClientState(new GitHostTokens(server.createEnvironment(""))))
             .open(REMOTE)) {
       assertThatThrownBy(clone::refs).hasMessageContaining("no end within");
     }
@@ -212,7 +212,7 @@ url = %s
     "ext::true,",
     "--upload-pack=true,"
   })
-  void normalizesAllowedUrlsToHttpsAndRejectsOthers(String url, @Nullable String expectedUrl) {
+  void acceptsOnlyRepositoryUrlsOnAllowedHosts(String url, @Nullable String expectedUrl) {
     assertThat(ALLOWED_HOSTS.toRepositoryUrl(url)).isEqualTo(Optional.ofNullable(expectedUrl));
   }
 
@@ -220,7 +220,7 @@ url = %s
   void followsRedirectsOnlyToAllowedHosts() throws Exception {
     server.commit("o/new", Map.of("a", "moved"));
     try (FakeGitServer otherServer = new FakeGitServer(folder);
-        CachedClone clone =
+        CachedGitClone clone =
             createCache("[url \"%1$s\"]\ninsteadOf = %1$s\n".formatted(otherServer.url()))
                 .open(REMOTE)) {
       server.redirects.put("/o/demo", otherServer.url() + "o/new");

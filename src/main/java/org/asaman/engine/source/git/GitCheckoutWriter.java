@@ -23,16 +23,14 @@ import org.asaman.formats.requirements.Version;
 
 /// Checks out a commit with a minimal `.git` directory, because many build backends run git to get
 /// their file list and version. The output is byte-for-byte reproducible.
-public record CommitCheckout(CachedClone repository, GitCommit commit, Path target) {
+public record GitCheckoutWriter(CachedGitClone repository, GitCommit commit, Path target) {
   private static final int MAX_HISTORY_COMMITS = 2000;
   private static final int MAX_FILE_BYTES = 256 << 20;
 
-  /// Fetches a commit and returns a checkout that is ready to be written.
-  ///
-  /// @param target an empty folder
-  public static CommitCheckout fetch(CachedClone repository, String id, Path target) {
+  /// Fetches a commit, and returns a writer that can check it out into the empty folder `target`.
+  public static GitCheckoutWriter fetch(CachedGitClone repository, String id, Path target) {
     repository.fetchHistory(List.of(new GitRefs.Ref("", id, id)));
-    return new CommitCheckout(
+    return new GitCheckoutWriter(
         repository,
         repository.findCommit(id).orElseThrow(() -> repository.error("has no commit " + id)),
         target);
@@ -42,28 +40,30 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
     return commit.time();
   }
 
-  /// Writes the commit's files and submodules without history, and points `tags` at the commit.
-  /// Throws if a submodule cannot be fetched.
+  /// Checks out the commit and its submodules without history, like a clone of depth 1. Throws if a
+  /// submodule cannot be fetched.
+  ///
+  /// @param tags the tags to create on the commit
   public void write(List<String> tags) throws IOException {
-    LazyCommitTree files = new LazyCommitTree(repository, commit, Optional.empty());
+    LazyGitCommitTree files = new LazyGitCommitTree(repository, commit, Optional.empty());
     writeAvailable(files, tags);
     requireSubmodules(files);
   }
 
-  /// Like [#write], but skips submodules that cannot be fetched.
-  void writeAvailable(LazyCommitTree files, List<String> tags) throws IOException {
+  /// Checks out the commit without history, skipping submodules that cannot be fetched.
+  void writeAvailable(LazyGitCommitTree files, List<String> tags) throws IOException {
     writeFiles(files);
     writeHistory(
         Set.of(commit.id()),
         tags.stream().map(tag -> new GitRefs.Ref(tag, commit.id(), commit.id())).toList());
   }
 
-  /// Like [#write], but includes recent ancestors and their tags. The result can vary over time,
-  /// because the repository's owner can change tags.
+  /// Checks out the commit with its recent history and tags. The result can change over time,
+  /// because the repository's owner can add or move tags.
   ///
-  /// @param hiddenTagCount the number of tags to omit, starting with the one nearest to the commit
+  /// @param hiddenTagCount how many of the most recent tags to leave out
   public void writeWithHistory(int hiddenTagCount) throws IOException {
-    LazyCommitTree files = new LazyCommitTree(repository, commit, Optional.empty());
+    LazyGitCommitTree files = new LazyGitCommitTree(repository, commit, Optional.empty());
     writeFiles(files);
     requireSubmodules(files);
     Map<String, Integer> distances = new HashMap<>();
@@ -88,8 +88,8 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
     writeHistory(distances.keySet(), tags);
   }
 
-  private void requireSubmodules(LazyCommitTree files) {
-    for (CommitTree.Submodule submodule : files.visitedSubmodules()) {
+  private void requireSubmodules(LazyGitCommitTree files) {
+    for (GitCommitTree.Submodule submodule : files.visitedSubmodules()) {
       if (submodule.unavailableReason().isPresent()) {
         throw repository.error(
             "its submodule "
@@ -101,22 +101,22 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
     }
   }
 
-  private void writeFiles(LazyCommitTree files) throws IOException {
+  private void writeFiles(LazyGitCommitTree files) throws IOException {
     files.export(target);
     writeGitFolder();
-    for (CommitTree.Submodule submodule : files.visitedSubmodules()) {
+    for (GitCommitTree.Submodule submodule : files.visitedSubmodules()) {
       if (submodule.unavailableReason().isPresent()) {
         continue;
       }
-      CachedClone submoduleClone = files.cloneContaining(submodule.path());
-      CommitCheckout checkout =
-          new CommitCheckout(
+      CachedGitClone submoduleClone = files.cloneContaining(submodule.path());
+      GitCheckoutWriter submoduleWriter =
+          new GitCheckoutWriter(
               submoduleClone,
               submoduleClone.fetchPinnedCommit(submodule.commit()),
               target.resolve(submodule.path()));
-      if (Files.isDirectory(checkout.target, LinkOption.NOFOLLOW_LINKS)) {
-        checkout.writeGitFolder();
-        checkout.writeHistory(Set.of(submodule.commit()), List.of());
+      if (Files.isDirectory(submoduleWriter.target, LinkOption.NOFOLLOW_LINKS)) {
+        submoduleWriter.writeGitFolder();
+        submoduleWriter.writeHistory(Set.of(submodule.commit()), List.of());
       }
     }
   }
@@ -157,8 +157,8 @@ public record CommitCheckout(CachedClone repository, GitCommit commit, Path targ
   private void writeTree(String treeId, String pathPrefix, StringBuilder indexInfo)
       throws IOException {
     writeLooseObject(treeId, "tree");
-    for (CommitTree.Entry entry : repository.readTree(treeId).values()) {
-      if (entry.mode() == CommitTree.Mode.FOLDER) {
+    for (GitCommitTree.Entry entry : repository.readTree(treeId).values()) {
+      if (entry.mode() == GitCommitTree.Mode.FOLDER) {
         writeTree(entry.id(), pathPrefix + entry.path() + "/", indexInfo);
         continue;
       }

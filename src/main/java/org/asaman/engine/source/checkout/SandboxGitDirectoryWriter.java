@@ -19,11 +19,12 @@ import org.asaman.formats.requirements.PortablePath;
 /// credentials.
 ///
 /// @param detached if true, `HEAD` is detached to hide the current branch
-record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, boolean detached) {
+record SandboxGitDirectoryWriter(GitWorkTree workTree, CheckoutSnapshot snapshot, boolean detached) {
 
   static final int MAX_TEXT_BYTES = 1 << 20;
 
-  /// Matches git's own limit on the nesting of `objects/info/alternates`.
+  /// The longest chain of repositories that borrow objects from each other through
+  /// `objects/info/alternates`. Git has the same limit.
   private static final int MAX_ALTERNATES = 5;
 
   void addToSnapshot(Optional<WindowsCheckoutNormalizer> normalizer) throws IOException {
@@ -92,8 +93,9 @@ record SandboxGitDirectory(GitWorkTree workTree, CheckoutSnapshot snapshot, bool
     return GitConfigFilter.renderAllowed(settings);
   }
 
-  /// Returns the user's global gitignore file. The repository's own `core.excludesFile` is ignored,
-  /// because it could expose any file on this machine.
+  /// Returns the user's global gitignore file, which is copied into the sandbox. Does not honor the
+  /// repository's own `core.excludesFile`, because a malicious repository could point it at a
+  /// secret file.
   private Path findGlobalExcludesFile() {
     Map<String, String> environment = workTree.git().environment();
     Optional<Path> home = workTree.operatingSystem().home(environment);

@@ -18,11 +18,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.engine.source.git.GitRefs.Ref;
 
-/// Queries the commit graph of a cached clone, which may hold only recent commits.
+/// Answers ancestry queries on a cached clone, which may hold only recent commits.
 ///
-/// A partial history can prove that one commit is an ancestor of another, but cannot disprove it.
-/// So the full history is fetched before a negative result is returned.
-record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectReader) {
+/// If an ancestor is not found locally, the connecting commits may just be missing. The full
+/// history is therefore fetched before answering "not an ancestor".
+record GitCommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectReader) {
   private static final Pattern TREE_PATTERN =
       Pattern.compile("tree (" + GitObjectFormat.OBJECT_ID_REGEX + ")\n");
   private static final Pattern COMMIT_TIME_PATTERN =
@@ -44,7 +44,7 @@ record CommitHistory(GitRunner git, GitFetcher fetcher, GitObjectReader objectRe
 
   private String readRawCommit(String commit) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
-    var _ = objectReader.copy(commit, "commit", CachedClone.MAX_OBJECT_BYTES, content);
+    var _ = objectReader.copy(commit, "commit", CachedGitClone.MAX_OBJECT_BYTES, content);
     return content.toString(ISO_8859_1);
   }
 

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.host.process.ChildProcess;
 
-/// Creates real git repositories for tests.
-public final class GitFixtures {
-  private GitFixtures() {}
+/// Runs git commands to set up repositories for tests.
+public final class GitTestCommands {
+  private GitTestCommands() {}
 
   public static void git(Path folder, String... arguments) throws IOException, TimeoutException {
     List<String> command =

@@ -17,15 +17,17 @@ import java.util.stream.Collectors;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// A [CommitTree] that loads folders on demand, so that memory use does not grow with the size of
+/// A [GitCommitTree] that loads folders on demand, so that memory use does not grow with the size of
 /// the repository.
-final class LazyCommitTree implements CommitTree {
+final class LazyGitCommitTree implements GitCommitTree {
   private static final int MAX_ENTRIES = 2_000_000;
   private static final int MAX_PATH_LENGTH = 1024;
   private static final int MAX_SUBMODULES = 100;
 
-  /// The root tree of the top-level repository or of a submodule, and its path in the checkout.
-  private record RepositoryRoot(CachedClone repository, String path, String treeId) {}
+  /// The top folder of the main repository or of a submodule.
+  ///
+  /// @param path the submodule's path, or `""` for the main repository
+  private record RepositoryRoot(CachedGitClone repository, String path, String treeId) {}
 
   private record Node(RepositoryRoot repositoryRoot, Entry entry) {}
 
@@ -35,7 +37,7 @@ final class LazyCommitTree implements CommitTree {
   private final Map<String, RepositoryRoot> submoduleRoots = new HashMap<>();
   private final Map<String, Submodule> submodules = new HashMap<>();
 
-  LazyCommitTree(CachedClone repository, GitCommit commit, Optional<String> tag) {
+  LazyGitCommitTree(CachedGitClone repository, GitCommit commit, Optional<String> tag) {
     this.root = new RepositoryRoot(repository, "", commit.treeId());
     this.commit = commit;
     this.tag = tag;
@@ -130,7 +132,7 @@ final class LazyCommitTree implements CommitTree {
   }
 
   private RepositoryRoot fetchSubmodule(RepositoryRoot parent, Entry gitlink) {
-    CachedClone repository = parent.repository();
+    CachedGitClone repository = parent.repository();
     if (submodules.size() >= MAX_SUBMODULES) {
       throw repository.error("has more than " + MAX_SUBMODULES + " submodules");
     }
@@ -146,7 +148,7 @@ final class LazyCommitTree implements CommitTree {
     if (url.isEmpty()) {
       throw repository.error("names no address for the submodule " + path);
     }
-    CachedClone submoduleClone =
+    CachedGitClone submoduleClone =
         repository.openSubmodule(
             repository
                 .cache()
@@ -207,11 +209,11 @@ final class LazyCommitTree implements CommitTree {
     return List.copyOf(submodules.values());
   }
 
-  private CachedClone cloneContaining(Entry blob) {
+  private CachedGitClone cloneContaining(Entry blob) {
     return cloneContaining(blob.path());
   }
 
-  CachedClone cloneContaining(String path) {
+  CachedGitClone cloneContaining(String path) {
     return findInnermost(submoduleRoots, path).orElse(root).repository();
   }
 
@@ -222,7 +224,7 @@ final class LazyCommitTree implements CommitTree {
         .collect(
             Collectors.groupingBy(
                 this::cloneContaining, Collectors.mapping(Entry::id, Collectors.toSet())))
-        .forEach(CachedClone::fetchObjects);
+        .forEach(CachedGitClone::fetchObjects);
   }
 
   @Override
@@ -232,13 +234,13 @@ final class LazyCommitTree implements CommitTree {
 
   @Override
   public void export(Path target) {
-    new CommitExporter(this, this::cloneContaining, target, root.repository().cache().maxBytes())
+    new GitCommitExporter(this, this::cloneContaining, target, root.repository().cache().maxBytes())
         .export();
   }
 
   @Override
   public boolean checkOut(Path target, List<String> tags) throws IOException {
-    new CommitCheckout(root.repository(), commit, target).writeAvailable(this, tags);
+    new GitCheckoutWriter(root.repository(), commit, target).writeAvailable(this, tags);
     return visitedSubmodules().stream()
         .allMatch(submodule -> submodule.unavailableReason().isEmpty());
   }

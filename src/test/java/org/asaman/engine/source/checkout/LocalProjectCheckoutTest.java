@@ -1,8 +1,8 @@
 package org.asaman.engine.source.checkout;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.asaman.engine.source.git.GitFixtures.commitAll;
-import static org.asaman.engine.source.git.GitFixtures.git;
+import static org.asaman.engine.source.git.GitTestCommands.commitAll;
+import static org.asaman.engine.source.git.GitTestCommands.git;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that a build sees the git history of every repository in a project, but never its
 /// credentials.
-final class ProjectCheckoutTest {
+final class LocalProjectCheckoutTest {
   private static final String SECRET = "s3cret";
   private static final String URL_WITH_CREDENTIALS = "https://me:" + SECRET + "@code.example/demo";
   private static final Map<String, String> GIT_ENVIRONMENT = Map.of("PATH", System.getenv("PATH"));
@@ -54,7 +54,7 @@ final class ProjectCheckoutTest {
   private Path createSnapshot(Path project, Map<String, String> environment) throws IOException {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       return extractAndAssertNoSecret(
-          ProjectCheckout.read(
+          LocalProjectCheckout.read(
                   project,
                   folder.resolve("out"),
                   /* detached= */ false,
@@ -124,7 +124,7 @@ final class ProjectCheckoutTest {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Path outputFolder = folder.resolve("out");
       SourceTree linuxFiles =
-          ProjectCheckout.read(
+          LocalProjectCheckout.read(
                   folder.resolve("linux"),
                   outputFolder,
                   /* detached= */ false,
@@ -133,8 +133,8 @@ final class ProjectCheckoutTest {
                   _ -> {},
                   OperatingSystem.current())
               .files();
-      ProjectCheckout checkout =
-          ProjectCheckout.read(
+      LocalProjectCheckout checkout =
+          LocalProjectCheckout.read(
               windowsClone,
               outputFolder,
               /* detached= */ false,
@@ -175,7 +175,7 @@ final class ProjectCheckoutTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PATH", "GIT_TEST_ASSUME_DIFFERENT_OWNER"})
-  void preservesTagsWhenGitIsMissingOrRejectsOwner(String variable) throws Exception {
+  void copiesGitTagsEvenIfGitCannotRun(String variable) throws Exception {
     Path project = createRepository("project");
     var _ = createRepository("project/vendor/lib");
     git(project, "submodule", "add", "https://code.example/lib", "vendor/lib");
@@ -192,7 +192,7 @@ final class ProjectCheckoutTest {
   }
 
   @Test
-  void stripsCredentialsFromUntrackedRepositories() throws Exception {
+  void stripsCredentialsFromNestedGitRepositories() throws Exception {
     Path project = createRepository("project");
     git(createRepository("project/nested"), "tag", "-am", "release", "v3.0");
     Files.move(createRepository("other").resolve(".git"), project.resolve("mirror"));
@@ -225,7 +225,7 @@ final class ProjectCheckoutTest {
   }
 
   @Test
-  void keepsLfsObjectsButOmitsReftableRepository() throws Exception {
+  void copiesBareRepositoryUnlessItUsesReftableFormat() throws Exception {
     Path project = createRepository("project");
     git(project, "init", "--bare", "large");
     Files.write(
@@ -240,7 +240,7 @@ final class ProjectCheckoutTest {
   }
 
   @Test
-  void reportsUntrackedSdistFilesExceptGeneratedOnes() throws Exception {
+  void reportsSdistFilesThatGitDoesNotTrack() throws Exception {
     Path project = createRepository("project");
     Files.writeString(project.resolve("new.py"), "");
     Files.writeString(project.resolve("PKG-INFO"), "old");
@@ -254,7 +254,7 @@ final class ProjectCheckoutTest {
             Set.of("link.py"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       assertThat(
-              ProjectCheckout.read(
+              LocalProjectCheckout.read(
                       project,
                       folder,
                       /* detached= */ true,
@@ -269,7 +269,7 @@ final class ProjectCheckoutTest {
 
   /// Simulates a case-insensitive file system with a symlink from `data` to `Data`.
   @Test
-  void rejectsReleaseWhenFolderCaseDiffersFromGit() throws Exception {
+  void releaseBuildFailsIfFolderNameCaseDiffersFromGit() throws Exception {
     Path project = createRepository("project");
     Path data = Files.createDirectory(project.resolve("data"));
     Files.writeString(data.resolve("a"), "");
@@ -279,7 +279,7 @@ final class ProjectCheckoutTest {
     assertThat(createSnapshot(project, GIT_ENVIRONMENT).resolve("Data/a")).exists();
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       assertThatThrownBy(() ->
-              ProjectCheckout.read(
+              LocalProjectCheckout.read(
                   project,
                   folder,
                   /* detached= */ true,

@@ -14,23 +14,24 @@ import java.util.stream.Stream;
 /// can push a tag named `origin/main` could choose the commit that a verification trusts.
 ///
 /// @param name the revision without suffixes such as `~1`
-public record AmbiguousRevisionCheck(String name) {
+public record AmbiguousGitRevisionCheck(String name) {
   /// The prefixes that git tries when it resolves a ref name. See `gitrevisions(7)`.
   private static final List<String> REF_PREFIXES =
       List.of("", "refs/", "refs/tags/", "refs/heads/", "refs/remotes/");
 
   private static final String PSEUDO_REF_REGEX = "([A-Z_]+_)?HEAD";
 
-  /// Matches a full or abbreviated commit hash. Names under seven characters and dates such as
-  /// `20240131` are excluded, because they are ordinary tag names.
+  /// Matches a full or abbreviated commit hash of at least seven characters. Does not match dates
+  /// such as `20240131`, which are common tag names.
   private static final String COMMIT_HASH_REGEX = "(?!\\d{1,14}$)\\p{XDigit}{7,64}";
 
-  /// Returns a check for the name in `revision`, or one for each side of `A...B`.
-  public static List<AmbiguousRevisionCheck> forRevision(String revision) {
+  /// Creates one check per name in a git revision. For example, `main~1...topic` gives checks for
+  /// `main` and `topic`.
+  public static List<AmbiguousGitRevisionCheck> forRevision(String revision) {
     return Stream.of(revision.split("\\.\\.\\.", 2))
         .map(side -> side.split("[~^:]|@\\{", 2)[0])
         .filter(name -> !name.isEmpty())
-        .map(name -> new AmbiguousRevisionCheck(name.equals("@") ? "HEAD" : name))
+        .map(name -> new AmbiguousGitRevisionCheck(name.equals("@") ? "HEAD" : name))
         .toList();
   }
 
@@ -40,10 +41,10 @@ public record AmbiguousRevisionCheck(String name) {
     return name.matches(PSEUDO_REF_REGEX + "|" + COMMIT_HASH_REGEX + "|(refs|origin|upstream)/.*");
   }
 
-  /// Returns the refs and commits that the name could refer to, or an empty list if they all
-  /// resolve to the same commit.
+  /// Returns the competing meanings of an ambiguous name, such as `refs/tags/main` and
+  /// `refs/heads/main`. Returns an empty list if all meanings are the same commit.
   ///
-  /// Candidates that are missing from the clone count too, such as a remote branch that was never
+  /// A ref can conflict even if it is missing locally, such as a remote branch that was never
   /// fetched.
   public List<String> findConflicts(GitRunner git) {
     Set<String> refs = Set.copyOf(git.run("for-each-ref", "--format=%(refname)").lines().toList());
@@ -52,8 +53,8 @@ public record AmbiguousRevisionCheck(String name) {
     REF_PREFIXES.forEach(prefix -> candidates.add(prefix + name));
     candidates.add("refs/remotes/" + name + "/HEAD");
     if (refs.contains("refs/tags/" + name)) {
-      // Compare the tag with remote branches too: a CI checkout has `origin/main`, but no local
-      // `main`.
+      // A tag named `main` must also be compared with `origin/main`, because a CI checkout has no
+      // local `main` branch.
       remotes.forEach(remote -> candidates.add("refs/remotes/" + remote + "/" + name));
     }
     Map<String, Optional<String>> commitsByMeaning = new LinkedHashMap<>();

@@ -18,16 +18,16 @@ import org.asaman.formats.problem.AsamanException;
 ///
 /// @param timeout the time limit for each git command
 /// @param maxBytes the size limit for each clone and for each exported commit
-public record GitCache(
+public record GitCloneCache(
     CacheStore store,
     Map<String, String> environment,
     GitHostAllowlist allowedHosts,
     Duration timeout,
     long maxBytes,
-    GitRemoteState remoteState) {
+    SharedGitClientState remoteState) {
   private static final String CACHE_SECTION = "git";
 
-  public GitCache(
+  public GitCloneCache(
       CacheStore store, Map<String, String> environment, GitHostAllowlist allowedHosts) {
     this(
         store,
@@ -35,12 +35,12 @@ public record GitCache(
         allowedHosts,
         Duration.ofMinutes(10),
         2L << 30,
-        new GitRemoteState(new GitHostTokens(environment)));
+        new SharedGitClientState(new GitHostTokens(environment)));
   }
 
   /// Opens the cached clone of `remote`, without any network access.
-  public CachedClone open(GitRemote remote) {
-    return new CachedClone(this, remote);
+  public CachedGitClone open(GitRemote remote) {
+    return new CachedGitClone(this, remote);
   }
 
   /// Returns a git runner for the cached clone of `remote`, creating an empty clone if necessary.
@@ -53,7 +53,8 @@ public record GitCache(
     Map<String, String> gitEnvironment = new HashMap<>(environment);
     // If the clone is corrupt, git must not fall back to a repository that encloses the cache.
     gitEnvironment.put("GIT_CEILING_DIRECTORIES", store.root().toAbsolutePath().toString());
-    // With lazy fetching, a fetch that lacks an object starts another fetch, which can recurse.
+    // Stop git from fetching missing objects automatically. Each automatic fetch could trigger
+    // another one, without end.
     gitEnvironment.put("GIT_NO_LAZY_FETCH", "1");
     return new GitRunner(
         store.findFolder(CACHE_SECTION, cacheKey).orElseGet(() -> initClone(cacheKey, format)),

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /// In-memory state about git servers and repositories, shared by all threads of one run: tokens,
 /// rate limits and cached refs.
-final class GitRemoteState {
+final class SharedGitClientState {
   final GitHostTokens tokens;
 
   /// The URLs of repositories that are confirmed to be readable without credentials.
@@ -20,7 +20,7 @@ final class GitRemoteState {
   private final Map<String, GitRateLimiter> rateLimiters = new ConcurrentHashMap<>();
   private final Map<String, AtomicReference<GitRefs>> refsCache = new ConcurrentHashMap<>();
 
-  GitRemoteState(GitHostTokens tokens) {
+  SharedGitClientState(GitHostTokens tokens) {
     this.tokens = tokens;
   }
 

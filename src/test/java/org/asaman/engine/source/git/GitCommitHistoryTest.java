@@ -19,19 +19,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class CommitHistoryTest {
+class GitCommitHistoryTest {
   private static final String REPO = "o/demo";
   private static final GitRemote HTTP_REMOTE = GitRemote.fromPackage("https://github.com/o/demo");
   @TempDir Path folder;
   private FakeGitServer server;
   private CacheStore store;
-  private GitCache cache;
+  private GitCloneCache cache;
 
   @BeforeEach
   void setUp() throws Exception {
     server = new FakeGitServer(folder);
     store = CacheStore.open(folder.resolve("cache"));
-    cache = new GitCache(store, server.createEnvironment(""), new GitHostAllowlist(List.of()));
+    cache = new GitCloneCache(store, server.createEnvironment(""), new GitHostAllowlist(List.of()));
   }
 
   @AfterEach
@@ -44,7 +44,7 @@ class CommitHistoryTest {
     server.git(repository, commandLine.split(" ", -1));
   }
 
-  private CachedClone openLocal(String repository, boolean fromUser) {
+  private CachedGitClone openLocal(String repository, boolean fromUser) {
     return cache.open(new GitRemote(folder.resolve(repository).toString(), fromUser));
   }
 
@@ -61,7 +61,7 @@ class CommitHistoryTest {
     return server.requests.stream().filter(path -> path.endsWith("/info/refs")).count();
   }
 
-  private static void fetchAllRefs(CachedClone clone) {
+  private static void fetchAllRefs(CachedGitClone clone) {
     clone.fetchHistory(
         Stream.concat(clone.refs().tags().stream(), clone.refs().branches().stream()).toList());
   }
@@ -73,7 +73,7 @@ class CommitHistoryTest {
     git(REPO, "tag -am release v1");
     String tip = server.commit(REPO, Map.of("a/b", "two"));
     for (int release = 0; release < 2; release++) {
-      try (CachedClone clone = cache.open(HTTP_REMOTE)) {
+      try (CachedGitClone clone = cache.open(HTTP_REMOTE)) {
         fetchAllRefs(clone);
         assertThat(clone.isAncestor(taggedCommit, tip)).isTrue();
         assertThat(clone.mayBeAncestor(tip, taggedCommit)).isFalse();
@@ -86,7 +86,7 @@ class CommitHistoryTest {
       }
     }
     assertThat(countConnections()).as("one for the listing and the fetch").isEqualTo(1);
-    try (CachedClone clone = cache.open(HTTP_REMOTE)) {
+    try (CachedGitClone clone = cache.open(HTTP_REMOTE)) {
       List<String> commitIds = new ArrayList<>();
       clone.walkHistory(
           clone.refs().branches(),
@@ -98,7 +98,7 @@ class CommitHistoryTest {
   }
 
   @Test
-  void determinesAncestryDespiteGapInFetchedHistory() throws Exception {
+  void findsAncestorBeyondShallowFetchDepth() throws Exception {
     String oldCommit = server.commit(REPO, Map.of("a", "one"));
     git(REPO, "tag old");
     git(REPO, "checkout --detach");
@@ -106,7 +106,7 @@ class CommitHistoryTest {
     git(REPO, "tag stray");
     git(REPO, "checkout main");
     String tip = commitBeyondInitialDepth();
-    try (CachedClone clone = cache.open(HTTP_REMOTE)) {
+    try (CachedGitClone clone = cache.open(HTTP_REMOTE)) {
       fetchAllRefs(clone);
       assertThat(clone.isAncestor(oldCommit, tip)).isTrue();
       assertThat(clone.mayBeAncestor(unmergedCommit, tip)).isFalse();
@@ -122,9 +122,9 @@ class CommitHistoryTest {
     String tip = server.commit(REPO, Map.of("a", "three"));
     git("o", "clone -q --depth=1 " + folder.resolve(REPO).toUri() + " shallow");
     git("o/shallow", "fetch -q --depth=1 origin tag old");
-    try (CachedClone clone = openLocal("o/shallow", /* fromUser= */ true)) {
+    try (CachedGitClone clone = openLocal("o/shallow", /* fromUser= */ true)) {
       fetchAllRefs(clone);
-      CommitTree tree = clone.openTree(clone.findCommit(tip).orElseThrow(), Optional.empty());
+      GitCommitTree tree = clone.openTree(clone.findCommit(tip).orElseThrow(), Optional.empty());
       assertThat(tree.readBlob(tree.findEntry("a").orElseThrow(), 9).orElseThrow())
           .asString(UTF_8)
           .isEqualTo("three");
@@ -137,15 +137,15 @@ class CommitHistoryTest {
   }
 
   @Test
-  void listsTrackingBranchesAndHeadOnlyForUsersLocalClone() throws Exception {
+  void listsRemoteTrackingBranchesOnlyForLocalRepository() throws Exception {
     server.commit(REPO, Map.of("a", "one"));
     git(REPO, "branch 1.x");
     git("o", "clone -q demo clone");
     git("o/clone", "checkout -q --detach");
     git("o/clone", "branch -D main");
-    try (CachedClone userClone = openLocal("o/clone", /* fromUser= */ true);
-        CachedClone httpClone = cache.open(GitRemote.fromUser("https://github.com/o/clone"));
-        CachedClone packageClone = openLocal("o/clone", /* fromUser= */ false)) {
+    try (CachedGitClone userClone = openLocal("o/clone", /* fromUser= */ true);
+        CachedGitClone httpClone = cache.open(GitRemote.fromUser("https://github.com/o/clone"));
+        CachedGitClone packageClone = openLocal("o/clone", /* fromUser= */ false)) {
       assertThat(userClone.refs().branches())
           .extracting(Ref::name)
           .containsExactly("origin/1.x", "origin/main", "HEAD");
@@ -170,12 +170,12 @@ class CommitHistoryTest {
     git("", "init -q -b main --object-format=sha256 " + REPO);
     String firstCommit = server.commit(REPO, Map.of("a/b", "one"));
     String tip = server.commit(REPO, Map.of("a/b", "two"));
-    for (CachedClone openClone :
+    for (CachedGitClone openClone :
         List.of(cache.open(HTTP_REMOTE), openLocal(REPO, /* fromUser= */ true))) {
-      try (CachedClone clone = openClone) {
+      try (CachedGitClone clone = openClone) {
         fetchAllRefs(clone);
-        CommitTree tree = clone.openTree(clone.findCommit(tip).orElseThrow(), Optional.empty());
-        CommitTree.Entry entry = tree.findEntry("a/b").orElseThrow();
+        GitCommitTree tree = clone.openTree(clone.findCommit(tip).orElseThrow(), Optional.empty());
+        GitCommitTree.Entry entry = tree.findEntry("a/b").orElseThrow();
         byte[] content = tree.readBlob(entry, 9).orElseThrow();
         assertThat(GitBlobId.compute(tip, 3, new ByteArrayInputStream(content)))
             .hasSize(64)

@@ -22,15 +22,15 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.PortablePath;
 
-/// A project folder as its build backend sees it, including the tracked files and git history of
-/// the enclosing repository.
-public final class ProjectCheckout {
+/// The copy of a local project that its build backend gets. It includes the tracked files and git
+/// history of the enclosing repository.
+public final class LocalProjectCheckout {
   private final Path root;
   private final String subdirectory;
   private final SourceTree files;
   private final List<GitWorkTree> workTrees;
 
-  private ProjectCheckout(CheckoutSnapshot snapshot, Path project, List<GitWorkTree> workTrees)
+  private LocalProjectCheckout(CheckoutSnapshot snapshot, Path project, List<GitWorkTree> workTrees)
       throws IOException {
     this.root = snapshot.root();
     this.subdirectory = project.equals(root) ? "" : snapshot.relativePath(project);
@@ -38,20 +38,20 @@ public final class ProjectCheckout {
     this.workTrees = workTrees;
   }
 
-  /// Selects the files to include in the snapshot. Scopes are tried in order until one fits the
-  /// size limits.
+  /// How much of a checkout to copy for the build. The options are tried in order until the files
+  /// fit the size limit.
   private enum Scope {
     TRACKED_AND_PROJECT_FOLDER,
     TRACKED_ONLY,
     PROJECT_FOLDER_ONLY
   }
 
-  /// Copies a project and its enclosing repository into the cache.
+  /// Copies a project and its enclosing git repository into the cache.
   ///
-  /// @param outputFolder this run's output folder, whose wheels and sdists are excluded
-  /// @param detached if true, the build sees a detached `HEAD`. setuptools-scm records the branch
-  ///   name, which can differ between clones of the same commit.
-  public static ProjectCheckout read(
+  /// @param outputFolder the folder for built wheels and sdists, which are not copied
+  /// @param detached if true, the build sees a detached `HEAD`. Otherwise setuptools-scm would
+  ///   record the branch name, and two clones of one commit could build differently.
+  public static LocalProjectCheckout read(
       Path folder,
       Path outputFolder,
       boolean detached,
@@ -97,7 +97,7 @@ public final class ProjectCheckout {
                             : "only " + folder + ", without git")));
           }
           events.forEach(listener::onEvent);
-          return new ProjectCheckout(snapshot, project, workTrees);
+          return new LocalProjectCheckout(snapshot, project, workTrees);
         }
       }
       throw AsamanException.badFile(
@@ -129,7 +129,8 @@ public final class ProjectCheckout {
     return files;
   }
 
-  /// Returns the project's path within [#files], or an empty string if the project is at the root.
+  /// Returns the project's path relative to the repository root, or an empty string if the project
+  /// is at the root.
   public String subdirectory() {
     return subdirectory;
   }
@@ -138,8 +139,9 @@ public final class ProjectCheckout {
     return workTrees.stream().findFirst().flatMap(GitWorkTree::readCommitTime);
   }
 
-  /// Returns the tracked files that differ from `HEAD`, relative to the project. Files outside the
-  /// project are included, because they can change its git-derived version.
+  /// Returns the tracked files that differ from `HEAD`, as paths relative to the project. Checks
+  /// the whole repository, because any change can affect a version that comes from `git describe
+  /// --dirty`.
   public List<String> findUncommittedChanges() {
     List<String> changedPaths = new ArrayList<>();
     try {
@@ -157,7 +159,8 @@ public final class ProjectCheckout {
     return changedPaths;
   }
 
-  /// Returns the files and links in `sdist` that were copied from untracked files of the project.
+  /// Returns the project files that ended up in `sdist` although git does not track them. Files
+  /// that the build generated are not reported.
   public List<String> findUntrackedFiles(SdistListing sdist) {
     Set<Path> trackedPaths = new HashSet<>();
     workTrees.forEach(workTree ->

@@ -12,38 +12,38 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.asaman.engine.source.git.CommitTree.Entry;
+import org.asaman.engine.source.git.GitCommitTree.Entry;
 import org.asaman.engine.source.git.GitRefs.Ref;
 import org.asaman.formats.problem.AsamanException;
 
 /// A cached partial clone of one repository, which fetches objects on demand. Instances are not
 /// thread-safe.
-public final class CachedClone implements AutoCloseable {
+public final class CachedGitClone implements AutoCloseable {
   static final int MAX_OBJECT_BYTES = 16 << 20;
 
   /// Limits the total number of entries in the in-memory LRU cache of parsed git trees.
   private static final int MAX_CACHED_TREE_ENTRIES = 20_000;
 
-  private final GitCache cache;
+  private final GitCloneCache cache;
   private final GitRemote remote;
   private final boolean isSubmodule;
   private final GitRemoteClient client;
 
-  /// Populated lazily, because only the length of an object id reveals whether the repository uses
-  /// SHA-1 or SHA-256.
-  private final Map<GitObjectFormat, CommitHistory> historiesByFormat =
+  /// The local commit history for each hash algorithm. Entries are created on first use, because
+  /// the repository's algorithm (SHA-1 or SHA-256) is unknown until an object id is seen.
+  private final Map<GitObjectFormat, GitCommitHistory> historiesByFormat =
       new EnumMap<>(GitObjectFormat.class);
 
-  private final Map<GitRemote, CachedClone> submodules = new HashMap<>();
+  private final Map<GitRemote, CachedGitClone> submodules = new HashMap<>();
   private final LinkedHashMap<String, Map<String, Entry>> treeCache =
       new LinkedHashMap<>(64, 0.75f, true);
   private int cachedEntryCount;
 
-  CachedClone(GitCache cache, GitRemote remote) {
+  CachedGitClone(GitCloneCache cache, GitRemote remote) {
     this(cache, remote, /* isSubmodule= */ false);
   }
 
-  private CachedClone(GitCache cache, GitRemote remote, boolean isSubmodule) {
+  private CachedGitClone(GitCloneCache cache, GitRemote remote, boolean isSubmodule) {
     this.cache = cache;
     this.remote = remote;
     this.isSubmodule = isSubmodule;
@@ -55,12 +55,12 @@ public final class CachedClone implements AutoCloseable {
             cache.runnerForClone(remote, isSubmodule, GitObjectFormat.SHA1));
   }
 
-  private CommitHistory historyFor(String id) {
+  private GitCommitHistory historyFor(String id) {
     return historiesByFormat.computeIfAbsent(
         GitObjectFormat.fromObjectId(id),
         format -> {
           GitRunner git = cache.runnerForClone(remote, isSubmodule, format);
-          return new CommitHistory(
+          return new GitCommitHistory(
               git, new GitFetcher(cache.maxBytes(), remote, client, git), new GitObjectReader(git));
         });
   }
@@ -69,7 +69,7 @@ public final class CachedClone implements AutoCloseable {
     return remote;
   }
 
-  GitCache cache() {
+  GitCloneCache cache() {
     return cache;
   }
 
@@ -107,8 +107,8 @@ public final class CachedClone implements AutoCloseable {
     return historyFor(commit).formatCommit(commit, format);
   }
 
-  /// Returns true if `commit` is provably an ancestor of `descendant`. A commit is its own
-  /// ancestor.
+  /// Returns true if `commit` is `descendant` or one of its ancestors. Returns false if the remote
+  /// has too little history to tell.
   public boolean isAncestor(String commit, String descendant) {
     return historyFor(descendant).isAncestor(commit, descendant);
   }
@@ -119,14 +119,14 @@ public final class CachedClone implements AutoCloseable {
     return historyFor(descendant).mayBeAncestor(commit, descendant);
   }
 
-  /// Returns true if the remote itself is a shallow clone that lacks older commits of these
-  /// branches.
+  /// Returns true if the full history of these branches cannot be fetched, because the remote
+  /// repository is a shallow clone.
   public boolean isShallow(List<Ref> branches) {
     List<String> tips = branches.stream().map(Ref::commit).toList();
     if (tips.isEmpty()) {
       return false;
     }
-    CommitHistory history = historyFor(tips.getFirst());
+    GitCommitHistory history = historyFor(tips.getFirst());
     history.ensureFullHistory(tips);
     return history.isShallow(tips);
   }
@@ -144,8 +144,8 @@ public final class CachedClone implements AutoCloseable {
   }
 
   /// Returns a lazily loaded view of the commit's files, which is valid until this clone is closed.
-  public CommitTree openTree(GitCommit commit, Optional<String> tag) {
-    return new LazyCommitTree(this, commit, tag);
+  public GitCommitTree openTree(GitCommit commit, Optional<String> tag) {
+    return new LazyGitCommitTree(this, commit, tag);
   }
 
   /// Returns the entries of a git tree object by name. Each entry's path is just its file name.
@@ -157,8 +157,8 @@ public final class CachedClone implements AutoCloseable {
               .flatMap(content -> GitTreeParser.parse(content, treeId.length() / 2))
               .orElseThrow(
                   () -> remote.limitError("has a malformed or oversized folder (" + treeId + ")"));
-      // Always keep the most recently used trees, however large. Otherwise every lookup in a huge
-      // folder would parse its tree again.
+      // Evict the least recently used trees, but always keep 16. Otherwise a huge tree would be
+      // evicted and parsed again on every lookup.
       while (cachedEntryCount > MAX_CACHED_TREE_ENTRIES && treeCache.size() > 16) {
         cachedEntryCount -= treeCache.pollFirstEntry().getValue().size();
       }
@@ -215,9 +215,9 @@ public final class CachedClone implements AutoCloseable {
   }
 
   /// Returns the clone of a submodule's repository. Closing this clone also closes the submodule's.
-  CachedClone openSubmodule(GitRemote submoduleRemote) {
+  CachedGitClone openSubmodule(GitRemote submoduleRemote) {
     return submodules.computeIfAbsent(
-        submoduleRemote, _ -> new CachedClone(cache, submoduleRemote, /* isSubmodule= */ true));
+        submoduleRemote, _ -> new CachedGitClone(cache, submoduleRemote, /* isSubmodule= */ true));
   }
 
   GitCommit fetchPinnedCommit(String id) {
@@ -234,7 +234,7 @@ public final class CachedClone implements AutoCloseable {
   @Override
   public void close() {
     historiesByFormat.values().forEach(history -> history.objectReader().close());
-    submodules.values().forEach(CachedClone::close);
+    submodules.values().forEach(CachedGitClone::close);
     client.close();
   }
 }
