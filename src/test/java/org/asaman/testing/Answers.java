@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.files.RecursiveDeleter;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.plan.InstalledPythons;
 import org.asaman.engine.toolchain.python.Interpreter;
 
@@ -51,7 +51,7 @@ public final class Answers {
       try {
         try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
           HostFileCache files = HostFileCache.backedBy(store);
-          var _ = Interpreter.probe("python3", environment, ExecutionContext.HOST, files);
+          var _ = Interpreter.probe("python3", environment, ProcessExecutionContext.HOST, files);
           InstalledPythons.probeAll(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.http.NetworkErrors;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
@@ -79,7 +79,7 @@ final class FindLinksReader {
   private DistributionFile hashLocalFile(DistributionFile file) {
     Path path = Urls.toPath(file.url());
     if (!locations.contains(file.url())) {
-      FileOwnership.requireTrusted(path, path.resolveSibling(""));
+      UnixFileOwnership.requireTrusted(path, path.resolveSibling(""));
     }
     return new DistributionFile(
         file.filename(),

@@ -14,8 +14,8 @@ import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.auth.Netrc;
 import org.asaman.engine.index.auth.UvCredentialStore;
 import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.http.ConnectionSettings;
-import org.asaman.engine.index.http.TrustedHosts;
+import org.asaman.engine.index.http.HttpConnectionSettings;
+import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexOptions;
@@ -39,7 +39,7 @@ public record IndexConfiguration(
     List<String> ignoredSettingNotes,
     IndexRouter router,
     Keyring keyring)
-    implements ConnectionSettings {
+    implements HttpConnectionSettings {
   /// pip's default timeout.
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
 
@@ -139,7 +139,7 @@ public record IndexConfiguration(
     return Urls.isFile(url)
         || Urls.isHttps(url)
         || Urls.isLocalhost(url)
-        || TrustedHosts.contains(trustedHosts, url.getHost(), Urls.port(url));
+        || ServerCertificateVerifier.isTrustedHost(trustedHosts, url.getHost(), Urls.port(url));
   }
 
   /// Returns a copy that treats a user-supplied HTTP(S) URL as an index, so that requests to it get

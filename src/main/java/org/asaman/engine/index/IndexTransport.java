@@ -19,11 +19,11 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.auth.CredentialProvider;
 import org.asaman.engine.index.auth.SignInPageDetector;
 import org.asaman.engine.index.http.HttpConnectionPool;
-import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrors;
 import org.asaman.engine.index.http.ResponseBodyStream;
-import org.asaman.engine.index.http.TrustedHosts;
+import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -195,7 +195,7 @@ public final class IndexTransport {
   }
 
   private boolean isTrustedHost(URI url) {
-    return TrustedHosts.contains(configuration.trustedHosts(), url.getHost(), Urls.port(url));
+    return ServerCertificateVerifier.isTrustedHost(configuration.trustedHosts(), url.getHost(), Urls.port(url));
   }
 
   /// Returns the user's credentials for a URL, as the value of an `Authorization` header.
@@ -344,7 +344,7 @@ public final class IndexTransport {
               url,
               "refuses the request (status " + status + ")",
               "check the credentials: in the index's address, in the netrc file, or in pip's configuration");
-      case 407 -> throw HttpProxy.authenticationError(url);
+      case 407 -> throw HttpProxySelector.authenticationError(url);
 
       default -> {
         if (Backoff.isRetryableStatus(status)) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -39,7 +39,7 @@ public final class PinnedFileCheck {
   private final CacheStore store;
   private final IndexClient index;
   private final ProgressListener listener;
-  private final OnceMap<Pin, Pin> checkedPins = new OnceMap<>();
+  private final ComputeOnceMap<Pin, Pin> checkedPins = new ComputeOnceMap<>();
 
   /// Set after the first failed request, so that a build does not wait for the index again for each
   /// remaining file.

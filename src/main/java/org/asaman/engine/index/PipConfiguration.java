@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.settings.ConfiguredIndex;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.settings.IndexRouter;
@@ -66,7 +66,7 @@ public final class PipConfiguration {
       String python, Map<String, String> environment, HostFileCache fileCache) {
     // A missing interpreter is not an error: pip's user and system configuration files still apply.
     return ExceptionTranslator.tryGet(
-        () -> Interpreter.probe(python, environment, ExecutionContext.HOST, fileCache));
+        () -> Interpreter.probe(python, environment, ProcessExecutionContext.HOST, fileCache));
   }
 
   private static Path pipDirectory(Interpreter python) {
@@ -153,7 +153,7 @@ public final class PipConfiguration {
         settings
             .path("client-cert")
             .or(() -> uvSettings.environmentVariable("SSL_CLIENT_CERT").map(Path::of)),
-        settings.value("proxy").map(HttpProxy::parseUrl),
+        settings.value("proxy").map(HttpProxySelector::parseUrl),
         Stream.concat(
                 settings.valueList("trusted-host").stream(),
                 uvSettings.environmentVariable("UV_INSECURE_HOST").stream()

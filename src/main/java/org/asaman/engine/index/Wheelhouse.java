@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.http.NetworkErrors;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexOptions;
@@ -43,7 +43,7 @@ public final class Wheelhouse {
   private final Lazy<IndexTransport> transport;
   private final CacheStore store;
   private final ProgressListener listener;
-  private final OnceMap<ProjectName, List<DistributionFile>> projectPages = new OnceMap<>();
+  private final ComputeOnceMap<ProjectName, List<DistributionFile>> projectPages = new ComputeOnceMap<>();
   private final Lazy<List<DistributionFile>> rootListing = new Lazy<>(this::listRoot);
 
   /// Set when the wheelhouse as a whole has failed, so that later requests fail without waiting for
@@ -266,7 +266,7 @@ public final class Wheelhouse {
       store.indexBySha256(download.digest());
       return new Hit(file.filename(), download.digest());
     } finally {
-      store.discard(folder);
+      store.deleteTempFolder(folder);
     }
   }
 

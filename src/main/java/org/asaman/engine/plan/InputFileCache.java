@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
@@ -43,9 +43,9 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// Caches the requirements files, locks and settings of one run, so that each is parsed once
 /// however many plans use it.
 public final class InputFileCache {
-  private final OnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles = new OnceMap<>();
-  private final OnceMap<Path, ProjectConfig> configs = new OnceMap<>();
-  private final OnceMap<Path, BuildLock> bundleLocks = new OnceMap<>();
+  private final ComputeOnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, ProjectConfig> configs = new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, BuildLock> bundleLocks = new ComputeOnceMap<>();
   private final Map<Path, LazyLock> locks = new ConcurrentHashMap<>();
   private final Map<String, String> environment;
   private final GroupAndExtraSelection selection;
@@ -180,7 +180,7 @@ public final class InputFileCache {
   }
 
   ProjectConfig readConfig(Path file) {
-    return configs.get(file, () -> FileOwnership.readConfigBeside(file));
+    return configs.get(file, () -> UnixFileOwnership.readConfigBeside(file));
   }
 
   /// Selects the requirements that match `markers`. Hashes are optional unless the file has

@@ -15,7 +15,7 @@ import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.engine.toolchain.python.PythonRequest;
@@ -63,7 +63,7 @@ record PythonDiscovery(
     return Interpreter.probe(
         python,
         environment,
-        rootfs.<ExecutionContext>map(context -> context).orElse(ExecutionContext.HOST),
+        rootfs.<ProcessExecutionContext>map(context -> context).orElse(ProcessExecutionContext.HOST),
         fileCache);
   }
 

@@ -23,7 +23,7 @@ import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressListener;
@@ -42,9 +42,9 @@ import org.asaman.formats.problem.Problem;
 
 /// Finds the interpreters of a run, and creates the [TargetSystem] for each.
 public final class TargetSystemFactory {
-  private final OnceMap<List<?>, CondaToolchainProvider> condaProviders = new OnceMap<>();
-  private final OnceMap<PinnedToolchain, TargetSystem> hermeticSystems = new OnceMap<>();
-  private final OnceMap<List<?>, IndexClients> indexClients = new OnceMap<>();
+  private final ComputeOnceMap<List<?>, CondaToolchainProvider> condaProviders = new ComputeOnceMap<>();
+  private final ComputeOnceMap<PinnedToolchain, TargetSystem> hermeticSystems = new ComputeOnceMap<>();
+  private final ComputeOnceMap<List<?>, IndexClients> indexClients = new ComputeOnceMap<>();
   private final ProcessWideBuildContext context;
   private final ProgressListener listener;
 

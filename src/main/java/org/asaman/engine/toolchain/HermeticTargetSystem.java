@@ -8,7 +8,7 @@ import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.service.event.ProgressListener;
@@ -39,7 +39,7 @@ final class HermeticTargetSystem implements TargetSystem {
   private final Interpreter toolPython;
   private final Interpreter python;
   private final CondaPinValidator pinCheck;
-  private final OnceMap<PackagePins, RootfsExecutionContext> rootfsByPins = new OnceMap<>();
+  private final ComputeOnceMap<PackagePins, RootfsExecutionContext> rootfsByPins = new ComputeOnceMap<>();
 
   /// Installs the conda packages that every build needs, downloading them if necessary. Then runs
   /// the installed Python to read its properties.

@@ -18,7 +18,7 @@ import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.service.event.ProgressListener;
@@ -236,7 +236,7 @@ public sealed interface TargetSystem
   /// @param pins the additional conda packages that this build needs
   default SystemLibraries libraries(PackagePins pins) {
     return new SystemLibraries(
-        rootfs(pins).<ExecutionContext>map(rootfs -> rootfs).orElse(ExecutionContext.HOST));
+        rootfs(pins).<ProcessExecutionContext>map(rootfs -> rootfs).orElse(ProcessExecutionContext.HOST));
   }
 
   /// Returns the digest, OS name and compiler packages of the container image, to document where a

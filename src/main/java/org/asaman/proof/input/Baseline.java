@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.git.AmbiguousGitRevisionCheck;
 import org.asaman.engine.source.git.GitRunner;
@@ -97,7 +97,7 @@ public record Baseline(String reference, Map<String, String> environment) {
                   root);
         }
       }
-      return FileOwnership.readVerifyConfig(beside);
+      return UnixFileOwnership.readVerifyConfig(beside);
     }
   }
 

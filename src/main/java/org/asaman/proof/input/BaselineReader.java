@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.RequirementsInput;
@@ -135,7 +135,7 @@ public final class BaselineReader {
     RequirementsInput old =
         read(
             older,
-            FileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(input.path())).verify());
+            UnixFileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(input.path())).verify());
     for (Path file : old.file().files()) {
       for (Path current : input.file().files()) {
         if (Files.exists(current) && Files.isSameFile(file, current)) {
@@ -151,7 +151,7 @@ public final class BaselineReader {
 
   private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
       throws IOException {
-    ProjectConfig now = FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
+    ProjectConfig now = UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
     ProjectConfig before;
     try {
       before = earlier.settings();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.formats.digest.Digest;
@@ -27,7 +27,7 @@ record UnpublishedReleases(IndexClient index, CacheStore store) {
         .findFirst()
         .filter(_ -> index.listFilesFromAllIndexes(release.name()).stream().noneMatch(own))
         .map(sdist -> {
-          FileOwnership.requireTrusted(sdist, folder);
+          UnixFileOwnership.requireTrusted(sdist, folder);
           return new Original.OnDisk(wheel.path(), wheel.name(), Optional.of(listed(sdist, store)));
         })
         .orElse(wheel);

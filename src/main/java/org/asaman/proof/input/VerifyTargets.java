@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.FileArguments;
+import org.asaman.engine.host.files.FolderArgumentExpander;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.plan.buildrecord.UserLockFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -274,7 +274,7 @@ public final class VerifyTargets {
     }
     folders.add(folder);
     for (Path file :
-        FileArguments.listMatching(folder, WHEEL, "holds no wheel, lock or requirements file")) {
+        FolderArgumentExpander.listMatching(folder, WHEEL, "holds no wheel, lock or requirements file")) {
       String name = String.valueOf(file.getFileName());
       if (WheelName.tryParse(name).isPresent()) {
         wheel(file, false);

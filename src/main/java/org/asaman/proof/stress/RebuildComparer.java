@@ -74,7 +74,7 @@ record RebuildComparer(CacheStore store, boolean raw) {
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, "");
     } finally {
-      store.discard(folder);
+      store.deleteTempFolder(folder);
     }
   }
 

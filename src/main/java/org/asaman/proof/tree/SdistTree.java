@@ -245,7 +245,7 @@ public final class SdistTree implements FileTree, AutoCloseable {
   @Override
   public void close() {
     if (copy != null) {
-      store.discard(copy);
+      store.deleteTempFolder(copy);
     }
   }
 }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.SdistFinder;
@@ -121,7 +121,7 @@ final class Prefetch implements AutoCloseable {
           plan.project().needsNewLock()
               ? planner.toolchainResolver(request, channel)
               : target.lock().hermeticToolchain()::orElseThrow;
-      OnceMap<PythonBuildTarget, PinnedToolchain> solutions = new OnceMap<>();
+      ComputeOnceMap<PythonBuildTarget, PinnedToolchain> solutions = new ComputeOnceMap<>();
       shared = () -> solutions.get(target.key(), solver::get);
     }
 

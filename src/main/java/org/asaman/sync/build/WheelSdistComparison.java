@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -47,7 +47,7 @@ record WheelSdistComparison(BuildService engine, ProgressListener log) {
     Policy policy =
         Policy.of(
             Optional.of(VerificationResultLabel.COMPILED),
-            FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(plan.request().input()))
+            UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(plan.request().input()))
                 .verify());
     try {
       new Verifier(

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
@@ -106,7 +106,7 @@ public record VerifiedFileWriter(
     List<Selected> targets = select(source, selection);
     Path path = path(targets.getFirst().file());
     VerifiedFileCheck file = new VerifiedFileCheck(path, format, command);
-    FileOwnership.requireTrusted(path, input);
+    UnixFileOwnership.requireTrusted(path, input);
     Function<MarkerEnvironment, WheelFolder> folders =
         withoutWheels && source instanceof FolderHashes
             ? environment -> environment.listedIn(file)
@@ -129,7 +129,7 @@ public record VerifiedFileWriter(
             listener)
         : new FolderHashes(
             layout,
-            wheels.orElseGet(() -> FileOwnership.readConfigBeside(input).forInput(input).output()),
+            wheels.orElseGet(() -> UnixFileOwnership.readConfigBeside(input).forInput(input).output()),
             variables,
             host(),
             listener);
@@ -195,7 +195,7 @@ public record VerifiedFileWriter(
 
   private Witnesses builders(Path input, int count) {
     TrustedBuildersConfig trust =
-        FileOwnership.readConfigBeside(input)
+        UnixFileOwnership.readConfigBeside(input)
             .trust()
             .orElseThrow(() ->
                 AsamanException.usage(

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetLock;
@@ -49,7 +49,7 @@ public final class WheelProvenanceCheck {
         new Lazy<>(() ->
             new InstallerConfigReader(
                     input.path(), input.applicableLines(markers.get()), environment, markers.get())
-                .read(FileOwnership.readConfigBeside(input.path()), input.optionLines(), Set.of()));
+                .read(UnixFileOwnership.readConfigBeside(input.path()), input.optionLines(), Set.of()));
     this.listener = listener;
   }
 

@@ -251,7 +251,7 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
           failure,
           "correct that or delete it, and run asaman sync again");
     } finally {
-      host.store().discardAsync(home);
+      host.store().deleteTempFolderAsync(home);
     }
   }
 

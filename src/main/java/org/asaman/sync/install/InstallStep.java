@@ -127,7 +127,7 @@ public final class InstallStep {
             .ifPresent(log::onEvent);
       }
       // The installed files are hard links into uv's cache, so deleting that changes their ctime.
-      planner.context().store().awaitDiscards();
+      planner.context().store().awaitAsyncDeletions();
       log.memory().recordWrite(venv.folder());
       log.memory().recordWrite(venv.folder().resolve(VirtualEnvironment.CONFIG));
       venv.tool().stream()

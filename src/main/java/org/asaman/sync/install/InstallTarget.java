@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
@@ -113,7 +113,7 @@ public record InstallTarget(
             Interpreter.probe(
                 program.toString(),
                 host.environment(),
-                ExecutionContext.HOST,
+                ProcessExecutionContext.HOST,
                 host.hostFileCache());
     List<String> chosen =
         finder.planner().resolveLockOptions(request.build(), request.upgrade()).minorVersions();

@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.installed.HashedWheel;
@@ -16,7 +16,7 @@ import org.asaman.sync.read.WheelFile;
 /// Reads each wheel once for all steps of an install, and begins while others still download.
 public final class WheelHasher implements AutoCloseable {
   private final ExecutorService background = Executors.newSingleThreadExecutor();
-  private final OnceMap<Path, HashedWheel> hashed = new OnceMap<>();
+  private final ComputeOnceMap<Path, HashedWheel> hashed = new ComputeOnceMap<>();
 
   /// Begins with a wheel that will probably be installed. Only [#read] reports a failure.
   public void begin(WheelFile wheel) {

@@ -5,7 +5,7 @@ import static org.asaman.formats.problem.AsamanException.throwUsageIf;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -34,7 +34,7 @@ public final class ProjectFinder {
       // In a synced project, docs/requirements.txt does not make docs a project of its own.
       if (start.toString().isEmpty()
           && folders.indexOf(folder) < folders.indexOf(nearest)
-          && !FileOwnership.readConfigIn(nearest).syncConfigs().isEmpty()
+          && !UnixFileOwnership.readConfigIn(nearest).syncConfigs().isEmpty()
           && BuildLockFile.findLockedInputs(folder).isEmpty()
           && DependencyFileFinder.find(folder).stream().noneMatch(DependencyFileReader::isLock)) {
         continue;
@@ -59,7 +59,7 @@ public final class ProjectFinder {
           "name one of "
               + ProblemFormatter.abbreviateList(files.stream().map(Path::toString).toList(), 5));
       if (!files.isEmpty()) {
-        FileOwnership.requireTrusted(files.getFirst(), start);
+        UnixFileOwnership.requireTrusted(files.getFirst(), start);
         return ProjectLayout.of(files.getFirst());
       }
     }
@@ -104,14 +104,14 @@ public final class ProjectFinder {
   public static List<ProjectConfig> settingsIn(Path folder) {
     Path nested = folder.resolve("requirements");
     return ProjectRootFinder.hasSettings(nested)
-        ? List.of(FileOwnership.readConfigIn(folder), FileOwnership.readConfigIn(nested))
-        : List.of(FileOwnership.readConfigIn(folder));
+        ? List.of(UnixFileOwnership.readConfigIn(folder), UnixFileOwnership.readConfigIn(nested))
+        : List.of(UnixFileOwnership.readConfigIn(folder));
   }
 
   /// Returns the default file for `lock` and `build`, if `[tool.asaman.sync]` names exactly one.
   public static Optional<Path> onlyInput() {
     List<Path> inputs =
-        FileOwnership.readConfigIn(Path.of("")).syncConfigs().stream()
+        UnixFileOwnership.readConfigIn(Path.of("")).syncConfigs().stream()
             .map(SyncCommandConfig::input)
             .filter(FileAccessTracker::isRegularFile)
             .toList();

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.PackageSelection;
@@ -54,12 +54,12 @@ public record ProjectLayout(Path input, ProjectConfig settings, ProjectConfig ro
     boolean besideInput =
         (source == ChoiceSource.LOCK && root.syncConfigs().isEmpty())
             || InlineScriptMetadata.readForLock(input).isPresent();
-    ProjectConfig settings = besideInput ? FileOwnership.readConfigBeside(input) : root.orNewFile();
+    ProjectConfig settings = besideInput ? UnixFileOwnership.readConfigBeside(input) : root.orNewFile();
     return new ProjectLayout(input, settings.forInput(input), root, source);
   }
 
   public static ProjectLayout of(Path input) {
-    return of(input, FileOwnership.readConfigIn(ProjectRootFinder.settingsFolder(input)));
+    return of(input, UnixFileOwnership.readConfigIn(ProjectRootFinder.settingsFolder(input)));
   }
 
   private static ChoiceSource sourceWithoutTable(Path input) {

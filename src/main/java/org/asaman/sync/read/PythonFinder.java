@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetLock;
@@ -93,7 +93,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
             Interpreter.probe(
                 RealPath.of(program).toString(),
                 host.environment(),
-                ExecutionContext.HOST,
+                ProcessExecutionContext.HOST,
                 host.hostFileCache()));
   }
 

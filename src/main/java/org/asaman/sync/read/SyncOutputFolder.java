@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.buildrecord.UserLockFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -157,7 +157,7 @@ public record SyncOutputFolder(
   }
 
   private static Optional<SyncOutputFolder> withoutTables(Path folder, Path root) {
-    ProjectConfig settings = FileOwnership.readConfigIn(root);
+    ProjectConfig settings = UnixFileOwnership.readConfigIn(root);
     List<ProjectLayout> synced =
         ProjectFinder.in(root).stream().filter(ProjectLayout::isSynced).toList();
     boolean isDefault =

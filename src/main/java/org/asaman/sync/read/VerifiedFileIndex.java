@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitMergeConflictParser;
@@ -42,7 +42,7 @@ public record VerifiedFileIndex(
     if (Files.notExists(FileAccessTracker.track(file))) {
       return NONE;
     }
-    FileOwnership.requireTrusted(file, input);
+    UnixFileOwnership.requireTrusted(file, input);
     String text = HashPinnedRequirements.readText(file, HINT);
     OutputFormat format =
         file.toString().endsWith(".toml") ? OutputFormat.PYLOCK : OutputFormat.REQUIREMENTS;

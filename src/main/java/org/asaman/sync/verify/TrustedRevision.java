@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
@@ -83,7 +83,7 @@ record TrustedRevision(
           copy.settings(ProjectRootFinder.settingsFolder(input).resolve("pyproject.toml"))
               .forInput(input);
       ProjectConfig now =
-          FileOwnership.readVerifyConfig(Path.of(request.layout().rootSettings().file()))
+          UnixFileOwnership.readVerifyConfig(Path.of(request.layout().rootSettings().file()))
               .forInput(request.input());
       BuildSettings options = request.build().settings();
       if (!request.layout().storesChoicesLike(input, before)

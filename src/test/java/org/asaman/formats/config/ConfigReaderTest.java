@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.OtherUser;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +28,7 @@ final class ConfigReaderTest {
 
   private ProjectConfig readSettings() {
     return ConfigReader.readForInput(
-        requirements, file -> FileOwnership.requireTrusted(file, requirements));
+        requirements, file -> UnixFileOwnership.requireTrusted(file, requirements));
   }
 
   @ParameterizedTest

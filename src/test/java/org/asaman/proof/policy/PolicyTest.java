@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.config.VerificationResultLabel;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.proof.model.Artifact;
@@ -38,7 +38,7 @@ class PolicyTest {
             .formatted(result, sha256));
     return Policy.of(
         Optional.empty(),
-        FileOwnership.readConfigBeside(folder.resolve("requirements.txt")).verify());
+        UnixFileOwnership.readConfigBeside(folder.resolve("requirements.txt")).verify());
   }
 
   @ParameterizedTest

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
@@ -141,7 +141,7 @@ public final class GenerateCommand extends ProgramCommand {
         "-o names one file, and several are checked",
         "leave it out");
     Path usual =
-        FileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
+        UnixFileOwnership.readConfigBeside(inputs.getFirst()).forInput(inputs.getFirst()).output();
     // A pylock.toml is of no use without the wheels that it names by their paths.
     boolean withoutWheels =
         wheels.isEmpty() && format == OutputFormat.REQUIREMENTS && Files.notExists(usual);

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.ChangeText;
 import org.asaman.apps.cli.terminal.ExitCode;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.DependencyGraphFormat;
@@ -124,7 +124,7 @@ public final class LockCommand extends ProgramCommand {
                 project
                     ? List.of()
                     : ProjectDependencyFiles.glob(
-                        FileOwnership.readConfigBeside(requirement).forInput(requirement).output(),
+                        UnixFileOwnership.readConfigBeside(requirement).forInput(requirement).output(),
                         "*.whl"));
     List<String> dropped =
         BuildLockFile.readSelection(file).options().stream()

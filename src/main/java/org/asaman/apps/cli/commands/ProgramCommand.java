@@ -9,7 +9,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.Interruption;
 import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.apps.cli.terminal.Progress;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.BuildService;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,7 +41,7 @@ public abstract class ProgramCommand implements Callable<Integer> {
   /// The options that those settings give.
   public List<String> defaults() {
     return project()
-        .map(file -> FileOwnership.readConfigBeside(file).forInput(file).options())
+        .map(file -> UnixFileOwnership.readConfigBeside(file).forInput(file).options())
         .orElse(List.of());
   }
 

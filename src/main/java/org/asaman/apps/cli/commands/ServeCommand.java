@@ -17,7 +17,7 @@ import org.asaman.apps.cli.terminal.Console;
 import org.asaman.apps.cli.terminal.ExitCode;
 import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheels;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
@@ -185,7 +185,7 @@ public final class ServeCommand extends ProgramCommand {
     Path folder = data.orElseGet(() -> CommonOptions.usualData(console.environment()));
     try {
       Path made = Files.createDirectories(folder);
-      FileOwnership.requireTrusted(made, made.resolveSibling(""));
+      UnixFileOwnership.requireTrusted(made, made.resolveSibling(""));
       return made;
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be made", e, "name another folder with --data");

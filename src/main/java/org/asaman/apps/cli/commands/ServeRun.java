@@ -23,7 +23,7 @@ import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.service.BuildService;
@@ -102,7 +102,7 @@ final class ServeRun implements Jobs {
     this.policy =
         Policy.of(
             Optional.empty(),
-            FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(options.settings()))
+            UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(options.settings()))
                 .verify()
                 .withFlagIf(VerificationFlag.REPOSITORY, options.repository)
                 .withFlagIf(VerificationFlag.STRICT, options.policy == ServePolicy.STRICT));

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Help;
-import org.asaman.engine.host.files.FileArguments;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.FolderArgumentExpander;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.config.ProjectConfig;
@@ -111,7 +111,7 @@ public final class SourceOptions {
     Stream<Path> inside =
         directories.stream()
             .flatMap(folder ->
-                FileArguments.listMatching(folder, SDIST, "holds no source distribution").stream());
+                FolderArgumentExpander.listMatching(folder, SDIST, "holds no source distribution").stream());
     return Stream.concat(sources.stream(), inside).toList();
   }
 
@@ -131,7 +131,7 @@ public final class SourceOptions {
   List<String> defaults(boolean project) {
     int named = Stream.of(targets, requirements, sources, directories).mapToInt(List::size).sum();
     Path file = named == 0 && !project ? preferredInput().orElse(first()) : first();
-    ProjectConfig settings = FileOwnership.readConfigBeside(file);
+    ProjectConfig settings = UnixFileOwnership.readConfigBeside(file);
     return (named > 1 ? settings : settings.forInput(file)).options();
   }
 

@@ -24,7 +24,7 @@ import org.asaman.apps.report.Report;
 import org.asaman.apps.report.WayForward;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.config.ProjectConfig;
@@ -243,7 +243,7 @@ public class VerifyCommand extends ProgramCommand {
   /// Sync's table says nothing of published wheels.
   @Override
   public List<String> defaults() {
-    return FileOwnership.readConfigBeside(project().orElseThrow()).options();
+    return UnixFileOwnership.readConfigBeside(project().orElseThrow()).options();
   }
 
   @Override
@@ -318,7 +318,7 @@ public class VerifyCommand extends ProgramCommand {
       baseline.ifPresent(named::since);
     }
     Path project = named.files.isEmpty() ? usualSettings() : named.files.getFirst();
-    ProjectConfig config = FileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
+    ProjectConfig config = UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(project));
     throwUsageIf(rebuild && noRebuild, "--rebuild and --no-rebuild cannot be combined", "use one");
     throwUsageIf(
         noRebuild && config.trust().isEmpty(),
@@ -329,7 +329,7 @@ public class VerifyCommand extends ProgramCommand {
     throwUsageIf(
         Stream.concat(named.files.stream(), synced().map(SyncOutputFolder::settings))
             .map(ProjectDependencyFiles::settingsLookupPath)
-            .map(FileOwnership::readVerifyConfig)
+            .map(UnixFileOwnership::readVerifyConfig)
             .anyMatch(other -> !other.hasSameVerifyPolicy(config)),
         "the files have different settings of what is good enough",
         "verify them one by one");

@@ -14,7 +14,7 @@ import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -28,7 +28,7 @@ import org.asaman.formats.problem.SetupException;
 /// Runs build commands, described as Remote Execution API (REAPI) actions, in a local sandbox or on
 /// a remote cluster. Results are not cached automatically: callers read and write [#cache].
 public final class BuildActionRunner {
-  private final OnceMap<PackagePins, LocalExecutor> localExecutors = new OnceMap<>();
+  private final ComputeOnceMap<PackagePins, LocalExecutor> localExecutors = new ComputeOnceMap<>();
   private final TargetSystem system;
   private final Optional<RemoteCluster> executionCluster;
   private final SourceFetcher sourceFetcher;

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolDependencyGraph;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -23,7 +23,7 @@ public final class PinnedBuildToolValidator {
   private final CacheStore store;
   private final Map<String, String> markers;
   private final List<String> configuredPythonVersions;
-  private final OnceMap<Digest, List<Requirement>> dependencyCache = new OnceMap<>();
+  private final ComputeOnceMap<Digest, List<Requirement>> dependencyCache = new ComputeOnceMap<>();
 
   /// @param configuredPythonVersions the full Python versions, such as `3.12.4`, that the user's
   ///   settings select. An empty list accepts any version

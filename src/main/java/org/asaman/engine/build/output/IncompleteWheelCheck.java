@@ -15,7 +15,7 @@ import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -38,7 +38,7 @@ public final class IncompleteWheelCheck {
   private static final int MAX_LISTED_FILES = 8;
 
   private final BestWheelSelector wheelSelector;
-  private final OnceMap<Digest, List<String>> pathsBySdist = new OnceMap<>();
+  private final ComputeOnceMap<Digest, List<String>> pathsBySdist = new ComputeOnceMap<>();
 
   /// Set after the first failed index request, so that other packages do not wait for the index
   /// again.

@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -152,7 +152,7 @@ public record WheelFolder(
   /// and its build record.
   private static CheckedWheel validate(
       Path file, Path requirements, Release release, boolean foreign) {
-    FileOwnership.requireTrusted(file, requirements);
+    UnixFileOwnership.requireTrusted(file, requirements);
     GitLfsPointerDetector.rejectPointer(file);
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
       wheel.requireRelease(release.name(), release.version());

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -25,7 +25,7 @@ public final class ProjectSdistSettings {
   static PackageBuildConfig read(
       Path projectFolder, String directory, Map<String, String> hostEnvironment) {
     Path pyproject = projectFolder.resolve("pyproject.toml");
-    ProjectConfig config = FileOwnership.readConfigBeside(pyproject);
+    ProjectConfig config = UnixFileOwnership.readConfigBeside(pyproject);
     PackageBuildConfig packageConfig =
         config.forPackage(
             Optional.of(pyproject)

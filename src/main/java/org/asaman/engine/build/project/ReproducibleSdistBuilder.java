@@ -103,7 +103,7 @@ public record ReproducibleSdistBuilder(
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be written", e, "");
     } finally {
-      store.discard(folder);
+      store.deleteTempFolder(folder);
     }
   }
 

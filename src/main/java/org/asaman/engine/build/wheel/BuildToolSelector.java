@@ -16,7 +16,7 @@ import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.PinnedFileCheck;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.PackagePlan;
@@ -31,9 +31,9 @@ import org.asaman.formats.problem.PinFile;
 /// Selects the versions of a package's build tools, such as setuptools. Uses the pinned versions if
 /// there are any, and otherwise the newest ones published before a cutoff date.
 public final class BuildToolSelector {
-  private final OnceMap<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploadTimes =
-      new OnceMap<>();
-  private final OnceMap<Path, BuildToolDownloader> downloadersByLock = new OnceMap<>();
+  private final ComputeOnceMap<SourcePackage.SdistFile, Lazy<Optional<Instant>>> uploadTimes =
+      new ComputeOnceMap<>();
+  private final ComputeOnceMap<Path, BuildToolDownloader> downloadersByLock = new ComputeOnceMap<>();
   private final TargetSystem system;
   private final BuildSettings settings;
   private final SourceFetcher sourceFetcher;

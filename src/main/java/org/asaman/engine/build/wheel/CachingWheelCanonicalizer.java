@@ -82,7 +82,7 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
             ArchiveLimits.DEFAULT)) {
       return store.putFile(CanonicalWheel.write(wheel, folder, epoch, Optional.of(tag)).file());
     } finally {
-      store.discard(folder);
+      store.deleteTempFolder(folder);
     }
   }
 
@@ -140,7 +140,7 @@ public record CachingWheelCanonicalizer(CacheStore store, long epoch) {
     } catch (IOException e) {
       throw AsamanException.badFile(rawFile, "cannot be written", e, "");
     } finally {
-      store.discard(folder);
+      store.deleteTempFolder(folder);
     }
   }
 

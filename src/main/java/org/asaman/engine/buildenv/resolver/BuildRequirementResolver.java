@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexConfiguration;
@@ -97,7 +97,7 @@ public final class BuildRequirementResolver {
   private final Interpreter interpreter;
   private final InstantSource clock;
   private final CachePolicy cachePolicy;
-  private final OnceMap<String, Resolution> resolutions = new OnceMap<>();
+  private final ComputeOnceMap<String, Resolution> resolutions = new ComputeOnceMap<>();
 
   /// @param index a client for the same indexes that `uv` is configured with
   /// @param cachePolicy controls whether resolutions cached by earlier runs are reused

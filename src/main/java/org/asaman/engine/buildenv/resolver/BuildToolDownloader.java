@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexProjectListing;
@@ -26,7 +26,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   private final Interpreter interpreter;
   private final BestWheelSelector wheelSelector;
   private final Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lockedFileLookup;
-  private final OnceMap<PinnedBuildRequirement, BuildToolWheel> wheels = new OnceMap<>();
+  private final ComputeOnceMap<PinnedBuildRequirement, BuildToolWheel> wheels = new ComputeOnceMap<>();
 
   public BuildToolDownloader(CacheStore store, IndexClient index, Interpreter interpreter) {
     this(

@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -44,8 +44,8 @@ final class GreedyRequirementResolver {
   private final CacheStore store;
   private final Interpreter interpreter;
   private final BestWheelSelector wheelSelector;
-  private final OnceMap<ProjectName, BuildToolVersionSelector> versionSelectors = new OnceMap<>();
-  private final OnceMap<DistributionFile, BuildToolMetadata> metadataCache = new OnceMap<>();
+  private final ComputeOnceMap<ProjectName, BuildToolVersionSelector> versionSelectors = new ComputeOnceMap<>();
+  private final ComputeOnceMap<DistributionFile, BuildToolMetadata> metadataCache = new ComputeOnceMap<>();
 
   GreedyRequirementResolver(IndexClient index, CacheStore store, Interpreter interpreter) {
     this.index = index;

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.host.process.ExecutionContext.Mount;
+import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext.Mount;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexConfiguration;
@@ -135,9 +135,9 @@ public record UvRunner(
             formatRequirementsFile(configuration, requirements),
             TIMEOUT);
     try {
-      return run(process, ExecutionContext.HOST, List.of());
+      return run(process, ProcessExecutionContext.HOST, List.of());
     } finally {
-      store.discard(home);
+      store.deleteTempFolder(home);
     }
   }
 
@@ -157,7 +157,7 @@ public record UvRunner(
             file.toAbsolutePath().resolveSibling(""),
             "",
             Duration.ofSeconds(30));
-    return !run(process, ExecutionContext.HOST, List.of()).stderr().contains("Failed to parse");
+    return !run(process, ProcessExecutionContext.HOST, List.of()).stderr().contains("Failed to parse");
   }
 
   /// Installs local wheels into a virtual environment, offline. uv writes no metadata of its own,
@@ -166,7 +166,7 @@ public record UvRunner(
   /// @param context where the interpreter runs: on the host or in a container's root file system.
   ///   uv runs there too, because it starts the interpreter.
   public ChildProcess.ProcessResult install(
-      ExecutionContext context,
+      ProcessExecutionContext context,
       PythonLibraryPath libraryPath,
       Path venv,
       Path wheelFolder,
@@ -199,12 +199,12 @@ public record UvRunner(
     try {
       return run(process, context, mounts);
     } finally {
-      store.discard(home);
+      store.deleteTempFolder(home);
     }
   }
 
   private ChildProcess.ProcessResult run(
-      ChildProcess process, ExecutionContext context, List<Mount> mounts) {
+      ChildProcess process, ProcessExecutionContext context, List<Mount> mounts) {
     try {
       return context.run(process.withResourceLimits(), mounts);
     } catch (IOException e) {

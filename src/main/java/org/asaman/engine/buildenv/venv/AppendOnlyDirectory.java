@@ -6,16 +6,16 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.ExtractionDirectory;
 
 /// A directory that is being filled with files. Nothing may be deleted from it, so this class can
 /// track which subfolders exist and skip repeated file system calls.
 final class AppendOnlyDirectory {
-  private final ConfinedDirectory root;
+  private final ExtractionDirectory root;
   private final Set<String> createdFolders = new HashSet<>(Set.of(""));
 
   AppendOnlyDirectory(Path path) {
-    this.root = new ConfinedDirectory(path);
+    this.root = new ExtractionDirectory(path);
   }
 
   Path path() {
@@ -29,7 +29,7 @@ final class AppendOnlyDirectory {
 
   /// Creates the parent folders of a file, and returns the file's path.
   Path prepareFile(String file) throws IOException {
-    ConfinedDirectory.requireValidPath(file);
+    ExtractionDirectory.requireValidPath(file);
     createFolder(file.substring(0, Math.max(0, file.lastIndexOf('/'))));
     return path().resolve(file);
   }

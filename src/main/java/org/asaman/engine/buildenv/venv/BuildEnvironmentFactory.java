@@ -8,7 +8,7 @@ import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -23,7 +23,7 @@ public final class BuildEnvironmentFactory {
   private final UvRunner uv;
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final OnceMap<Digest, BuildEnvironment> environments = new OnceMap<>();
+  private final ComputeOnceMap<Digest, BuildEnvironment> environments = new ComputeOnceMap<>();
   private final BuildToolInstaller installer;
   private final VenvWriter venvWriter;
 

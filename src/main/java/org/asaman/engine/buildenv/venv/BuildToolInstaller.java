@@ -16,11 +16,11 @@ import org.asaman.engine.buildenv.resolver.UvError;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.concurrent.OnceMap;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -38,8 +38,8 @@ final class BuildToolInstaller {
   private final UvRunner uv;
   private final CacheStore store;
   private final Interpreter interpreter;
-  private final OnceMap<List<BuildToolWheel>, List<BuildEnvironment.Entry>> entriesCache =
-      new OnceMap<>();
+  private final ComputeOnceMap<List<BuildToolWheel>, List<BuildEnvironment.Entry>> entriesCache =
+      new ComputeOnceMap<>();
 
   BuildToolInstaller(UvRunner uv, Interpreter interpreter) {
     this.uv = uv;
@@ -100,7 +100,7 @@ final class BuildToolInstaller {
   BuildEnvironment installWithUv(String packageLabel, List<BuildToolWheel> wheels) {
     try (ScratchFolder scratch = store.createScratchFolder("environment")) {
       Path folder = scratch.path();
-      createEmptyVenv(new ConfinedDirectory(folder));
+      createEmptyVenv(new ExtractionDirectory(folder));
       if (!wheels.isEmpty()) {
         installWheels(packageLabel, wheels, folder);
       }
@@ -120,7 +120,7 @@ final class BuildToolInstaller {
 
   /// Creates an empty virtual environment, like `python -m venv --without-pip`. For
   /// reproducibility, no file contains the environment's location or creation time.
-  private void createEmptyVenv(ConfinedDirectory venv) throws IOException {
+  private void createEmptyVenv(ExtractionDirectory venv) throws IOException {
     venv.createFolders(interpreter.sitePackages());
     if (OperatingSystem.isWindows()) {
       Files.copy(
@@ -144,7 +144,7 @@ final class BuildToolInstaller {
         Files.writeString(venv.prepareFile("pyvenv.cfg"), configuration));
   }
 
-  private void createSymlinks(ConfinedDirectory venv) throws IOException {
+  private void createSymlinks(ExtractionDirectory venv) throws IOException {
     Files.createSymbolicLink(venv.prepareFile("bin/python"), interpreter.binary());
     for (String name : List.of("bin/python3", "bin/python" + interpreter.minorVersion())) {
       Files.createSymbolicLink(venv.prepareFile(name), Path.of("python"));
@@ -177,7 +177,7 @@ final class BuildToolInstaller {
         ZipArchive.open(file, WHEEL_LIMITS).close();
         wheelNames.add(wheel.fileName());
       }
-      ExecutionContext context = interpreter.context();
+      ProcessExecutionContext context = interpreter.context();
       ChildProcess.ProcessResult result =
           uv.install(context, interpreter.libraryPath(), folder, wheelFolder.path(), wheelNames);
       if (result.exitCode() != 0) {

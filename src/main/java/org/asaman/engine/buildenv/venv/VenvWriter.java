@@ -15,7 +15,7 @@ import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.VerifiedDirectoryCache;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -34,8 +34,8 @@ final class VenvWriter {
   private final CacheStore store;
   private final Interpreter interpreter;
   private final PythonBytecodeCache bytecodeCache;
-  private final OnceMap<Digest, LazyInputDirectory.OnDisk> environments = new OnceMap<>();
-  private final OnceMap<String, Path> folders = new OnceMap<>();
+  private final ComputeOnceMap<Digest, LazyInputDirectory.OnDisk> environments = new ComputeOnceMap<>();
+  private final ComputeOnceMap<String, Path> folders = new ComputeOnceMap<>();
 
   /// For each file written in this run, the folder that it was written to. Versions of a tool share
   /// most files, so later environments hard-link them from there.
@@ -142,7 +142,7 @@ final class VenvWriter {
     } catch (IOException e) {
       throw BuildToolInstaller.writeError(store, e);
     } finally {
-      store.discard(staging.path());
+      store.deleteTempFolder(staging.path());
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
-import org.asaman.engine.host.files.FileStatus;
+import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
@@ -96,14 +96,14 @@ public record VerifiedDirectoryCache(
   }
 
   private static Optional<Long> inode(Path folder) {
-    return ExceptionTranslator.tryRead(() -> FileStatus.of(folder).inode());
+    return ExceptionTranslator.tryRead(() -> UnixFileStat.of(folder).inode());
   }
 
   /// Computes the digest of a folder on disk, as [MerkleTreeBuilder] would.
   private record TreeHasher(
       FileDigestCache digestCache, Map<Path, Digest> knownDigests, boolean includeDirectories) {
     Digest digest(Path folder) throws IOException {
-      return digest(scanEntries(folder, FileStatus.of(folder)));
+      return digest(scanEntries(folder, UnixFileStat.of(folder)));
     }
 
     private static Digest digest(SortedMap<String, MerkleDirectory.Node> nodes) {
@@ -111,7 +111,7 @@ public record VerifiedDirectoryCache(
     }
 
     private SortedMap<String, MerkleDirectory.Node> scanEntries(
-        Path folder, FileStatus folderStatus) throws IOException {
+        Path folder, UnixFileStat folderStatus) throws IOException {
       SortedMap<String, MerkleDirectory.Node> nodes = new TreeMap<>();
       if (includeDirectories && !folderStatus.hasStandardMode()) {
         addModeMarker(nodes, "", folderStatus);
@@ -119,7 +119,7 @@ public record VerifiedDirectoryCache(
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
         for (Path entry : entries) {
           String name = String.valueOf(entry.getFileName());
-          FileStatus status = FileStatus.of(entry);
+          UnixFileStat status = UnixFileStat.of(entry);
           if (status.isSymlink()) {
             nodes.put(
                 name, new MerkleDirectory.Node.Link(Files.readSymbolicLink(entry).toString()));
@@ -146,12 +146,12 @@ public record VerifiedDirectoryCache(
     /// Records an unusual file mode, which a [MerkleDirectory] cannot express, as an extra entry
     /// whose name no real file can have.
     private static void addModeMarker(
-        Map<String, MerkleDirectory.Node> nodes, String name, FileStatus status) {
+        Map<String, MerkleDirectory.Node> nodes, String name, UnixFileStat status) {
       nodes.put(
           name + "/mode", new MerkleDirectory.Node.Link(Integer.toOctalString(status.mode())));
     }
 
-    private Digest digestFile(Path file, FileStatus status) throws IOException {
+    private Digest digestFile(Path file, UnixFileStat status) throws IOException {
       Digest content = knownDigests.get(file);
       if (content == null) {
         return digestCache.digest(file, status);

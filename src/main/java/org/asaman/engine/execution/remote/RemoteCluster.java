@@ -9,7 +9,7 @@ import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.toolchain.python.PythonLibraryPath;
 
@@ -19,7 +19,7 @@ public final class RemoteCluster implements AutoCloseable {
   private final Usage usage;
   private final Consumer<String> warnings;
   private final RemoteActionCache actionCache;
-  private final OnceMap<WorkerRequirements, ProbedWorkers> probedWorkers = new OnceMap<>();
+  private final ComputeOnceMap<WorkerRequirements, ProbedWorkers> probedWorkers = new ComputeOnceMap<>();
 
   /// Describes how a run uses the server.
   ///

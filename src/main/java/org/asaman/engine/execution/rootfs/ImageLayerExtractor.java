@@ -12,7 +12,7 @@ import java.util.Set;
 import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.execution.sandbox.ArchiveExtractor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
@@ -37,7 +37,7 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
 
   ImageLayerExtractor(Path folder) {
     this.rootfs = new RootfsDirectory(folder, Digest.ofUtf8(""));
-    this.extractor = new ArchiveExtractor(new ConfinedDirectory(folder));
+    this.extractor = new ArchiveExtractor(new ExtractionDirectory(folder));
   }
 
   /// Resolves an entry's parent folders within the rootfs, since a lower layer may have made them

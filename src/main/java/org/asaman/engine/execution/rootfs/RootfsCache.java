@@ -163,7 +163,7 @@ public record RootfsCache(CacheStore store) {
           directoryCache(digest).put(stagingFolder, digest.hash(), tree.fileDigests(stagingFolder)),
           digest);
     } finally {
-      store.discard(stagingFolder);
+      store.deleteTempFolder(stagingFolder);
     }
   }
 

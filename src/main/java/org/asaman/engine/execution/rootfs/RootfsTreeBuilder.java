@@ -13,7 +13,7 @@ import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.sandbox.ArchiveExtractor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
@@ -29,7 +29,7 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
 
   /// @param destination an empty folder to write the entries to; if absent, they are only hashed
   RootfsTreeBuilder(Optional<Path> destination) throws IOException {
-    this.extractor = destination.map(folder -> new ArchiveExtractor(new ConfinedDirectory(folder)));
+    this.extractor = destination.map(folder -> new ArchiveExtractor(new ExtractionDirectory(folder)));
     if (destination.isPresent()) {
       FilePermissions.makeTraversable(destination.get());
     }

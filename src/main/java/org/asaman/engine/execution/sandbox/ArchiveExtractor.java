@@ -8,12 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.apache.commons.io.function.Uncheck;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.archive.ArchiveMemberSink;
 
 /// Extracts archive members into an empty directory, and makes them world-readable.
-public record ArchiveExtractor(ConfinedDirectory folder) implements ArchiveMemberSink {
+public record ArchiveExtractor(ExtractionDirectory folder) implements ArchiveMemberSink {
 
   @Override
   public void directory(String path) {

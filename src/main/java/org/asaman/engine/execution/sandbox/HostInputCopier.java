@@ -20,7 +20,7 @@ import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.WindowsFileRetry;
 import org.asaman.engine.host.process.OperatingSystem;
@@ -79,7 +79,7 @@ final class HostInputCopier {
     InputSink sink =
         new InputSink(
             new ArchiveExtractor(
-                new ConfinedDirectory(FilePermissions.createPublicFolder(target))));
+                new ExtractionDirectory(FilePermissions.createPublicFolder(target))));
     switch (lazyInput.flatMap(LazyInputDirectory::localForm).orElse(null)) {
       case LazyInputDirectory.OnDisk(Path source, SortedMap<String, Path> mounts) -> {
         copyTree(source, target);

@@ -195,7 +195,7 @@ public final class LocalExecutor implements ActionExecutor {
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "the build cannot be run", e, "");
     } finally {
-      store.discard(scratch);
+      store.deleteTempFolder(scratch);
     }
   }
 

@@ -22,11 +22,11 @@ import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ExecutionContext;
-import org.asaman.engine.host.process.ExecutionContext.Mount;
+import org.asaman.engine.host.process.ProcessExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext.Mount;
 import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -36,7 +36,7 @@ import org.asaman.formats.problem.Problem;
 /// contains the rootfs instead of the host system.
 public record RootfsExecutionContext(
     CacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher)
-    implements ExecutionContext {
+    implements ProcessExecutionContext {
   /// Programs that the rootfs must contain, because the sandbox uses them to apply limits, start
   /// the command and return its output files.
   private static final List<String> REQUIRED_PROGRAMS = List.of("sh", "env", "tar", "cp");
@@ -221,7 +221,7 @@ public record RootfsExecutionContext(
         Path modifiedCopy = outputDirectory.resolve(mountName(path));
         // Otherwise, keep the original.
         if (Files.isDirectory(modifiedCopy, LinkOption.NOFOLLOW_LINKS)) {
-          store.discard(path);
+          store.deleteTempFolder(path);
           Files.move(modifiedCopy, path);
         }
       }
@@ -247,7 +247,7 @@ public record RootfsExecutionContext(
       return "";
     }
     in.unread(firstByte);
-    ArchiveExtractor extractor = new ArchiveExtractor(new ConfinedDirectory(folder));
+    ArchiveExtractor extractor = new ArchiveExtractor(new ExtractionDirectory(folder));
     RootfsArchiveReader.readTarStream(
         in, "what a program of the root made", RootfsArchiveReader.LIMITS, extractor);
     try (InputStream stdout =

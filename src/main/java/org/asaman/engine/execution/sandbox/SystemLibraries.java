@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -25,7 +25,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// those tools run in a sandbox.
 ///
 /// @param context the host, or the rootfs that builds run in
-public record SystemLibraries(ExecutionContext context) {
+public record SystemLibraries(ProcessExecutionContext context) {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
   private static final long MAX_LIBRARY_BYTES = 512L << 20;
   private static final long MAX_TEXT_BYTES = 1L << 20;

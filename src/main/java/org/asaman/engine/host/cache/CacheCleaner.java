@@ -29,17 +29,19 @@ public final class CacheCleaner {
 
   private static final long BLOCK_BYTES = 4096;
 
-  /// The number of entries to remove before the cache lock is released, so that other processes can
-  /// continue.
+  /// The number of entries to remove while holding the cache lock. The lock is released between
+  /// batches, so that other processes are not blocked for long.
   private static final int REMOVAL_BATCH_SIZE = 500;
 
   private static final Duration SIZE_CHECK_INTERVAL = Duration.ofDays(1);
 
-  /// The daily size check neither counts nor evicts a [CacheStore#backUp] file younger than this.
+  /// How long backups of user files ([CacheStore#backUp]) are protected from automatic eviction.
+  /// During this time they also do not count toward the cache's size limit.
   private static final Duration BACKUP_LIFETIME = Duration.ofDays(30);
 
-  /// For each section (top-level folder) of the cache, the depth of its entries: 2 for
-  /// `cas/ab/HASH`. The `uv` section is omitted, because it is small and uv manages it.
+  /// Maps each top-level folder of the cache to the depth at which its entries lie. For example,
+  /// the depth is 2 for `cas/ab/HASH`. The `uv` folder is never cleaned, because it is small and uv
+  /// manages it.
   private static final Map<String, Integer> ENTRY_DEPTH_BY_SECTION = new LinkedHashMap<>();
 
   static {
@@ -54,14 +56,14 @@ public final class CacheCleaner {
 
   private final Path root;
   private final Path limitFile;
-  private final RunTempDirectory tempDirectory;
+  private final PerRunTempDirectory tempDirectory;
   private final CacheUsageTracker usageTracker;
   private final boolean idle;
 
-  /// @param idle true if the current run is not using the cache, so that the entries it used
-  ///   earlier may be evicted
+  /// @param idle true if this process is done with the cache, so that even the entries it used may
+  ///   be evicted
   CacheCleaner(
-      Path root, RunTempDirectory tempDirectory, CacheUsageTracker usageTracker, boolean idle) {
+      Path root, PerRunTempDirectory tempDirectory, CacheUsageTracker usageTracker, boolean idle) {
     this.root = root;
     this.limitFile = root.resolve("limit");
     this.tempDirectory = tempDirectory;
@@ -113,8 +115,8 @@ public final class CacheCleaner {
     AtomicFile.write(limitFile, out -> out.write((bytes + "\n").getBytes(US_ASCII)));
   }
 
-  /// Prunes the cache to its size limit, at most once a day. The mtime of the limit file records
-  /// the last check.
+  /// Prunes the cache to its size limit, at most once a day. The time of the last check is stored
+  /// as the mtime of `limitFile`.
   void enforceSizeLimit() throws IOException {
     if (!Files.exists(limitFile)) {
       writeSizeLimit(DEFAULT_MAX_BYTES);
@@ -123,27 +125,30 @@ public final class CacheCleaner {
     Instant now = Instant.now();
     Instant lastChecked = Files.getLastModifiedTime(limitFile).toInstant();
     if (lastChecked.isBefore(now.minus(SIZE_CHECK_INTERVAL)) || lastChecked.isAfter(now)) {
-      // Record the check first, so that other runs skip theirs today.
+      // Update the time of the last size check before pruning, so that concurrent asaman processes
+      // do not prune too.
       Files.setLastModifiedTime(limitFile, FileTime.from(now));
       var _ =
           prune(Duration.between(Instant.EPOCH, now), readSizeLimit(), now.minus(BACKUP_LIFETIME));
     }
   }
 
-  /// Evicts the entries that have been unused for longer than `maxAge`, and then the least recently
-  /// used ones until at most `maxBytes` remain. Returns the amount removed.
+  /// Evicts entries that have been unused for longer than `maxAge`. Then evicts the least recently
+  /// used entries until the cache fits in `maxBytes`. Returns the number of entries and bytes
+  /// removed.
   public Size prune(Duration maxAge, long maxBytes) throws IOException {
     return prune(maxAge, maxBytes, Instant.MAX);
   }
 
-  /// @param backupCutoff backups made after this time are neither counted nor evicted
+  /// @param backupCutoff backups of user files made after this time are kept, and do not count
+  ///   toward `maxBytes`
   private Size prune(Duration maxAge, long maxBytes, Instant backupCutoff) throws IOException {
     Instant ageCutoff = Instant.now().minus(maxAge);
     List<CacheEntry> entries = listOldestFirst(backupCutoff);
     long initialBytes = totalSize(entries).bytes();
     long removedCount = 0;
-    // Removing a hard link frees no space while other links remain, so measure again after each
-    // pass.
+    // Deleting a hard-linked file frees no space while other links to it remain. The cache may
+    // therefore still be too large, so measure it again after each pass.
     while (true) {
       long currentBytes = totalSize(entries).bytes();
       List<CacheEntry> removedEntries =
@@ -176,11 +181,11 @@ public final class CacheCleaner {
     boolean shouldRemove(CacheEntry entry, long freedBytes);
   }
 
-  /// Removes entries in order while `condition` holds, skipping those in use, and returns the
-  /// removed ones.
+  /// Removes entries in list order until `condition` is false, and returns the removed entries.
+  /// Skips entries that a running process uses.
   ///
-  /// Entries are moved to a trash folder in batches under the cache lock. The slow deletion happens
-  /// afterwards, so that it blocks no other process.
+  /// While holding the cache lock, this only moves entries to a trash folder. The slow deletion
+  /// happens afterwards, so that it blocks no other process.
   private List<CacheEntry> removeWhile(List<CacheEntry> entries, RemovalCondition condition)
       throws IOException {
     List<CacheEntry> removedEntries = new ArrayList<>();
@@ -208,13 +213,15 @@ public final class CacheCleaner {
     }
   }
 
-  /// Returns a cutoff time: entries last used after it may still be needed by an active run.
+  /// Returns a time shortly before the oldest running asaman process started. Entries used since
+  /// then may still be needed, and must not be evicted.
   private Instant inUseCutoff() throws IOException {
     Optional<Instant> oldestRunStart = tempDirectory.oldestRunStart(idle);
     if (oldestRunStart.isEmpty()) {
       return Instant.MAX;
     }
-    // A start time in the future means that the clock was changed, so treat every entry as in use.
+    // If a process appears to have started in the future, the system clock was changed. Timestamps
+    // are then unreliable, so treat every cache entry as in use.
     Instant startTime =
         oldestRunStart.get().isAfter(Instant.now()) ? Instant.EPOCH : oldestRunStart.get();
     return startTime.minus(CacheUsageTracker.UPDATE_INTERVAL);
@@ -297,8 +304,8 @@ public final class CacheCleaner {
     return size;
   }
 
-  /// Estimates a file's disk usage: its size rounded up to whole blocks, divided equally among its
-  /// hard links.
+  /// Estimates a file's disk usage by rounding its size up to whole blocks. Hard links split the
+  /// total, so that the file is counted once: with two links, each counts half.
   private static long bytesOnDisk(EntryAttributes attributes) {
     return (attributes.size() + BLOCK_BYTES - 1)
         / BLOCK_BYTES

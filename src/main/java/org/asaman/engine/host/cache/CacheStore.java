@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.asaman.engine.host.files.AtomicFile;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.files.FileStatus;
+import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.engine.host.files.WindowsFileRetry;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -37,8 +37,8 @@ import org.asaman.formats.problem.ExceptionTranslator;
 /// A run's temporary folders are in `tmp/`. They are deleted when the run ends, or by the next run
 /// if it was killed.
 public final class CacheStore implements AutoCloseable {
-  /// Files up to this size are hashed in memory first. Most are already cached, so this avoids a
-  /// write.
+  /// Files up to this size are hashed in memory before being written to the cache. Most turn out to
+  /// be cached already, and then nothing is written.
   private static final int MAX_BUFFERED_FILE_BYTES = 1 << 20;
 
   static final String BACKUP_FOLDER = "saved";
@@ -50,10 +50,10 @@ public final class CacheStore implements AutoCloseable {
 
   private final Path root;
   private final Optional<Path> unsafeAncestor;
-  private final RunTempDirectory tempDirectory;
+  private final PerRunTempDirectory tempDirectory;
   private final CacheUsageTracker usageTracker;
 
-  private CacheStore(CacheDirectoryGuard directory, RunTempDirectory tempDirectory) {
+  private CacheStore(ValidatedCacheDirectory directory, PerRunTempDirectory tempDirectory) {
     this.root = directory.root();
     this.unsafeAncestor = directory.unsafeAncestor();
     this.tempDirectory = tempDirectory;
@@ -63,10 +63,12 @@ public final class CacheStore implements AutoCloseable {
   /// Opens the cache at `root`, creating it if the folder is missing or empty.
   public static CacheStore open(Path root) {
     try {
-      CacheDirectoryGuard directory = CacheDirectoryGuard.open(root.toAbsolutePath().normalize());
+      ValidatedCacheDirectory directory = ValidatedCacheDirectory.open(root.toAbsolutePath().normalize());
       CacheStore store =
-          new CacheStore(directory, RunTempDirectory.open(directory.root().resolve("tmp")));
-      // Wait for any cleanup batch in progress. Later batches will see this run as active.
+          new CacheStore(directory, PerRunTempDirectory.open(directory.root().resolve("tmp")));
+      // Another process may be evicting entries right now. Take the cache lock once to wait for it.
+      // After that, it can see that this process is running, and keeps the entries that this
+      // process uses.
       store.usageTracker.runLocked(() -> {});
       return store;
     } catch (IOException e) {
@@ -78,14 +80,14 @@ public final class CacheStore implements AutoCloseable {
     return root;
   }
 
-  /// Returns a folder above the cache in which other users could replace it, if any. This is only
-  /// checked for a newly created cache.
+  /// Returns a parent folder whose permissions let other users replace the cache directory, if
+  /// there is one. This is checked only when the cache is first created.
   public Optional<Path> unsafeAncestor() {
     return unsafeAncestor;
   }
 
-  /// Creates an empty folder on the cache's file system. It is deleted by [#discard], or at the
-  /// latest by [#close].
+  /// Creates an empty temporary folder inside the cache directory. It is deleted by
+  /// [#deleteTempFolder], or at the latest by [#close].
   public Path createTempFolder(String prefix) {
     try {
       return tempDirectory.createFolder(prefix);
@@ -99,18 +101,17 @@ public final class CacheStore implements AutoCloseable {
     return new ScratchFolder(this, createTempFolder(prefix));
   }
 
-  /// Deletes a temporary folder recursively.
-  public void discard(Path temporaryFolder) {
+  public void deleteTempFolder(Path temporaryFolder) {
     tempDirectory.delete(temporaryFolder);
   }
 
   /// Deletes a large temporary folder on a background thread. [#close] waits for the deletion.
-  public void discardAsync(Path temporaryFolder) {
+  public void deleteTempFolderAsync(Path temporaryFolder) {
     tempDirectory.deleteAsync(temporaryFolder);
   }
 
-  /// Waits until all deletions started by [#discardAsync] have finished.
-  public void awaitDiscards() {
+  /// Waits until all deletions started by [#deleteTempFolderAsync] have finished.
+  public void awaitAsyncDeletions() {
     tempDirectory.awaitDeletions();
   }
 
@@ -157,8 +158,8 @@ public final class CacheStore implements AutoCloseable {
     }
   }
 
-  /// Moves a file from a temporary folder into the cache, unless the blob already exists. The
-  /// digest is not verified, so only this process may have written the file.
+  /// Moves a temporary file into the cache as the blob `digest`, unless that blob already exists.
+  /// The content is not hashed again, so pass only files that no other process could have modified.
   public void moveIn(Path file, Digest digest) {
     try {
       if (!has(digest)) {
@@ -198,8 +199,9 @@ public final class CacheStore implements AutoCloseable {
     }
   }
 
-  /// Backs up a user's file as `saved/SHA256`, and returns that path. Always writes a new copy,
-  /// because an existing one could be corrupt or be a hard link to the original.
+  /// Copies a user's file to `saved/<sha256>` in the cache, and returns the path of this backup. An
+  /// existing backup is overwritten, because it could be corrupt or be a hard link to the user's
+  /// file.
   public Path backUp(Path file) {
     Path tempFile = tempDirectory.newFilePath();
     try {
@@ -221,7 +223,7 @@ public final class CacheStore implements AutoCloseable {
     linkOrCopy(verifiedPath(digest), target, executable);
   }
 
-  /// Materializes a blob as a read-only, non-executable file.
+  /// Creates a read-only, non-executable file at `target` with the content of a cached blob.
   public void materialize(Digest digest, Path target) throws IOException {
     materialize(digest, target, /* executable= */ false);
   }
@@ -229,7 +231,7 @@ public final class CacheStore implements AutoCloseable {
   /// Hard-links a read-only file to `target`. Copies it instead if `target` needs different
   /// permissions or if linking fails.
   public static void linkOrCopy(Path source, Path target, boolean executable) throws IOException {
-    FileStatus status = FileStatus.of(source);
+    UnixFileStat status = UnixFileStat.of(source);
     if (status.hasStandardMode() && status.isExecutable() == executable) {
       try {
         Files.createLink(target, source);
@@ -237,8 +239,8 @@ public final class CacheStore implements AutoCloseable {
       } catch (FileAlreadyExistsException e) {
         throw e;
       } catch (FileSystemException | UnsupportedOperationException _) {
-        // Fall back to copying: hard links are unsupported, the file has too many, or it was just
-        // replaced.
+        // Hard-linking failed, so copy the file. The file system may not support links, or `source`
+        // may have reached the link limit or just been replaced.
       }
     }
     Files.copy(source, target);
@@ -295,8 +297,8 @@ public final class CacheStore implements AutoCloseable {
     return new String(read(digest), StandardCharsets.UTF_8);
   }
 
-  /// Returns the cached folder `section/name`, such as `trees/NAME`, if it exists, and marks it as
-  /// used.
+  /// Returns the cached folder `section/name`, such as `trees/abc123`, if it exists. Also updates
+  /// its last-use time for LRU eviction.
   public Optional<Path> findFolder(String section, String name) {
     Path folder = root.resolve(section).resolve(name);
     return ExceptionTranslator.tryRead(() -> usageTracker.markUsed(folder)).map(_ -> folder);
@@ -345,8 +347,8 @@ public final class CacheStore implements AutoCloseable {
     return findText(key).flatMap(Digest::tryParse);
   }
 
-  /// Lets [#findBySha256] find a blob without knowing its size. Blobs are not indexed by default;
-  /// this is mainly for downloaded files.
+  /// Records a blob's size under its SHA-256, so that [#findBySha256] can find the blob. A normal
+  /// lookup needs both hash and size, but for a download often only the hash is known.
   public void indexBySha256(Digest digest) {
     putValue(sha256IndexKey(digest.hash()), digest);
   }
@@ -393,7 +395,8 @@ public final class CacheStore implements AutoCloseable {
         .array();
   }
 
-  /// Returns a cleaner for this cache. It assumes that the current run is not using any entries.
+  /// Returns a cleaner for this cache. The cleaner may evict entries that this instance has used,
+  /// so do not run it during a build.
   public CacheCleaner cleaner() {
     return new CacheCleaner(root, tempDirectory, usageTracker, /* idle= */ true);
   }
@@ -406,26 +409,28 @@ public final class CacheStore implements AutoCloseable {
 
   /// Prunes the cache to its size limit, at most once a day.
   ///
-  /// @param idle true if the current run no longer uses the cache
+  /// @param idle true if this process is done with the cache, so that even the entries it used may
+  ///   be evicted
   void enforceSizeLimit(boolean idle) {
     try {
       new CacheCleaner(root, tempDirectory, usageTracker, idle).enforceSizeLimit();
     } catch (IOException | CancellationException _) {
-      // A later run will prune the cache, or report what is wrong with it.
+      // Pruning is best effort. A later run tries again.
     }
   }
 
-  /// Allows the entries that this instance has used so far to be evicted, which a long-running
-  /// server needs. Entries used by other open instances stay protected.
+  /// Allows the entries that this instance has used so far to be evicted. They are normally
+  /// protected until [#close], so a long-running server could otherwise never free space. Entries
+  /// used by other open instances stay protected.
   public void releaseUsedEntries() {
-    // A failure is harmless: entries just stay cached longer than necessary.
+    // Ignore errors. At worst, old cache entries stay protected from eviction for longer.
     ExceptionTranslator.runQuietly(tempDirectory::resetStartTime);
   }
 
   /// Removes a corrupt or incomplete folder from the cache.
   public void removeFolder(Path folder) {
     Path trashPath = tempDirectory.newFilePath();
-    // The move fails if another run has already removed the folder.
+    // Ignore a failed move: another process may have removed the folder already.
     ExceptionTranslator.runQuietly(() -> Files.move(folder, trashPath));
     tempDirectory.delete(trashPath);
   }
@@ -442,7 +447,8 @@ public final class CacheStore implements AutoCloseable {
     } catch (NoSuchFileException _) {
       Path folder = target.getParent();
       if (folder != null) {
-        Files.createDirectories(folder); // It may have been created concurrently.
+        // This also succeeds if another process has just created the folder.
+        Files.createDirectories(folder);
       }
       WindowsFileRetry.move(source, target);
     }
@@ -457,7 +463,8 @@ public final class CacheStore implements AutoCloseable {
     return AsamanException.badFile(root, "the cache cannot be read or written", e, IO_ERROR_HINT);
   }
 
-  /// Materializes a blob as `fileName` in a new temporary folder, which lasts until [#close].
+  /// Creates a file named `fileName` with the content of a cached blob, and returns its path. The
+  /// file is in a temporary folder that is deleted on [#close].
   public Path materializeTempFile(Digest digest, String fileName) {
     Path file = createTempFolder("named").resolve(fileName);
     try {

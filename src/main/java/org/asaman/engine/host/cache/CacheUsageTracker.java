@@ -21,11 +21,12 @@ import org.asaman.engine.host.files.FileLocks;
 
 /// Records when each cache entry was last used, for LRU eviction.
 ///
-/// On Unix the last use is the entry's ctime. Reapplying the current permissions updates the ctime,
-/// and leaves the mtime and mode that builds see unchanged. On Windows builds get copies, so the
-/// mtime is used.
+/// On Unix the mtime must not change, because builds see cached files through hard links. The ctime
+/// is used instead, and is updated by a `chmod` to the same mode. On Windows builds get copies, so
+/// the mtime is used.
 record CacheUsageTracker(Path lockFile) {
-  /// An entry's last-use time is updated at most this often, so it may lag by this much.
+  /// The minimum time between two updates of a cache entry's last-use time. The recorded time can
+  /// therefore be up to an hour too early.
   static final Duration UPDATE_INTERVAL = Duration.ofHours(1);
 
   private static final String UNIX_ATTRIBUTES = "unix:size,ctime,mode,nlink";

@@ -9,13 +9,14 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.host.files.FileStatus;
+import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 
-/// Caches the digests of many extracted files in a single cache entry, like git's index.
+/// Avoids rehashing unchanged files, as git's index does. A file is hashed again only if its size,
+/// mtime or ctime has changed. All digests are saved together in one cache entry.
 ///
-/// A file is hashed again if its size, mtime or ctime has changed. Digests are keyed by inode,
-/// because a new hard link changes the ctime for every folder that shares the file.
+/// Digests are keyed by inode instead of path. Adding a hard link changes a file's ctime, and this
+/// way one update covers all paths of the file.
 public final class FileDigestCache {
   /// When there are more entries than this, [#save] drops those that the current run has not used.
   private static final int MAX_ENTRIES = 100_000;
@@ -32,15 +33,16 @@ public final class FileDigestCache {
 
   private record Entry(long mtime, long ctime, Digest digest) {}
 
-  /// @param name identifies the cache entry; folders that share hard-linked files must use the same
-  ///   name
+  /// @param name the name that the digests are saved under. Use one name for all folders whose
+  ///   files are hard-linked to each other.
   public FileDigestCache(CacheStore store, String name) {
     this.store = store;
     this.key = Digest.ofLines("file digests 1", name);
   }
 
-  /// Returns the digest of a file, and reads it only if it may have changed.
-  public Digest digest(Path file, FileStatus status) throws IOException {
+  /// Returns the digest of a file. Uses the cached digest if the file's size and timestamps are
+  /// unchanged, and hashes the file otherwise.
+  public Digest digest(Path file, UnixFileStat status) throws IOException {
     Optional<Digest> cachedDigest = find(status);
     if (cachedDigest.isPresent()) {
       return cachedDigest.get();
@@ -50,7 +52,7 @@ public final class FileDigestCache {
     return digest;
   }
 
-  private synchronized Optional<Digest> find(FileStatus status) {
+  private synchronized Optional<Digest> find(UnixFileStat status) {
     load();
     usedInodes.add(status.inode());
     Entry entry = entries.get(status.inode());
@@ -63,7 +65,7 @@ public final class FileDigestCache {
   }
 
   /// Records the digest of a file that the caller has just written or linked.
-  public synchronized void put(FileStatus status, Digest digest) {
+  public synchronized void put(UnixFileStat status, Digest digest) {
     if (status.hasReliableCtime()) {
       load();
       usedInodes.add(status.inode());

@@ -17,25 +17,24 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileStatus;
+import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Caches the digests of host files, such as a Python interpreter's library, and the output of
-/// programs that depend on such files. An entry is valid while the files' `stat` metadata is
+/// Caches results that depend on files outside the cache, such as the hash of `libpython` or the
+/// output of `uv --version`. A result stays valid while the files' size, timestamps and inode are
 /// unchanged.
 ///
-/// @param cacheStore empty to disable caching, so that every call reads the file or runs the
-///   program
+/// @param cacheStore empty to disable caching
 public record HostFileCache(Optional<CacheStore> cacheStore) {
-  /// The attributes that reveal a modified or replaced file. Programs cannot set ctime, inode or
-  /// device.
+  /// The `stat` fields that are compared to detect a modified or replaced file. Size and mtime can
+  /// be faked, but ctime, inode and device cannot.
   private static final String FINGERPRINT_ATTRIBUTES = "unix:size,lastModifiedTime,ctime,ino,dev";
 
-  /// A program's output, and the files that determine it.
+  /// A program's output, and the files that the output depends on.
   ///
-  /// @param inputFiles may include files that do not exist; empty if the full list is unknown,
-  ///   which prevents caching
+  /// @param inputFiles creating, changing or deleting one of these files invalidates the cached
+  ///   output. If empty, the files are unknown and the output is not cached.
   public record ProgramOutput(String text, Optional<List<Path>> inputFiles) {}
 
   public static HostFileCache disabled() {
@@ -60,8 +59,8 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     return digest;
   }
 
-  /// Stores a copy of a regular file. Skips reading the file if both its digest and its content are
-  /// already cached.
+  /// Copies a regular file into `store`, and returns its digest. If the file is known to be
+  /// unchanged and is already stored, it is not read.
   public static Digest put(Path file, CacheStore store) {
     try {
       Optional<Digest> key = Files.isSymbolicLink(file) ? Optional.empty() : fingerprint(file);
@@ -71,16 +70,17 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     }
   }
 
-  /// Returns the cached output for `query` if its input files are unchanged, and otherwise runs the
-  /// program.
+  /// Runs `program`, or returns its output from an earlier run if the files that it depends on are
+  /// unchanged.
   ///
-  /// A cache entry has three NUL-separated fields: the fingerprint of the input files, their paths,
-  /// and the output.
+  /// @param query the cache key, such as `version of /usr/bin/uv`
   public String getOrRun(String query, Supplier<ProgramOutput> program) {
     if (cacheStore.isEmpty()) {
       return program.get().text();
     }
     Digest key = Digest.ofUtf8("answer 1\n" + query);
+    // The cached value has three fields: a hash of the files' metadata, their paths, and the
+    // program's output.
     String[] fields = cacheStore.get().findText(key).orElse("").split("\0", 3);
     if (fields.length == 3
         && fingerprintAll(fields[1].lines().map(Path::of).toList())
@@ -98,8 +98,8 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     return output.text();
   }
 
-  /// Returns a hash that changes when any of the files changes, or empty if a change could go
-  /// unnoticed.
+  /// Returns a hash of the files' `stat` metadata, for detecting changes. Returns empty if the
+  /// metadata is unreliable, for example because a file was modified just now.
   private static Optional<String> fingerprintAll(List<Path> files) {
     List<Optional<Digest>> fingerprints =
         files.stream().map(HostFileCache::fingerprintAllowingMissing).toList();
@@ -118,19 +118,20 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     }
   }
 
-  /// Returns a digest that changes when `root` or anything below it changes, or empty if a change
-  /// could go unnoticed. Reads only metadata.
+  /// Returns a hash of the paths and ctimes of everything in `root`, for detecting changes without
+  /// reading files. Returns empty if the ctimes are unavailable or too coarse to show every change.
   public static Optional<Digest> fingerprintTree(Path root) {
     if (!Files.exists(root)) {
       return Optional.of(Digest.ofUtf8(Files.isSymbolicLink(root) ? "broken link" : "not there"));
     }
     MessageDigest hasher = Digest.newSha256();
-    Instant recentCutoff = Instant.now().minus(FileStatus.TIMESTAMP_GRANULARITY);
+    Instant recentCutoff = Instant.now().minus(UnixFileStat.TIMESTAMP_GRANULARITY);
     try (Stream<Path> files = Files.walk(root.toRealPath())) {
       for (Path file : files.toList()) {
         Instant ctime = ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
         if (ctime.getNano() == 0 && ctime.isAfter(recentCutoff)) {
-          // With whole-second timestamps, another change could get the same ctime.
+          // The file was just modified, and its timestamps have only whole seconds. A second change
+          // within the same second would go unnoticed.
           return Optional.empty();
         }
         hasher.update(
@@ -142,8 +143,10 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     }
   }
 
-  /// Returns a digest of the file's path and `stat` metadata. Returns empty if the file system has
-  /// no ctime, or if the file changed so recently that another change could get the same timestamp.
+  /// Returns a hash of the file's path and `stat` metadata, for detecting changes.
+  ///
+  /// Returns empty if the file system has no ctime. Also returns empty for a file modified in the
+  /// last two seconds, because a further change might get the same timestamp.
   public static Optional<Digest> fingerprint(Path file) throws IOException {
     if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return Optional.empty();
@@ -151,7 +154,7 @@ public record HostFileCache(Optional<CacheStore> cacheStore) {
     Map<String, Object> attributes =
         new TreeMap<>(Files.readAttributes(file, FINGERPRINT_ATTRIBUTES));
     return attributes.get("ctime") instanceof FileTime ctime
-            && ctime.toInstant().plus(FileStatus.TIMESTAMP_GRANULARITY).isBefore(Instant.now())
+            && ctime.toInstant().plus(UnixFileStat.TIMESTAMP_GRANULARITY).isBefore(Instant.now())
         ? Optional.of(Digest.ofUtf8("host file 2\n" + file.toAbsolutePath() + "\n" + attributes))
         : Optional.empty();
   }

@@ -14,7 +14,8 @@ public final class JsonCache {
     try {
       return store.findValue(key).map(bytes -> JsonMapper.shared().readValue(bytes, type));
     } catch (JacksonException _) {
-      return Optional.empty(); // Another version of asaman wrote the entry.
+      // Treat unreadable JSON as a cache miss. Another version of asaman probably wrote it.
+      return Optional.empty();
     }
   }
 

@@ -10,6 +10,6 @@ public record ScratchFolder(CacheStore store, Path path) implements AutoCloseabl
 
   @Override
   public void close() {
-    store.discard(path);
+    store.deleteTempFolder(path);
   }
 }

@@ -12,8 +12,11 @@ import java.util.concurrent.ThreadLocalRandom;
 public record Backoff(Duration initialDelay, Duration maxDelay) {
   public static final Backoff DEFAULT = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(60));
 
-  /// Returns 50% to 100% of the exponential delay, as `jitter` goes from 0 to 1. The result is
-  /// raised to the server's `Retry-After`, and then capped at `maxDelay`.
+  /// Returns the delay before the next retry. The server's `Retry-After` can lengthen the delay,
+  /// but never beyond `maxDelay`.
+  ///
+  /// @param jitter a random number from 0 to 1; 0 halves the exponential delay, and 1 leaves it
+  ///   unchanged
   Duration delay(int retryCount, Optional<Duration> retryAfter, double jitter) {
     Duration exponentialDelay = initialDelay.multipliedBy(1L << Math.min(retryCount, 10));
     Duration jitteredDelay =

@@ -54,8 +54,10 @@ public final class ParallelTasks {
     return mapOnPool(Executors.newVirtualThreadPerTaskExecutor(), items, function);
   }
 
-  /// Applies a function to each item, on up to `jobs` platform threads. Use this for tasks that
-  /// start processes, which can die with the OS thread that started them.
+  /// Applies a function to each item, on up to `jobs` platform threads.
+  ///
+  /// Use this instead of virtual threads for tasks that start subprocesses. A subprocess may be
+  /// killed when the OS thread that started it exits.
   public static <T, R> List<R> map(int jobs, List<T> items, InterruptibleFunction<T, R> function)
       throws InterruptedException {
     return mapOnPool(Executors.newFixedThreadPool(jobs), items, function);

@@ -14,9 +14,10 @@ public record ValueOrProblem<T>(Optional<T> value, Optional<Problem> problem) {
     T run() throws InterruptedException;
   }
 
-  /// Runs a step and returns its value or problem. A user-facing or out-of-memory error is also
-  /// reported to the listener as a failure of `subject`. Other exceptions, including interrupts,
-  /// propagate.
+  /// Runs `step`, and returns either its value or its error.
+  ///
+  /// Only [AsamanException] and [OutOfMemoryError] are caught, and `listener` is then told that
+  /// `subject` failed. Bugs and interrupts propagate to the caller.
   public static <T> ValueOrProblem<T> capture(
       String subject, ProgressListener listener, Step<T> step) throws InterruptedException {
     try {

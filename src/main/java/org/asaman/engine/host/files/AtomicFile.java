@@ -22,12 +22,11 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Writes files atomically, by writing a temporary file next to the target and renaming it.
+/// Writes files atomically, by writing a temporary file and renaming it to the target.
 ///
 /// This is safe even if other users can write to the target's folder. An existing file or symlink
-/// at the target is never opened or followed, and the incomplete file stays in a private subfolder.
-/// Both folders are opened once and then accessed by handle, so swapping them afterwards has no
-/// effect.
+/// at the target is never opened. The temporary file is kept in a private subfolder. Folders are
+/// accessed through open handles, so replacing one with a symlink cannot redirect the write.
 public final class AtomicFile {
   public static final String TEMP_PREFIX = ".asaman-";
 
@@ -59,8 +58,9 @@ public final class AtomicFile {
         (_, newFile) -> newFile.setPermissions(PosixFilePermissions.fromString("rw-r--r--")));
   }
 
-  /// Writes a file that the user also edits. Preserves its permissions, and writes through a
-  /// symlink instead of replacing it.
+  /// Writes a file that the user maintains, such as a configuration file, and preserves its
+  /// permissions. If `target` is a symlink, the file that it points to is replaced and the symlink
+  /// stays.
   public static void writeFollowingSymlink(Path target, ContentWriter writer) throws IOException {
     if (Files.exists(target)) {
       replace(target.toRealPath(), writer);
@@ -99,7 +99,8 @@ public final class AtomicFile {
   private static void writeByPath(Path tempPath, Path target, ContentWriter writer)
       throws IOException {
     try {
-      // Without the buffer, Java would copy files with a system call that Wine lacks.
+      // `BufferedOutputStream` is needed under Wine. With a plain file stream, `transferTo` uses a
+      // system call that Wine lacks.
       try (OutputStream out =
           new BufferedOutputStream(Files.newOutputStream(tempPath, CREATE_NEW, WRITE))) {
         writer.writeTo(out);
@@ -126,20 +127,22 @@ public final class AtomicFile {
                 tempFolder.newByteChannel(tempName, Set.of(CREATE_NEW, WRITE)))) {
           writer.writeTo(out);
         }
-        // Set attributes only if the temporary folder is private. Otherwise another user could swap
-        // the file, or the file system does not support permissions.
+        // Run chmod and chown only if no other user can access the temporary folder. Otherwise an
+        // attacker could replace the temporary file with a link to another file. This also skips
+        // file systems without permissions.
         if (FilePermissions.isPrivateFolder(
             tempFolder.getFileAttributeView(PosixFileAttributeView.class).readAttributes())) {
           attributeSetter.apply(attributeView(folder, name), attributeView(tempFolder, tempName));
         }
         tempFolder.move(tempName, folder, name);
       } finally {
-        // The deletion fails harmlessly if the temporary file was already renamed or was replaced.
+        // Clean up after a failed write. After a successful rename the temporary file is gone, so
+        // ignore errors.
         ExceptionTranslator.runQuietly(() -> tempFolder.deleteFile(tempName));
       }
     } finally {
-      // Never delete recursively: another user may have renamed a folder full of files to this
-      // name.
+      // Delete the temporary folder only if it is empty. An attacker could have moved a folder with
+      // valuable files into its place.
       ExceptionTranslator.runQuietly(() -> folder.deleteDirectory(tempName));
     }
   }
@@ -159,7 +162,7 @@ public final class AtomicFile {
       target.setGroup(attributes.group());
       target.setOwner(attributes.owner());
     } catch (FileSystemException _) {
-      // Only root can change a file's owner.
+      // Keeping the original owner is best effort, because only root may change a file's owner.
     }
     target.setPermissions(attributes.permissions());
   }

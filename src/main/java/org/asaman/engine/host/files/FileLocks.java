@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 
-/// Acquires inter-process file locks by polling. A blocking lock call cannot be interrupted
-/// cleanly, and the OS may report a false deadlock when one process uses two locks.
+/// Acquires inter-process file locks by polling `tryLock()`. The blocking `lock()` is avoided
+/// because it cannot be interrupted cleanly. It can also report a false deadlock when one process
+/// uses two locks.
 ///
-/// The OS releases a lock when the process closes any handle of the file, so callers must not open
-/// a locked file again.
+/// Callers must not open a locked file a second time: closing any handle of the file releases the
+/// lock.
 public final class FileLocks {
   private static final int POLL_INTERVAL_MILLIS = 5;
 

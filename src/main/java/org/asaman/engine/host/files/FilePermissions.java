@@ -17,8 +17,8 @@ public final class FilePermissions {
 
   private FilePermissions() {}
 
-  /// Returns the user running this process. It is read from a file's owner, because not every UID
-  /// has a user name to look up.
+  /// Returns the user running this process, by reading the owner of `/proc/self` or of a new
+  /// temporary file. A lookup by name would fail for a UID that has no user name.
   public static UserPrincipal currentUser() throws IOException {
     Path procSelf = Path.of("/proc/self");
     if (Files.exists(procSelf)) {
@@ -49,8 +49,8 @@ public final class FilePermissions {
     set(file, executable ? "r-xr-xr-x" : "r--r--r--");
   }
 
-  /// Returns true if the owner's execute bit is set. An access check would differ for root, who can
-  /// run a file with any execute bit.
+  /// Returns true if the owner's execute bit is set. `Files.isExecutable` is not used, because its
+  /// result depends on the current user: for root, any execute bit is enough.
   public static boolean isExecutable(Path file) throws IOException {
     PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     return view != null

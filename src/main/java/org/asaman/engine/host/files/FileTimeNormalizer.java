@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /// Python module gets the mtime recorded in its `.pyc` file. Python would otherwise ignore the
 /// bytecode as stale.
 public final class FileTimeNormalizer {
-  /// The default `SOURCE_DATE_EPOCH`, so that files which a build backend copies from its
-  /// environment are no newer than that.
+  /// The mtime given to all files. It equals asaman's default `SOURCE_DATE_EPOCH`, so a file that
+  /// is copied into a wheel is never newer than that date.
   private static final FileTime FIXED_MTIME = FileTime.from(Instant.ofEpochSecond(1_309_379_017));
 
   /// Matches a name such as `module.cpython-311.pyc`, and captures the module name.
@@ -54,8 +54,8 @@ public final class FileTimeNormalizer {
     }
   }
 
-  /// Returns the source mtime from a `.pyc` header, or empty for hash-based bytecode. The mtime is
-  /// at offset 8 if the flags at offset 4 are zero.
+  /// Returns the mtime of the `.py` file as recorded in a `.pyc` header (bytes 8 to 11). Returns
+  /// empty for a hash-based `.pyc` file, which has nonzero flags (bytes 4 to 7).
   private static Optional<FileTime> readSourceMtime(Path bytecodeFile) throws IOException {
     try (InputStream in = Files.newInputStream(bytecodeFile)) {
       byte[] header = in.readNBytes(16);
@@ -71,8 +71,8 @@ public final class FileTimeNormalizer {
     return first.compareTo(second) < 0 ? second : first;
   }
 
-  /// Sets the fixed mtime on a single file or folder. Use this only where no timestamp-based `.pyc`
-  /// file depends on the mtime.
+  /// Sets the mtime of one file or folder to [#FIXED_MTIME]. Do not use this on a `.py` file with a
+  /// timestamp-based `.pyc` file, because Python would then treat the bytecode as stale.
   public static void setFixedMtime(Path file) throws IOException {
     if (!file.toFile().setLastModified(FIXED_MTIME.toMillis())) {
       throw new IOException("cannot set the time of " + file);

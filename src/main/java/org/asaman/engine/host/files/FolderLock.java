@@ -12,8 +12,9 @@ import java.util.Optional;
 import org.apache.commons.io.IOUtils;
 import org.asaman.formats.problem.AsamanException;
 
-/// Lets only one process at a time work in a folder, even if the processes use different caches.
-/// The lock file is deleted on release.
+/// Lets only one asaman process at a time work in a folder. The lock file is inside that folder, so
+/// the lock also works between processes with different `--cache-dir` settings. The file is deleted
+/// on release.
 public final class FolderLock implements AutoCloseable {
   private static final String LOCK_FILE_NAME = AtomicFile.TEMP_PREFIX + "running";
 
@@ -67,8 +68,10 @@ public final class FolderLock implements AutoCloseable {
     return new FolderLock(lockFile, Optional.empty());
   }
 
-  /// Releases the lock. Deletes the lock file and then writes a byte to it, which tells processes
-  /// waiting on the deleted file to open a new one.
+  /// Releases the lock and deletes the lock file.
+  ///
+  /// Waiting processes still have the deleted file open. One byte is written to mark it as
+  /// obsolete, so that they create a new lock file.
   @Override
   public void close() {
     boolean interrupted = Thread.interrupted();
@@ -78,7 +81,7 @@ public final class FolderLock implements AutoCloseable {
         channel.write(ByteBuffer.allocate(1));
       }
     } catch (IOException _) {
-      // The next run reuses the leftover lock file.
+      // A lock file that could not be deleted is harmless, because the next process locks it again.
     }
     if (interrupted) {
       Thread.currentThread().interrupt();

@@ -56,8 +56,8 @@ public final class RecursiveDeleter {
     return ExceptionTranslator.tryRead(() -> Files.deleteIfExists(path)).isPresent();
   }
 
-  /// Deletes recursively on a file system without [SecureDirectoryStream]. Symlinks and junctions
-  /// are never followed, because the initial [#tryDelete] removes them.
+  /// Deletes recursively on a file system without [SecureDirectoryStream], as on Windows. Each path
+  /// is first deleted non-recursively, so symlinks and junctions are removed instead of followed.
   private static void deleteByPath(Path path) throws IOException {
     if (tryDelete(path)) {
       return;
@@ -104,8 +104,8 @@ public final class RecursiveDeleter {
     return subfolders;
   }
 
-  /// Deletes a file and returns true. For a folder, gives its owner full permissions and returns
-  /// false.
+  /// If `entry` is a file, deletes it and returns true. If it is a folder, makes it writable so
+  /// that the caller can empty it, and returns false.
   private static boolean unlinkOrMakeWritable(SecureDirectoryStream<Path> parent, Path entry)
       throws IOException {
     Path name = Objects.requireNonNull(entry.getFileName());
@@ -119,8 +119,8 @@ public final class RecursiveDeleter {
       try {
         attributeView.setPermissions(PosixFilePermissions.fromString("rwx------"));
       } catch (AccessDeniedException e) {
-        // Java opens a folder to set its permissions, which fails if it is unreadable. Set them by
-        // path instead.
+        // `setPermissions` on the attribute view has to open the folder, which fails without read
+        // permission. Fall back to a chmod by path.
         if (!attributeView.readAttributes().isDirectory()
             || !attributeView.getOwner().equals(FilePermissions.currentUser())) {
           throw e;
@@ -131,7 +131,8 @@ public final class RecursiveDeleter {
     }
   }
 
-  /// Deletes an empty folder, or a file or symlink that another process has swapped in for it.
+  /// Deletes an empty folder. If another process has replaced the folder with a file or symlink,
+  /// deletes that instead.
   private static void deleteEmptyFolder(SecureDirectoryStream<Path> parent, Path entry)
       throws IOException {
     try {

@@ -10,18 +10,21 @@ import java.time.Duration;
 import java.time.Instant;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Removes the temporary files of [AtomicFile] that a killed run left behind.
+/// Removes the `.asaman-UUID` temporary files that a killed process left behind.
 ///
-/// Files are never opened, because one could belong to another user or be a pipe. Only entries with
-/// a temporary name are deleted, so a swapped-in symlink cannot cause other files to be deleted.
+/// The folder may be shared with other users. Files are never opened, because one could be a named
+/// pipe. Only names of that form are deleted, so even a malicious symlink cannot cause other files
+/// to be lost.
 public final class StaleTempFileCleaner {
   /// A temporary file that has not changed for this long is considered abandoned.
   private static final Duration STALE_AFTER = Duration.ofSeconds(2);
 
   private StaleTempFileCleaner() {}
 
-  /// Removes the stale temporary files in a folder, and returns true if it had any temporary files.
-  /// Waits first if one is so recent that another command may still be writing it.
+  /// Removes abandoned temporary files from a folder. Another process may still be writing a very
+  /// recent file, so such a file is removed only if it stays unchanged for two more seconds.
+  ///
+  /// @return true if the folder had any temporary files
   public static boolean removeAll(Path folder) throws InterruptedException {
     if (!hasTempFiles(folder)) {
       return false;
@@ -39,8 +42,7 @@ public final class StaleTempFileCleaner {
     try (DirectoryStream<Path> entries =
         Files.newDirectoryStream(folder, AtomicFile::isTemporary)) {
       for (Path entry : entries) {
-        // The removal fails if another run has already removed the entry, or if another user owns
-        // it.
+        // Ignore errors: the temporary file may be gone already, or may belong to another user.
         ExceptionTranslator.runQuietly(() -> removeIfOlder(entry, cutoff));
       }
     }

@@ -44,8 +44,10 @@ public record ChildProcess(
   /// The shell convention for a process killed by SIGINT: 128 plus the signal number.
   private static final int SIGINT_EXIT_CODE = 130;
 
-  /// Returns a copy that limits memory and file size to 4 GiB each, for programs that read
-  /// untrusted input. Has no effect unless the host is Linux and the executable is on the host.
+  /// Returns a copy that runs under `prlimit`, with memory and file size limited to 4 GiB each. Use
+  /// this for programs that read untrusted input.
+  ///
+  /// No limits are added outside Linux, or if the executable exists only inside a container image.
   public ChildProcess withResourceLimits() {
     if (OperatingSystem.current() != OperatingSystem.LINUX
         || !ExecutableSearchPath.isExecutableFile(Path.of(command.getFirst()))) {
@@ -67,7 +69,7 @@ public record ChildProcess(
   /// characters.
   public record ProcessResult(int exitCode, String stdout, String stderr) {}
 
-  /// Consumes an output stream while the process runs, and returns the text to put in the result.
+  /// Reads a subprocess's stdout while it runs. The returned text becomes [ProcessResult#stdout].
   public interface OutputReader {
     String read(InputStream stdout) throws IOException;
   }
@@ -140,9 +142,10 @@ public record ChildProcess(
     }
   }
 
-  /// Waits up to a second for this thread to be interrupted, if a child process died of SIGINT.
-  /// Ctrl-C reaches child processes first, and should be reported as a cancellation rather than as
-  /// their failure.
+  /// Sleeps for a second if `exitCode` shows that a child process was killed by Ctrl-C.
+  ///
+  /// Ctrl-C reaches child processes before asaman interrupts its own threads. The sleep lets that
+  /// interrupt arrive, so that the user sees a cancellation instead of a failed command.
   public static void awaitInterruptIfSigint(int exitCode) throws InterruptedException {
     if (exitCode == SIGINT_EXIT_CODE) {
       Thread.sleep(Duration.ofSeconds(1));
@@ -182,7 +185,8 @@ public record ChildProcess(
 
   /// Reads the stream to its end, and returns the first [#MAX_CAPTURED_BYTES] as UTF-8 text.
   public static String readTruncated(InputStream stream) throws IOException {
-    // Without the buffer, Java would query the pipe's length, which fails under Wine.
+    // `BufferedInputStream` is needed under Wine. Without it, `readNBytes` queries the length of
+    // the pipe, which fails there.
     InputStream pipe = new BufferedInputStream(stream);
     byte[] capturedBytes = pipe.readNBytes(MAX_CAPTURED_BYTES);
     pipe.transferTo(OutputStream.nullOutputStream());
@@ -206,20 +210,22 @@ public record ChildProcess(
     return new TimeoutException("no end within " + timeout.toSeconds() + " s");
   }
 
-  /// Kills a process and its descendants, and waits uninterruptibly for it to exit.
+  /// Kills a process and its descendants, and waits for the process to exit, ignoring interrupts.
   ///
-  /// Descendants are killed first, because a sandbox's outermost process then exits by itself once
-  /// the kernel has terminated everything inside. If the process does not exit, it is killed a few
-  /// seconds later.
+  /// The descendants are killed first, and `process` gets a few seconds to exit on its own. A
+  /// sandbox launcher exits only when everything inside the sandbox is dead, so this ensures that
+  /// nothing is left running.
   public static void killTree(Process process) {
     boolean interrupted = false;
     long deadline = System.nanoTime() + KILL_GRACE_PERIOD.toNanos();
     for (boolean isFirstPass = true; process.isAlive(); isFirstPass = false) {
       List<ProcessHandle> descendants = process.descendants().toList();
-      // Kill the deepest descendant first: in a chain of forks, it is the one about to fork again.
+      // Kill the deepest descendants first. If processes keep forking, the newest child is the one
+      // about to fork next.
       for (ProcessHandle descendant : descendants.reversed()) {
         if (!descendant.destroyForcibly() && descendant.isAlive()) {
-          // The descendant runs as another user, so ask the top process to shut down and kill it.
+          // This descendant belongs to another user, so we cannot kill it. Send SIGTERM to
+          // `process`, which then stops its own children.
           process.toHandle().destroy();
         }
       }
@@ -237,8 +243,8 @@ public record ChildProcess(
     }
   }
 
-  /// Waits for `thread` to finish killing its process, and then restores the current thread's
-  /// interrupt flag.
+  /// Waits up to five seconds for `thread`, which is busy killing the subprocess. Then restores the
+  /// current thread's interrupt flag.
   private static void joinAndRestoreInterrupt(Thread thread) {
     try {
       boolean _ = thread.join(Duration.ofSeconds(5));

@@ -12,18 +12,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Reuses worker processes across tasks, for a program that takes as long to start as to run a
-/// task.
+/// Keeps worker processes running between tasks, to avoid paying their startup time for each task.
 ///
-/// A worker reads a task from stdin, and writes one newline when it is done. It exits when stdin is
-/// closed, so it does not outlive a killed asaman.
+/// A worker reads a task from stdin, and prints a newline when it is done. It exits when stdin is
+/// closed, so it also stops if asaman is killed.
 public final class WorkerProcessPool {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
   private final ChildProcess program;
   private final Deque<IdleWorker> idleWorkers = new ConcurrentLinkedDeque<>();
 
-  /// @param idleSinceNanos distinguishes a worker's idle periods, so that the timer of an earlier
-  ///   period cannot stop the worker
+  /// A worker that is waiting for its next task.
+  ///
+  /// @param idleSinceNanos makes each return to the pool a distinct entry. Otherwise an old idle
+  ///   timer could stop a worker that has been reused since.
   private record IdleWorker(Worker worker, long idleSinceNanos) {}
 
   private record Worker(Process process, ShutdownHook shutdownHook) {
@@ -58,8 +59,8 @@ public final class WorkerProcessPool {
           ChildProcess.runInBackground(() -> worker.run(task))
               .get(program.timeout().toNanos(), TimeUnit.NANOSECONDS);
       if (!done) {
-        // Ctrl-C kills the worker before this thread is interrupted, so wait for a possible
-        // interrupt.
+        // The worker may have died from Ctrl-C, which reaches it before this thread is interrupted.
+        // Wait for that interrupt, so that the user sees a cancellation instead of a failure.
         Thread.sleep(Duration.ofSeconds(1));
       }
       return done;

@@ -9,19 +9,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.NetworkErrors;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexRouter;
 import org.asaman.formats.problem.SetupException;
 
-/// Chooses the credentials for each HTTP request. They come from the request URL, or from a
-/// configured index or find-links URL with the same origin (scheme, host and port). For configured
-/// URLs, netrc, keyring and uv's credential store are consulted too.
+/// Chooses the credentials for each HTTP request.
 ///
-/// An index page can link to any other host. Such a host gets netrc credentials only if the file
-/// names it explicitly, and only over HTTPS on port 443.
+/// An index or find-links URL that the user configured can have credentials in the URL, netrc,
+/// keyring or `uv auth login`. They are sent only to the same scheme, host and port.
+///
+/// Index pages can also link to other hosts. Such a host gets netrc credentials only if it has its
+/// own `machine` entry, and only over HTTPS on port 443.
 public final class CredentialProvider {
   private static final int HTTPS_PORT = 443;
 
@@ -31,8 +32,8 @@ public final class CredentialProvider {
   private final IndexRouter indexRouter;
   private final Lazy<UvCredentialStore> uvCredentials;
 
-  /// The origins that have rejected a request. As in uv, only these receive the credentials stored
-  /// by `uv auth login`.
+  /// The servers (`scheme://host:port`) that have asked for authentication. Like uv, asaman sends
+  /// credentials from `uv auth login` only after a server has asked.
   private final Set<String> originsRequiringAuth = ConcurrentHashMap.newKeySet();
 
   /// @param configuredUrls the indexes and find-links pages that the user configured
@@ -49,8 +50,10 @@ public final class CredentialProvider {
         configuredUrls.stream().filter(Urls::isValidHttpUrl).map(netrc::addCredentials).toList();
   }
 
-  /// Returns the `Authorization` header for a request, if any. After a cross-origin redirect, the
-  /// new URL's own credentials are ignored, and netrc applies only to configured origins.
+  /// Returns the `Authorization` header for a request, if any.
+  ///
+  /// After a redirect to another server, credentials are sent only if the user configured that
+  /// server. A `user:password@` in such a redirect URL is ignored.
   ///
   /// @param originalUrl the URL that was requested before any redirects
   public Optional<String> authorization(URI url, URI originalUrl) {
@@ -58,7 +61,7 @@ public final class CredentialProvider {
       case NEVER ->
           Urls.credentials(originalUrl)
               .filter(_ -> Urls.origin(url).equals(Urls.origin(originalUrl)))
-              .map(HttpProxy::basicAuthHeader);
+              .map(HttpProxySelector::basicAuthHeader);
       case AUTO -> findAuthorization(url, originalUrl);
       case ALWAYS -> {
         if (lacksPassword(url)) {
@@ -90,7 +93,7 @@ public final class CredentialProvider {
         configuredUrlsFor(url)
             .findFirst()
             .flatMap(keyring::cachedCredentials)
-            .map(HttpProxy::basicAuthHeader)
+            .map(HttpProxySelector::basicAuthHeader)
             .or(() -> findUvAuthorization(url));
     if (storedHeader.isPresent()) {
       return storedHeader;
@@ -104,7 +107,7 @@ public final class CredentialProvider {
             isOriginalOrigin && isStandardHttps
                 ? netrc.credentialsForHost(url.getHost())
                 : Optional.empty())
-        .map(HttpProxy::basicAuthHeader);
+        .map(HttpProxySelector::basicAuthHeader);
   }
 
   /// Returns true if the user configured an index or find-links URL with the same origin as `url`.
@@ -116,11 +119,11 @@ public final class CredentialProvider {
     return configuredUrlsFor(page).findFirst().orElse(page);
   }
 
-  /// Looks up credentials in uv's store and the keyring, typically after the server rejected a
-  /// request. Later calls to [#authorization] use them.
+  /// Looks up credentials from `uv auth login` and the keyring, typically after the server rejected
+  /// a request. Later calls to [#authorization] use them.
   ///
-  /// @param authRequired true if the server definitely requires credentials; otherwise the keyring
-  ///   is queried only if a user name without a password is configured
+  /// @param authRequired true if the server is known to require credentials. If false, the keyring
+  ///   is queried only for an index URL like `https://user@host/`, which lacks a password.
   public void loadStoredCredentials(URI url, boolean authRequired) {
     if (indexRouter.authPolicyFor(url).authenticate() != IndexAuthPolicy.Authenticate.NEVER) {
       originsRequiringAuth.add(Urls.origin(url));
@@ -131,8 +134,10 @@ public final class CredentialProvider {
     }
   }
 
-  /// Returns the header for credentials stored by `uv auth login`. A URL that is not below any
-  /// index may belong to any index of the same origin, so all of those are tried.
+  /// Returns the `Authorization` header for `url` from the credentials saved by `uv auth login`.
+  ///
+  /// A download URL such as `/files/a.whl` may lie outside the path of every index. In that case,
+  /// the credentials of each index on the same server are considered.
   private Optional<String> findUvAuthorization(URI url) {
     boolean isBelowIndex = url.getRawPath().startsWith(indexUrlFor(url).getRawPath());
     return Stream.concat(
@@ -155,7 +160,8 @@ public final class CredentialProvider {
     return configuredCredentials(url)[1].isEmpty();
   }
 
-  /// Returns the configured URLs with the same origin as `url`, longest matching path prefix first.
+  /// Returns the configured index and find-links URLs that are on the same server as `url`. The one
+  /// whose path is the longest prefix of `url` comes first.
   private Stream<URI> configuredUrlsFor(URI url) {
     return configuredUrls.stream()
         .filter(candidate -> Urls.origin(candidate).equals(Urls.origin(url)))

@@ -45,8 +45,11 @@ public final class Keyring {
     return credentialsByIndex.computeIfAbsent(indexUrl, this::queryIndex);
   }
 
-  /// Returns the index URL with its keyring credentials embedded, if any. Runs `keyring` only if
-  /// the URL has a user name but no password, and otherwise uses the result of an earlier lookup.
+  /// Returns the index URL with `user:password@` from the keyring, or unchanged if there are no
+  /// credentials.
+  ///
+  /// The `keyring` command is run only for a URL like `https://user@host/`, which lacks a password.
+  /// Other URLs get only credentials that were fetched earlier.
   public URI addCredentials(URI indexUrl) {
     boolean lacksPassword =
         Urls.credentials(indexUrl).filter(credentials -> credentials.endsWith(":")).isPresent();
@@ -110,8 +113,9 @@ public final class Keyring {
     }
   }
 
-  /// Finds `keyring` on `PATH`. Skips an activated virtual or conda environment, because it may
-  /// contain the untrusted code that is being verified.
+  /// Finds `keyring` on `PATH`, skipping the active virtualenv or conda environment. That
+  /// environment may hold the untrusted packages that asaman is verifying, and their code must not
+  /// run.
   private Optional<Path> findExecutable() {
     List<Path> activeEnvironments =
         Stream.of("VIRTUAL_ENV", "CONDA_PREFIX")

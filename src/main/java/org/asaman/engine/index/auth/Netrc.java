@@ -50,8 +50,9 @@ public final class Netrc {
         .orElse(new Netrc(Map.of()));
   }
 
-  /// Returns the host's `user:password`, falling back to the `default` entry. Use this only for
-  /// hosts that the user configured.
+  /// Returns the host's `user:password`, falling back to netrc's `default` entry. Call this only
+  /// for hosts that the user configured, so that the default password is not leaked to other
+  /// servers.
   Optional<String> credentialsOrDefault(String host) {
     return credentialsForHost(host)
         .or(() -> Optional.ofNullable(credentialsByHost.get(DEFAULT_ENTRY_KEY)));

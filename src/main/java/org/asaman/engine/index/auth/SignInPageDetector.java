@@ -21,8 +21,10 @@ public final class SignInPageDetector {
 
   private SignInPageDetector() {}
 
-  /// Returns true for an HTML page that links to no package, and that either has a password field
-  /// or was redirected away from the requested project or file. Does not consume the response body.
+  /// Returns true if the response looks like a sign-in page. Does not consume the response body.
+  ///
+  /// A sign-in page is HTML without links to wheels or sdists. It also has a password field, or was
+  /// reached by a redirect to an unrelated path such as `/login`.
   public static boolean isSignInPage(HttpResponse response, URI requestedUrl) throws IOException {
     if (response.status() >= 300
         || !response.header("Content-Type").orElse("").startsWith("text/html")) {

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// Reads the credentials stored by `uv auth login`. Each entry applies to the URLs below its
-/// service URL.
+/// Reads the credentials saved by `uv auth login URL`. They apply to that URL and to all paths
+/// below it.
 public final class UvCredentialStore {
   private record Credential(URI service, String user, String authorization) {}
 
@@ -67,12 +67,12 @@ public final class UvCredentialStore {
             .optionalString("token")
             .map("Bearer "::concat)
             .orElseGet(() ->
-                HttpProxy.basicAuthHeader(
+                HttpProxySelector.basicAuthHeader(
                     user + ":" + entry.optionalString("password").orElse(""))));
   }
 
-  /// Returns the `Authorization` header of the entry whose service URL is the longest prefix of
-  /// `url`.
+  /// Returns the `Authorization` header for `url`. If several saved logins match, the one with the
+  /// most specific URL wins.
   ///
   /// @param user the required user name, or an empty string to accept any
   public Optional<String> authorization(URI url, String user) {

@@ -14,11 +14,12 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 
-/// Chooses the CA certificates for verifying servers. In order of precedence, they come from pip's
-/// `cert` setting, an environment variable, the system, or the bundle shipped with pip. Windows
-/// downloads most root certificates only on demand, so there pip's bundle is added to the system's.
+/// Chooses the CA certificates for verifying HTTPS servers. The first available source wins: pip's
+/// `cert` setting, a variable such as `SSL_CERT_FILE`, the operating system, or the bundle shipped
+/// with pip. Java's trust store is never used, because asaman's Java runtime has none.
 ///
-/// Java's own trust store is never used, because asaman's runtime image has none.
+/// Windows downloads root certificates on demand, so its store may be incomplete. There, pip's
+/// bundle is used in addition.
 public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pipBundle) {
   /// Uses only the environment variables and the system's certificates, without any pip settings.
   public static final CaCertificates DEFAULT =
@@ -43,9 +44,9 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
         .or(() -> findDefaultBundle(FileSystems.getDefault()));
   }
 
-  /// Like [#findBundle], but includes the certificates in the Windows or macOS trust store.
-  ///
-  /// @param tempFolder the folder to write the combined PEM file to
+  /// Returns the path of a CA bundle to pass to other programs. Windows and macOS do not keep their
+  /// trust store in a PEM file, so it is exported to `tempFolder`, unless the user has configured a
+  /// bundle.
   public Optional<Path> findOrExportBundle(Map<String, String> environment, Path tempFolder) {
     if (OperatingSystem.current() == OperatingSystem.LINUX
         || findExplicitBundle(environment, FileSystems.getDefault()).isPresent()) {
@@ -100,7 +101,8 @@ public record CaCertificates(Optional<Path> configuredBundle, Optional<Path> pip
   }
 
   private Optional<Path> findDefaultBundle(FileSystem fileSystem) {
-    // Skip the Unix paths on Windows, where any user could create them.
+    // On Windows, ignore paths such as `/etc/ssl/cert.pem`. Any user could create that file there,
+    // and so add trusted certificates.
     return SYSTEM_BUNDLE_PATHS.stream()
         .filter(_ -> fileSystem.getSeparator().equals("/"))
         .map(fileSystem::getPath)

@@ -48,16 +48,16 @@ public final class HttpConnectionPool {
   private static final Http1Config HEADER_LIMITS =
       Http1Config.custom().setMaxLineLength(32 << 10).setMaxHeaderCount(200).build();
 
-  private final HttpProxy proxySelector;
+  private final HttpProxySelector proxySelector;
   private final Duration timeout;
   private final CloseableHttpClient client;
 
-  public HttpConnectionPool(ConnectionSettings settings, Map<String, String> environment) {
-    proxySelector = new HttpProxy(settings.proxy(), environment);
+  public HttpConnectionPool(HttpConnectionSettings settings, Map<String, String> environment) {
+    proxySelector = new HttpProxySelector(settings.proxy(), environment);
     timeout = settings.timeout();
     TlsSocketStrategy verifyingTls =
         createTlsStrategy(
-            TrustedHosts.createSslContext(
+            ServerCertificateVerifier.createSslContext(
                 settings,
                 Optional.of(
                     settings
@@ -65,15 +65,15 @@ public final class HttpConnectionPool {
                         .createTrustManager(environment, FileSystems.getDefault()))));
     Lazy<TlsSocketStrategy> insecureTls =
         new Lazy<>(
-            () -> createTlsStrategy(TrustedHosts.createSslContext(settings, Optional.empty())));
+            () -> createTlsStrategy(ServerCertificateVerifier.createSslContext(settings, Optional.empty())));
     TlsSocketStrategy tls =
         (socket, host, port, attachment, context) ->
-            (TrustedHosts.contains(settings.trustedHosts(), host, port)
+            (ServerCertificateVerifier.isTrustedHost(settings.trustedHosts(), host, port)
                     ? insecureTls.get()
                     : verifyingTls)
                 .upgrade(socket, host, port, attachment, context);
-    // Use SocketChannel sockets, because only their blocking calls are interruptible. Each null
-    // selects HttpClient's default.
+    // Create sockets through `SocketChannel`, so that `Thread.interrupt()` can abort a blocked
+    // call. The `null` arguments select HttpClient's defaults.
     var connectionOperator =
         new DefaultHttpClientConnectionOperator(
             _ -> SocketChannel.open().socket(),
@@ -151,12 +151,12 @@ public final class HttpConnectionPool {
     headers.forEach(request::setHeader);
     HttpClientContext context = createContext(url);
     ClassicHttpResponse response = awaitHeaders(request, context);
-    // If a proxy rejects the CONNECT request, HttpClient returns that response as if the server had
-    // sent it.
+    // An HTTPS response without a TLS session comes from the proxy, which has rejected the CONNECT
+    // request. HttpClient returns it as if the server had sent it.
     if (Urls.isHttps(url) && context.getSSLSession() == null) {
       request.abort();
       if (response.getCode() == 407) {
-        throw HttpProxy.authenticationError(url);
+        throw HttpProxySelector.authenticationError(url);
       }
       throw new IOException("the proxy refuses the tunnel with status " + response.getCode());
     }

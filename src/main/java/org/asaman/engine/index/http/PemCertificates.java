@@ -25,7 +25,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
@@ -40,7 +40,7 @@ final class PemCertificates {
 
   /// Caches parsed certificates by their PEM text, because parsing is slow and a run creates
   /// several HTTP clients.
-  private static final OnceMap<String, List<Certificate>> PARSE_CACHE = new OnceMap<>();
+  private static final ComputeOnceMap<String, List<Certificate>> PARSE_CACHE = new ComputeOnceMap<>();
 
   private PemCertificates() {}
 
@@ -176,15 +176,16 @@ final class PemCertificates {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8Key));
       } catch (InvalidKeySpecException _) {
-        // Try the next algorithm.
+        // The key is not of this type, so try the next algorithm.
       }
     }
     throw AsamanException.badFile(
         file, "holds a private key of an unknown kind", "use RSA, EC or EdDSA");
   }
 
-  /// Wraps a PKCS #1 RSA key in the PKCS #8 structure that Java reads (RFC 5958, section 2). The
-  /// fixed header works because the DER length of every RSA key takes two bytes.
+  /// Converts an RSA key from PKCS #1 to PKCS #8 (RFC 5958, section 2), the format that Java reads,
+  /// by prepending a DER header. The header has two-byte length fields, which suits RSA keys of
+  /// every practical size.
   private static byte[] toPkcs8(byte[] pkcs1Key) {
     String header =
         "3082%04x020100300d06092a864886f70d01010105000482%04x"

@@ -9,14 +9,15 @@ import org.asaman.formats.archive.BulkReadInputStream;
 /// An HTTP response body that fails if the server sends it too slowly.
 public final class ResponseBodyStream extends BulkReadInputStream {
 
-  /// The time allowed for a response: `gracePeriod`, plus one second for every `minBytesPerSecond`
-  /// bytes received.
+  /// A time limit for a download that grows as data arrives. The server must average
+  /// `minBytesPerSecond`, and gets `gracePeriod` as extra time.
   public record TimeLimit(Duration gracePeriod, long minBytesPerSecond) {
     /// A fixed limit that is long enough for the largest index pages on a slow connection.
     public static final TimeLimit INDEX_PAGE =
         new TimeLimit(Duration.ofMinutes(15), Long.MAX_VALUE);
 
-    /// Requires only a tenth of the throughput of the slowest real connections.
+    /// The limit for file downloads. It requires 512 bytes per second, about a tenth of the speed
+    /// of the slowest Internet connections.
     public static final TimeLimit FILE_DOWNLOAD = new TimeLimit(Duration.ofMinutes(2), 512);
 
     public boolean allows(Duration elapsed, long bytesRead) {
@@ -39,8 +40,8 @@ public final class ResponseBodyStream extends BulkReadInputStream {
     this.timeLimit = timeLimit;
   }
 
-  /// Throws a non-retryable error if the time limit is exceeded, because a retry would be just as
-  /// slow. A socket timeout, by contrast, can be retried.
+  /// Reads from the response body, and throws if the download is too slow. Unlike a socket timeout,
+  /// this error is not retried, because another attempt would be just as slow.
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     int count = in.read(buffer, offset, length);

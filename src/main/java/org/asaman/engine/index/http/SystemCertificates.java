@@ -60,8 +60,8 @@ final class SystemCertificates {
     return certificates;
   }
 
-  /// Loads the root certificates by calling `crypt32` directly, because a minimal Java runtime
-  /// lacks the module for the Windows store.
+  /// Loads the Windows root certificates by calling `crypt32.dll` directly. asaman's minimal Java
+  /// runtime lacks the JDK module that normally reads them.
   @SuppressWarnings("restricted")
   private static List<Certificate> loadWindowsRootStore() {
     List<Certificate> certificates = new ArrayList<>();
@@ -94,7 +94,8 @@ final class SystemCertificates {
         parse(derBytes.toArray(ValueLayout.JAVA_BYTE)).ifPresent(certificates::add);
       }
     } catch (Throwable _) {
-      // Fall back to the CA bundle shipped with pip.
+      // The Windows certificate store is unreadable. The caller still has the CA bundle shipped
+      // with pip.
     }
     return certificates;
   }

@@ -23,8 +23,8 @@ public final class Urls {
   private static final Pattern ILLEGAL_CHARACTER =
       Pattern.compile("[^\\w.~:/?#\\[\\]@!$&'()*+,;=%-]|%(?![0-9A-Fa-f]{2})");
 
-  /// The typical limit of web servers. A limit is needed because resolving a path takes quadratic
-  /// time.
+  /// The maximum URL length, 8 KiB as in most web servers. Longer URLs are rejected because
+  /// `URI.resolve` takes quadratic time.
   private static final int MAX_URL_LENGTH = 8 << 10;
 
   private static final Pattern NUMERIC_HOST = Pattern.compile("[0-9.]+|\\[.*]");
@@ -111,15 +111,16 @@ public final class Urls {
     return "http".equalsIgnoreCase(url.getScheme()) || isHttps(url);
   }
 
-  /// Returns true if the host is `localhost`, a loopback address or a wildcard address. Nobody on
-  /// the network can impersonate such a host.
+  /// Returns true if the URL points to this machine: `localhost`, a loopback address, or a wildcard
+  /// address such as `0.0.0.0`. Such a connection cannot be intercepted on the network.
   public static boolean isLocalhost(URI url) {
     String host = url.getHost();
     if (host.equalsIgnoreCase("localhost")) {
       return true;
     }
     try {
-      // An IP address has many spellings, so parse it. Parsing a literal needs no DNS lookup.
+      // Parse the IP address instead of comparing text, because `127.0.0.1` can also be written as
+      // `2130706433`. This causes no DNS lookup.
       InetAddress address =
           NUMERIC_HOST.matcher(host).matches() ? InetAddress.getByName(host) : null;
       return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
@@ -128,8 +129,8 @@ public final class Urls {
     }
   }
 
-  /// Returns true for an HTTPS URL with a non-local host name. IP addresses are rejected, because
-  /// loopback has many spellings.
+  /// Returns true for an HTTPS URL with a domain name other than localhost. Returns false for all
+  /// IP addresses, because a loopback address can be disguised in many ways, such as `0x7f000001`.
   public static boolean isRemoteHttps(URI url) {
     return isHttps(url)
         && isValidHttpUrl(url)
@@ -154,7 +155,8 @@ public final class Urls {
     return url.getPort() >= 0 ? url.getPort() : isHttps(url) ? 443 : 80;
   }
 
-  /// Returns `scheme://host:port`. Credentials for one origin are never sent to another.
+  /// Returns the URL's origin, `scheme://host:port`. Origins are compared to decide whether
+  /// credentials may be sent to a URL.
   public static String origin(URI url) {
     return (url.getScheme() + "://" + url.getHost()).toLowerCase(Locale.ROOT) + ":" + port(url);
   }
@@ -171,7 +173,8 @@ public final class Urls {
     return URI.create(url.getScheme() + "://" + (authority == null ? "" : authority) + rawPath);
   }
 
-  /// Copies the query of `baseUrl` to `url`, if `url` is below `baseUrl` and has no query.
+  /// Appends the query string of `baseUrl`, such as `?token=abc`, to `url`. Returns `url` unchanged
+  /// if it already has a query or does not lie below `baseUrl`.
   public static URI withQueryOf(URI baseUrl, URI url) {
     return baseUrl.getRawQuery() != null && url.getRawQuery() == null && isBelow(url, baseUrl)
         ? URI.create(withoutFragment(url) + "?" + baseUrl.getRawQuery())
@@ -184,7 +187,8 @@ public final class Urls {
     return hashIndex < 0 ? url : URI.create(text.substring(0, hashIndex));
   }
 
-  /// Returns the URL with `credentials`, given as `user:password`, percent-encoded into it.
+  /// Returns the URL with `user:password@` inserted before the host. Both parts of `credentials`
+  /// are percent-encoded.
   public static URI withUserInfo(URI url, String credentials) {
     String[] parts = credentials.split(":", 2);
     String userInfo = encode(parts[0]) + ":" + encode(parts[1]);
@@ -238,7 +242,8 @@ public final class Urls {
       return withoutQuery;
     }
     String scheme = authorityStart < 3 ? "" : withoutQuery.substring(0, authorityStart);
-    // An `@` after `?` or `#` may end a password or lie within a token, so both sides are removed.
+    // If `@` comes after `?` or `#`, the secret could be on either side: `user:pa?ss@host` or
+    // `host?token=a@b`. In that case keep only the scheme.
     return scheme + (atIndex < withoutQuery.length() ? withoutQuery.substring(atIndex + 1) : "...");
   }
 

@@ -15,7 +15,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.concurrent.Backoff;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexTransport;
@@ -44,7 +44,7 @@ public final class CondaChannelClient {
   private final IndexTransport transport;
   private final CacheStore store;
   private final ProgressListener listener;
-  private final OnceMap<String, Optional<Digest>> indexFiles = new OnceMap<>();
+  private final ComputeOnceMap<String, Optional<Digest>> indexFiles = new ComputeOnceMap<>();
 
   /// Maps each shard folder on the loopback relay to the upstream URL of its shards.
   private final Map<String, URI> upstreamShardUrls = new ConcurrentHashMap<>();
@@ -103,7 +103,7 @@ public final class CondaChannelClient {
       }
       store.moveIn(target, digest);
     } finally {
-      store.discard(folder);
+      store.deleteTempFolder(folder);
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -74,7 +74,7 @@ public final class BuildLockFile {
     if (!Files.exists(FileAccessTracker.track(file))) {
       return Optional.empty();
     }
-    FileOwnership.requireTrusted(file, input);
+    UnixFileOwnership.requireTrusted(file, input);
     return FileAccessTracker.parseCached(
         file, List.of(MultiTargetLock.class, forUpdate), () -> parse(file, input, forUpdate));
   }

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
@@ -41,7 +41,7 @@ public record PackageSelection(
   /// Reads the selection for an input file from its sync table in the settings. Without a table,
   /// falls back to the selection that an older `asaman sync` recorded in the build lock.
   public static PackageSelection readFor(Path input) {
-    ProjectConfig settings = LockOptions.withLockedOrder(FileOwnership.readConfigBeside(input), input);
+    ProjectConfig settings = LockOptions.withLockedOrder(UnixFileOwnership.readConfigBeside(input), input);
     return settings
         .findSyncConfig(input)
         .map(table -> of(table, settings))

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetLock;
@@ -97,7 +97,7 @@ public final class UserLockFinder {
   public static boolean isOutputFolder(Path folder) {
     Path projectFolder = findProjectFolder();
     Optional<String> configuredOutput =
-        FileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml")).option("--output");
+        UnixFileOwnership.readConfigBeside(projectFolder.resolve("pyproject.toml")).option("--output");
     return hasBuildRecords(folder)
         || RealPath.of(folder)
             .equals(

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.settings.ManagerSettingsReader;
 import org.asaman.engine.index.settings.PipSettings;
 import org.asaman.engine.plan.packagemanager.InstallerConfig.NonIndexSource;
@@ -131,7 +131,7 @@ public final class InstallerConfigReader {
             .map(match -> ProjectName.of(match.group(1)))
             .collect(Collectors.toSet());
     return new InstallerConfigReader(file, List.of(), environment, markers)
-        .read(FileOwnership.readConfigBeside(file), List.of(), nonIndexPackages);
+        .read(UnixFileOwnership.readConfigBeside(file), List.of(), nonIndexPackages);
   }
 
   private void readConstraints(String file) {
@@ -282,7 +282,7 @@ public final class InstallerConfigReader {
 
   private TomlTableReader requireTrustedOwner(TomlTableReader file) {
     if (!file.keys().isEmpty()) {
-      FileOwnership.requireTrusted(Path.of(file.file()), settingsReader.folder());
+      UnixFileOwnership.requireTrusted(Path.of(file.file()), settingsReader.folder());
     }
     return file;
   }

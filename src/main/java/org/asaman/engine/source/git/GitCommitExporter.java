@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.git.GitCommitTree.Entry;
@@ -70,7 +70,7 @@ final class GitCommitExporter {
   }
 
   private void write(Entry entry) throws IOException {
-    ConfinedDirectory.requireValidPath(entry.path());
+    ExtractionDirectory.requireValidPath(entry.path());
     Path file = target;
     for (Path name : target.getFileSystem().getPath(entry.path())) {
       // Do not follow symlinks. On a case-insensitive file system, a symlink `A` could redirect the

@@ -13,7 +13,7 @@ import org.asaman.engine.execution.action.VerifiedDirectoryCache;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.host.files.FileStatus;
+import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
@@ -42,7 +42,7 @@ final class CondaFileLocator {
   }
 
   Digest digest(Path file) throws IOException {
-    return digestCache.digest(file, FileStatus.of(file));
+    return digestCache.digest(file, UnixFileStat.of(file));
   }
 
   /// Records where each file of an unpacked package is, so that it can be found by its hash.

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -31,8 +31,8 @@ final class CondaPackageDownloader {
   private final CondaFileLocator fileLocator;
   private final Optional<String> offlineSource;
   private final ProgressListener listener;
-  private final OnceMap<CondaPackage, CondaPackage> downloads = new OnceMap<>();
-  private final OnceMap<UnpackKey, Digest> unpackedTrees = new OnceMap<>();
+  private final ComputeOnceMap<CondaPackage, CondaPackage> downloads = new ComputeOnceMap<>();
+  private final ComputeOnceMap<UnpackKey, Digest> unpackedTrees = new ComputeOnceMap<>();
 
   /// The packages already counted in a progress message. Several builds may wait for the same
   /// package, and it should be reported only once.

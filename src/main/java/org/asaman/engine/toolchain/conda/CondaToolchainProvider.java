@@ -29,7 +29,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.host.concurrent.KeyedLocks;
-import org.asaman.engine.host.concurrent.OnceMap;
+import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.cross.PlatformBuildStrategy;
@@ -54,8 +54,8 @@ public final class CondaToolchainProvider {
   private final CondaPackageDownloader downloader;
   private final KeyedLocks<Digest> queryLocks = new KeyedLocks<>();
   private final Supplier<Optional<Instant>> cutoff;
-  private final OnceMap<PinnedToolchain, InstalledToolchain> installedToolchains = new OnceMap<>();
-  private final OnceMap<PinnedToolchain, RootfsDirectory> rootfsDirectories = new OnceMap<>();
+  private final ComputeOnceMap<PinnedToolchain, InstalledToolchain> installedToolchains = new ComputeOnceMap<>();
+  private final ComputeOnceMap<PinnedToolchain, RootfsDirectory> rootfsDirectories = new ComputeOnceMap<>();
 
   /// Creates a provider, or throws if this machine is not x86-64 Linux.
   ///

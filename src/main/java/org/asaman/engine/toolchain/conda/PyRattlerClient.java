@@ -18,10 +18,10 @@ import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.host.files.ConfinedDirectory;
+import org.asaman.engine.host.files.ExtractionDirectory;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.process.LineProtocolProcessPool;
+import org.asaman.engine.host.process.RequestResponseProcessPool;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.LoopbackServer;
@@ -58,14 +58,14 @@ public final class PyRattlerClient {
   private final Lazy<CondaChannelClient> channel;
 
   /// Holds a single solver process, so that the channel index is loaded only once per run.
-  private final LineProtocolProcessPool solverPool =
-      new LineProtocolProcessPool(1, this::prepareSolver);
+  private final RequestResponseProcessPool solverPool =
+      new RequestResponseProcessPool(1, this::prepareSolver);
 
-  private final LineProtocolProcessPool unpackerPool =
-      new LineProtocolProcessPool(
+  private final RequestResponseProcessPool unpackerPool =
+      new RequestResponseProcessPool(
           Runtime.getRuntime().availableProcessors(),
           () ->
-              new LineProtocolProcessPool.WorkerSpec(
+              new RequestResponseProcessPool.WorkerSpec(
                   createProcess(Map.of()), Optional::empty, () -> {}));
 
   record Response(Outcome outcome, List<String> lines) {}
@@ -163,7 +163,7 @@ public final class PyRattlerClient {
   }
 
   private List<String> run(
-      LineProtocolProcessPool pool, Task task, List<String> arguments, Runnable watchdog) {
+      RequestResponseProcessPool pool, Task task, List<String> arguments, Runnable watchdog) {
     JsonMapper json = JsonMapper.shared();
     try {
       Response response =
@@ -221,7 +221,7 @@ public final class PyRattlerClient {
     };
   }
 
-  private LineProtocolProcessPool.WorkerSpec prepareSolver() {
+  private RequestResponseProcessPool.WorkerSpec prepareSolver() {
     // Preparing the command can throw. Do it first, so that the server below is not left running.
     var _ = command.get();
     Map<String, String> variables = new HashMap<>(networkVariables.get());
@@ -233,12 +233,12 @@ public final class PyRattlerClient {
             + ","
             + variables.getOrDefault("NO_PROXY", variables.getOrDefault("no_proxy", "")));
     ChildProcess process = createProcess(variables);
-    return new LineProtocolProcessPool.WorkerSpec(
+    return new RequestResponseProcessPool.WorkerSpec(
         process,
         relay::firstError,
         () -> {
           relay.close();
-          store.discard(process.workingDirectory());
+          store.deleteTempFolder(process.workingDirectory());
         });
   }
 
@@ -258,7 +258,7 @@ public final class PyRattlerClient {
 
   private List<String> prepareCommand() {
     String python = findPython().toString();
-    ConfinedDirectory libraryFolder = new ConfinedDirectory(store.createTempFolder("rattler"));
+    ExtractionDirectory libraryFolder = new ExtractionDirectory(store.createTempFolder("rattler"));
     try (java.util.zip.ZipFile zip =
         new java.util.zip.ZipFile(store.verifiedPath(fetchWheel()).toFile())) {
       for (var entry : zip.stream().filter(member -> !member.isDirectory()).toList()) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
@@ -46,13 +46,13 @@ public record Interpreter(
     SortedMap<String, String> configVars,
     SortedMap<String, String> markers,
     String fingerprint,
-    ExecutionContext context) {
+    ProcessExecutionContext context) {
 
   /// Finds an interpreter on the host and runs it to collect its properties.
   ///
   /// @param pathOrName a path, a program name on `PATH`, or a version such as `3.12`
   public static Interpreter probe(String pathOrName, Map<String, String> environment) {
-    return probe(pathOrName, environment, ExecutionContext.HOST, HostFileCache.disabled());
+    return probe(pathOrName, environment, ProcessExecutionContext.HOST, HostFileCache.disabled());
   }
 
   /// Finds an interpreter on the host or in a rootfs, and runs it to collect its properties.
@@ -61,7 +61,7 @@ public record Interpreter(
   public static Interpreter probe(
       String pathOrName,
       Map<String, String> environment,
-      ExecutionContext context,
+      ProcessExecutionContext context,
       HostFileCache fileCache) {
     String program = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
     return new InterpreterProbe(program, environment, context, PythonLibraryPath.NONE)

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import tools.jackson.databind.JsonNode;
 
 /// Parses the JSON output of `describe.py` into an [Interpreter].
-record InterpreterInfoParser(JsonNode info, ExecutionContext context, HostFileCache fileCache) {
+record InterpreterInfoParser(JsonNode info, ProcessExecutionContext context, HostFileCache fileCache) {
 
   /// Validates and converts the probe's output, which is untrusted if it comes from a rootfs.
   ///

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 record InterpreterProbe(
     String pathOrName,
     Map<String, String> environment,
-    ExecutionContext context,
+    ProcessExecutionContext context,
     PythonLibraryPath libraryPath) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String HINT = "pass a Python 3.8 or newer with --python";

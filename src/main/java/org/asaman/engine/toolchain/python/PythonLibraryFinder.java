@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.process.ExecutionContext;
+import org.asaman.engine.host.process.ProcessExecutionContext;
 
 /// Finds the shared library folders of a Python whose binary has no rpath to them.
-record PythonLibraryFinder(ExecutionContext context) {
+record PythonLibraryFinder(ProcessExecutionContext context) {
 
   /// Returns the absolute folders in `LD_LIBRARY_PATH`. Relative ones are dropped, because they
   /// would load code from the working directory.

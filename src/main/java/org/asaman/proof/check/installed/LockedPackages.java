@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -41,7 +41,7 @@ public record LockedPackages(
     List<Path> files =
         Stream.concat(
                 DependencyFileFinder.findForAllGroups(project).stream(),
-                FileOwnership.readConfigIn(project).syncConfigs().stream()
+                UnixFileOwnership.readConfigIn(project).syncConfigs().stream()
                     .map(SyncCommandConfig::input)
                     .filter(Files::isRegularFile))
             .distinct()

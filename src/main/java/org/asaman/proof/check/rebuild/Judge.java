@@ -54,7 +54,7 @@ record Judge(CacheStore store, HostedWheel hosted, SdistContent sdist, Supplier<
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot be used", e, "");
     } finally {
-      store.discard(folder);
+      store.deleteTempFolder(folder);
     }
   }
 

@@ -170,7 +170,7 @@ public record Reproducer(
           : found;
     } finally {
       opened.forEach(SdistTree::close);
-      store.discard(folder);
+      store.deleteTempFolder(folder);
     }
   }
 }

@@ -63,7 +63,7 @@ record CommitBuild(
     } catch (IOException e) {
       throw AsamanException.badFile(work, "cannot be written", e, "");
     } finally {
-      builds.store().discard(work);
+      builds.store().deleteTempFolder(work);
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions.Server;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
@@ -39,7 +39,7 @@ final class RemoteOptionsTest {
   private List<ProjectConfig> settings(String toml) throws Exception {
     Path requirements = Files.writeString(folder.resolve("requirements.txt"), "");
     Path _ = Files.writeString(folder.resolve("asaman.toml"), toml);
-    return List.of(FileOwnership.readConfigBeside(requirements));
+    return List.of(UnixFileOwnership.readConfigBeside(requirements));
   }
 
   private Optional<Server> one(String toml, Map<String, String> environment, String... args)

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.host.process.ExecutionContext.Mount;
+import org.asaman.engine.host.process.ProcessExecutionContext.Mount;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.HostRoot;
 import org.junit.jupiter.api.AfterEach;

@@ -61,7 +61,7 @@ final class CacheCleanerTest {
 
   @Test
   void prunesSafelyWhileAnotherProcessUsesCache() throws Exception {
-    JavaProcess launcher = JavaProcess.prepareIn(folder);
+    ChildJvmLauncher launcher = ChildJvmLauncher.prepareIn(folder);
     Path root = folder.resolve("store");
     Process client = launcher.start(/* unprivileged= */ false, CacheStressProgram.class, root, 300);
     int removedCount = 0;
@@ -70,12 +70,12 @@ final class CacheCleanerTest {
         removedCount += store.cleaner().prune(Duration.ZERO, 0).count();
       }
     }
-    JavaProcess.assertSucceeds(client);
+    ChildJvmLauncher.assertSucceeds(client);
     assertThat(removedCount).isPositive();
   }
 
   @Test
-  void keepsEntriesWhenRunStartTimeIsInFuture() throws Exception {
+  void evictsNothingAfterSystemClockIsSetBack() throws Exception {
     try (CacheStore activeStore = CacheStore.open(folder);
         CacheStore store = CacheStore.open(folder)) {
       Digest usedBlob = put(activeStore, "used");
@@ -102,7 +102,7 @@ final class CacheCleanerTest {
   }
 
   @Test
-  void sizeLimitCheckToleratesInterrupt() {
+  void sizeLimitCheckDoesNotThrowOnInterruptedThread() {
     try (CacheStore store = CacheStore.open(folder)) {
       Thread.currentThread().interrupt();
       store.enforceSizeLimit(/* idle= */ true);
@@ -174,7 +174,7 @@ final class CacheCleanerTest {
   }
 
   @Test
-  void prunesUntilLastHardLinkIsRemoved() throws Exception {
+  void removesAllHardLinksOfFileToFreeItsSpace() throws Exception {
     try (CacheStore store = CacheStore.open(folder)) {
       Path packageFolder = Files.createDirectory(folder.resolve("trees/package"));
       Path root = Files.createDirectory(folder.resolve("roots/root"));

@@ -89,7 +89,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void atomicWriteDoesNotFollowSwappedInSymlink() throws IOException {
+  void atomicWriteIsSafeIfTempFileIsReplacedBySymlink() throws IOException {
     Path secret = Files.createFile(folder.resolve("secret"));
     FilePermissions.set(secret, "rw-------");
     Path sharedFolder = Writable.folder(folder.resolve("shared"));
@@ -107,10 +107,11 @@ final class CacheStoreTest {
     assertThat(mode(secret)).isEqualTo("rw-------");
   }
 
-  /// Anyone with write access to the parent folder can swap the temporary folder during the write.
+  /// Simulates an attacker who replaces the temporary folder during a write, to trick asaman into
+  /// making a secret file world-readable.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void atomicWriteIgnoresSwappedTempFolder(boolean useSymlink) throws IOException {
+  void atomicWriteIsSafeIfAttackerReplacesTempFolder(boolean useSymlink) throws IOException {
     Path secret = Files.createFile(folder.resolve("secret"));
     FilePermissions.set(secret, "rw-------");
     Path sharedFolder = Writable.folder(folder.resolve("shared"));
@@ -133,7 +134,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void atomicWriteDoesNotDeleteSwappedInFolder() throws IOException {
+  void atomicWriteCleanupNeverDeletesUnrelatedFiles() throws IOException {
     Path sharedFolder = Files.createDirectory(folder.resolve("shared"));
     FilePermissions.set(sharedFolder, "rwxrwxrwx");
     Path victimFolder = Files.createDirectory(sharedFolder.resolve("work"));
@@ -157,8 +158,8 @@ final class CacheStoreTest {
     assertThat(folder.resolve("aside")).isEmptyDirectory();
   }
 
-  /// Folders on the in-memory file system are not owned by the current user, so they never count as
-  /// private.
+  /// Uses an in-memory file system, where folders do not belong to the current user. [AtomicFile]
+  /// therefore does not trust its temporary folder, and must not copy the old file's permissions.
   @Test
   void atomicReplaceSkipsChmodIfTempFolderIsNotPrivate() throws IOException {
     Path file = Files.createFile(PathStyle.LINUX.newFolder().resolve("file"));
@@ -260,7 +261,7 @@ final class CacheStoreTest {
     try (CacheStore store = CacheStore.open(folder)) {
       Path tempFolder = store.createTempFolder("build");
       createDeepTree(tempFolder, 50);
-      store.discard(tempFolder);
+      store.deleteTempFolder(tempFolder);
       assertThat(tempFolder).doesNotExist();
     }
   }
@@ -275,7 +276,7 @@ final class CacheStoreTest {
           List.of(nestedFolder, tempFolder.resolve("a/b"), tempFolder.resolve("a"), tempFolder)) {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("r-xr-xr-x"));
       }
-      store.discard(tempFolder);
+      store.deleteTempFolder(tempFolder);
       assertThat(tempFolder).doesNotExist();
     }
   }
@@ -330,8 +331,9 @@ final class CacheStoreTest {
     }
   }
 
-  /// Using a project folder as the cache would delete files in the project's own `tmp`. A
-  /// `CACHEDIR.TAG` written by another program must not make the folder acceptable.
+  /// If a project folder were accepted as the cache, cleanup would delete files in the project's
+  /// `tmp` folder. The folder must be rejected even if another program has put a `CACHEDIR.TAG` in
+  /// it.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void rejectsNonCacheFolderWithoutModifyingIt(boolean hasForeignTag) throws Exception {
@@ -348,7 +350,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void ignoresButPreservesLegacyCacheContent() throws Exception {
+  void neitherReadsNorDeletesCacheInOldFormat() throws Exception {
     Path legacyRoot = folder.resolve("any-name");
     Digest key = Digest.ofUtf8("question");
     try (CacheStore first = CacheStore.open(legacyRoot)) {
@@ -356,7 +358,8 @@ final class CacheStoreTest {
     }
     try (var entries = Files.newDirectoryStream(legacyRoot, Files::isRegularFile)) {
       for (Path file : entries) {
-        Files.delete(file); // A legacy cache has no top-level files.
+        // Imitate the old cache format, which had no top-level files such as `CACHEDIR.TAG`.
+        Files.delete(file);
       }
     }
     FilePermissions.set(legacyRoot, "rwxrwxrwx");
@@ -375,7 +378,7 @@ final class CacheStoreTest {
   }
 
   @Test
-  void createsCacheInsideEmptyLegacyCache() throws Exception {
+  void usesSubfolderIfFolderHasEmptyCacheInOldFormat() throws Exception {
     Path legacyRoot = folder.resolve("unused");
     Files.createDirectories(legacyRoot.resolve("tmp"));
     try (CacheStore upgradedStore = CacheStore.open(legacyRoot)) {
@@ -385,7 +388,7 @@ final class CacheStoreTest {
 
   /// A new disk contains `lost+found`, and an otherwise empty folder in git contains `.gitkeep`.
   @Test
-  void treatsFolderWithOnlyPlaceholdersAsEmpty() throws Exception {
+  void treatsFolderWithGitkeepAndLostFoundAsEmpty() throws Exception {
     Files.createDirectory(folder.resolve("lost+found"));
     Files.createFile(folder.resolve(".gitkeep"));
     CacheStore.open(folder).close();
@@ -440,10 +443,10 @@ final class CacheStoreTest {
     assertRejected(link, "it is another user's link");
   }
 
-  /// CI systems create parent folders that other users can write to, so these are reported rather
-  /// than rejected.
+  /// A parent folder that other users can write to is reported, but is not an error, because such
+  /// folders are common on CI systems.
   @Test
-  void reportsUnsafeParentFolderOfNewCache() throws Exception {
+  void reportsParentFolderThatOtherUsersCanModify() throws Exception {
     Path ancestor = Writable.folder(folder.resolve("above"));
     assertThat(unsafeAncestorOf(folder.resolve("store"))).isEmpty();
     assertThat(unsafeAncestorOf(ancestor.resolve("one/store"))).contains(ancestor);
@@ -460,7 +463,8 @@ final class CacheStoreTest {
     }
   }
 
-  /// Creates a file that looks like a killed run's leftover, which opening the cache would delete.
+  /// Creates a file that looks like a temporary file of a killed asaman process. Opening the cache
+  /// deletes such files, so tests use it to check that no cleanup ran.
   private static Path createAbandonedRunFile(Path tempRoot) throws IOException {
     Path runFolder = Files.createDirectories(tempRoot.resolve("x"));
     Files.createFile(tempRoot.resolve("x.lock"));
@@ -488,23 +492,23 @@ final class CacheStoreTest {
   }
 
   @Test
-  void waitsUntilAsyncDeletionRemovesHardLinks(@TempDir Path workFolder) throws IOException {
+  void waitsForBackgroundDeletionToFinish(@TempDir Path workFolder) throws IOException {
     try (CacheStore store = CacheStore.open(folder)) {
       Path installedFile = Files.createFile(workFolder.resolve("installed"));
       Path cache = store.createTempFolder("uv");
       for (int i = 0; i < 500; i++) {
         Files.createLink(cache.resolve("link" + i), installedFile);
       }
-      store.discardAsync(cache);
-      store.awaitDiscards();
+      store.deleteTempFolderAsync(cache);
+      store.awaitAsyncDeletions();
       assertThat(Files.getAttribute(installedFile, "unix:nlink")).isEqualTo(1);
     }
   }
 
   @Test
-  void setsExecutableBitPerMaterializedFile(@TempDir Path workFolder) throws IOException {
+  void makingOneCopyOfBlobExecutableDoesNotAffectOthers(@TempDir Path workFolder) throws IOException {
     try (CacheStore store = CacheStore.open(workFolder.resolve("store"))) {
-      // Older caches have executable blobs.
+      // Older asaman versions stored some blobs with the executable bit set. Test such a blob too.
       Digest executableBlob = store.put(new byte[5000]);
       FilePermissions.makeReadOnly(store.verifiedPath(executableBlob), /* executable= */ true);
       for (Digest digest : List.of(executableBlob, store.put(new byte[6000]))) {

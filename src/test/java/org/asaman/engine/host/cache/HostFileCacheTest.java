@@ -19,7 +19,8 @@ class HostFileCacheTest {
     Path file = Files.writeString(folder.resolve("demo.tar.gz"), "first");
     Path link = Files.createSymbolicLink(folder.resolve("link.tar.gz"), file);
     while (HostFileCache.fingerprint(file).isEmpty()) {
-      Thread.sleep(100); // The digest of a just-written file is never cached.
+      // Wait until the file is old enough for its digest to be cached.
+      Thread.sleep(100);
     }
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest originalDigest = HostFileCache.backedBy(store).digest(file);

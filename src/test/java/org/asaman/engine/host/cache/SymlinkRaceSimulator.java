@@ -14,25 +14,24 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.RecursiveDeleter;
 
-/// Simulates a process that outlives its build and swaps folders for symlinks while they are being
-/// deleted. The symlinks point to a decoy folder, which stands in for host files and must stay
-/// intact.
+/// Simulates a malicious build process that replaces folders with symlinks while asaman deletes
+/// them. The symlinks point to a victim folder, which must stay intact. Like a sandboxed process,
+/// the attacker uses an open directory handle, so renaming the parent folder does not stop it.
 ///
-/// Like a sandboxed process, it holds an open directory handle, so renaming the folder does not
-/// stop it. It runs in its own JVM so that it can run as any user, and may therefore depend only on
-/// the cache code.
+/// This class runs in a separate JVM, so that tests can run it as another user. It may use only the
+/// packages that [ChildJvmLauncher] puts on the class path.
 public final class SymlinkRaceSimulator {
-  private static final Path REAL_FOLDER = Path.of("real");
+  private static final Path FOLDER_TO_DELETE = Path.of("real");
   private static final Path SYMLINK = Path.of("link");
   private static final Path MOVED_FOLDER = Path.of("aside");
   private static final String FILE_PREFIX = "file-";
   private static final int FILE_COUNT = 2000;
 
-  private final Path decoy;
+  private final Path victimFolder;
 
   private SymlinkRaceSimulator(Path folder) throws IOException {
-    this.decoy = createFiles(folder.resolve("decoy"), FILE_COUNT);
-    FilePermissions.makeTraversable(decoy);
+    this.victimFolder = createFiles(folder.resolve("decoy"), FILE_COUNT);
+    FilePermissions.makeTraversable(victimFolder);
   }
 
   /// Takes two arguments: a working directory and the number of rounds.
@@ -52,59 +51,60 @@ public final class SymlinkRaceSimulator {
       for (int round = 0; round < rounds; round++) {
         Path tempFolder = store.createTempFolder("left");
         Path openFolder = Files.createDirectory(tempFolder.resolve("held"));
-        Files.createSymbolicLink(openFolder.resolve(SYMLINK), simulator.decoy);
-        Path _ = createFiles(openFolder.resolve(REAL_FOLDER), 3);
+        Files.createSymbolicLink(openFolder.resolve(SYMLINK), simulator.victimFolder);
+        Path _ = createFiles(openFolder.resolve(FOLDER_TO_DELETE), 3);
         try (SecureDirectoryStream<Path> handle = openHandle(openFolder)) {
           Thread swapThread = Thread.ofPlatform().start(() -> swapUntilInterrupted(handle));
-          store.discard(tempFolder);
+          store.deleteTempFolder(tempFolder);
           swapThread.interrupt();
           swapThread.join();
         }
-        simulator.requireDecoyIntact();
+        simulator.requireVictimFolderIntact();
       }
     }
     requireEmpty(folder.resolve("store/tmp"));
   }
 
-  /// Replaces a folder with a symlink as soon as its first file is deleted. A path-based deleter
-  /// would then continue in the decoy folder.
+  /// Replaces a folder with a symlink while the folder is being deleted. A naive deleter would
+  /// follow the symlink and delete the files in its target.
   ///
-  /// @param deleteSubfolderOnly true to delete only the swapped folder, false to delete its parent
+  /// @param deleteSubfolderOnly true to delete only the replaced folder, false to delete its parent
   static void swapOnceDeletionStarts(Path folder, boolean deleteSubfolderOnly) throws Exception {
     SymlinkRaceSimulator simulator = new SymlinkRaceSimulator(Files.createDirectories(folder));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Path tempFolder = store.createTempFolder("left");
-      Path realFolder = createFiles(tempFolder.resolve(REAL_FOLDER), FILE_COUNT);
-      Files.createSymbolicLink(tempFolder.resolve(SYMLINK), simulator.decoy);
+      Path folderToDelete = createFiles(tempFolder.resolve(FOLDER_TO_DELETE), FILE_COUNT);
+      Files.createSymbolicLink(tempFolder.resolve(SYMLINK), simulator.victimFolder);
       Path firstFile;
-      try (Stream<Path> files = Files.list(realFolder)) {
+      try (Stream<Path> files = Files.list(folderToDelete)) {
         firstFile = files.findFirst().orElseThrow().getFileName();
       }
       try (SecureDirectoryStream<Path> parentHandle = openHandle(tempFolder);
-          SecureDirectoryStream<Path> folderHandle = openHandle(realFolder)) {
+          SecureDirectoryStream<Path> folderHandle = openHandle(folderToDelete)) {
         Thread swapThread =
             Thread.ofPlatform()
                 .start(() -> {
                   while (exists(folderHandle, firstFile)) {
                     Thread.onSpinWait();
                   }
-                  tryMove(parentHandle, REAL_FOLDER, MOVED_FOLDER);
-                  tryMove(parentHandle, SYMLINK, REAL_FOLDER);
+                  tryMove(parentHandle, FOLDER_TO_DELETE, MOVED_FOLDER);
+                  tryMove(parentHandle, SYMLINK, FOLDER_TO_DELETE);
                 });
         if (deleteSubfolderOnly) {
-          RecursiveDeleter.delete(realFolder);
+          RecursiveDeleter.delete(folderToDelete);
         } else {
-          store.discard(tempFolder);
+          store.deleteTempFolder(tempFolder);
         }
         swapThread.join();
       }
-      simulator.requireDecoyIntact();
+      simulator.requireVictimFolderIntact();
     }
     requireEmpty(folder.resolve("store/tmp"));
   }
 
-  /// Checks the deletion of read-only folders, of names that are not valid UTF-8, and of a tree too
-  /// deep for the limits on path length, stack size and open files.
+  /// Checks that difficult folders can be deleted: read-only ones, ones with names that are not
+  /// UTF-8, and a tree 5,000 levels deep. That depth exceeds the limits on path length, stack size
+  /// and open files.
   private static void checkPathologicalTreesAreDeleted(Path folder) throws Exception {
     try (CacheStore store = CacheStore.open(folder)) {
       Path tempFolder = store.createTempFolder("left");
@@ -123,7 +123,7 @@ public final class SymlinkRaceSimulator {
       if (shell.waitFor() != 0) {
         throw new IllegalStateException("the shell failed");
       }
-      store.discard(tempFolder);
+      store.deleteTempFolder(tempFolder);
       requireDeleted(tempFolder);
       tempFolder = store.createTempFolder("left");
       Path top = Files.createDirectory(tempFolder.resolve("0"));
@@ -132,7 +132,7 @@ public final class SymlinkRaceSimulator {
         Files.move(top, wrapper.resolve("n"));
         top = wrapper;
       }
-      store.discard(tempFolder);
+      store.deleteTempFolder(tempFolder);
       requireDeleted(tempFolder);
     }
   }
@@ -145,10 +145,10 @@ public final class SymlinkRaceSimulator {
 
   private static void swapUntilInterrupted(SecureDirectoryStream<Path> folder) {
     while (!Thread.currentThread().isInterrupted()) {
-      tryMove(folder, REAL_FOLDER, MOVED_FOLDER);
-      tryMove(folder, SYMLINK, REAL_FOLDER);
-      tryMove(folder, REAL_FOLDER, SYMLINK);
-      tryMove(folder, MOVED_FOLDER, REAL_FOLDER);
+      tryMove(folder, FOLDER_TO_DELETE, MOVED_FOLDER);
+      tryMove(folder, SYMLINK, FOLDER_TO_DELETE);
+      tryMove(folder, FOLDER_TO_DELETE, SYMLINK);
+      tryMove(folder, MOVED_FOLDER, FOLDER_TO_DELETE);
     }
   }
 
@@ -168,7 +168,7 @@ public final class SymlinkRaceSimulator {
     try {
       folder.move(from, folder, to);
     } catch (IOException _) {
-      // The entry has been deleted or is currently renamed.
+      // Failures are expected, because another thread is deleting these files.
     }
   }
 
@@ -185,9 +185,9 @@ public final class SymlinkRaceSimulator {
     return folder;
   }
 
-  private void requireDecoyIntact() throws IOException {
-    String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(decoy));
-    int fileCount = Objects.requireNonNull(decoy.toFile().list()).length;
+  private void requireVictimFolderIntact() throws IOException {
+    String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(victimFolder));
+    int fileCount = Objects.requireNonNull(victimFolder.toFile().list()).length;
     if (fileCount != FILE_COUNT || !mode.equals("rwxr-xr-x")) {
       throw new IllegalStateException("the decoy has " + fileCount + " files and mode " + mode);
     }

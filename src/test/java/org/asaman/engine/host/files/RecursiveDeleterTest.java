@@ -1,7 +1,7 @@
 package org.asaman.engine.host.files;
 
 import java.nio.file.Path;
-import org.asaman.engine.host.cache.JavaProcess;
+import org.asaman.engine.host.cache.ChildJvmLauncher;
 import org.asaman.engine.host.cache.SymlinkRaceSimulator;
 import org.asaman.testing.Writable;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,12 +16,12 @@ final class RecursiveDeleterTest {
   /// Runs once as the current user and once as an unprivileged user.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void doesNotFollowSymlinkSwappedInDuringDeletion(boolean unprivileged) throws Exception {
+  void doesNotFollowSymlinkThatReplacesFolderMidDeletion(boolean unprivileged) throws Exception {
     FilePermissions.makeTraversable(folder);
     Path workFolder = Writable.folder(folder.resolve("work"));
     Process process =
-        JavaProcess.prepareIn(folder)
+        ChildJvmLauncher.prepareIn(folder)
             .start(unprivileged, SymlinkRaceSimulator.class, workFolder, ROUNDS);
-    JavaProcess.assertSucceeds(process);
+    ChildJvmLauncher.assertSucceeds(process);
   }
 }

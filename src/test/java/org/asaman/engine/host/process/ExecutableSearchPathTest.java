@@ -34,7 +34,7 @@ class ExecutableSearchPathTest {
   }
 
   @Test
-  void triesExtensionsAndPythonAliasOnWindows() throws IOException {
+  void findsExeAndCmdFilesOnWindows() throws IOException {
     Path binFolder = PathStyle.WINDOWS.newFolder();
     Path python = Files.createFile(binFolder.resolve("python.exe"));
     Path tool = Files.createFile(binFolder.resolve("Tool.CMD"));

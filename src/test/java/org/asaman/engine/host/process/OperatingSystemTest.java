@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OperatingSystemTest {
   @Test
-  void uppercasesVariableNamesOnlyOnWindows() {
+  void uppercasesEnvironmentVariableNamesOnlyOnWindows() {
     Map<String, String> environment = Map.of("Path", "C:\\Windows");
     assertThat(OperatingSystem.WINDOWS.normalizeEnvironment(environment))
         .containsEntry("PATH", "C:\\Windows");

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +57,6 @@ class CredentialProviderTest {
             configuration
                 .createCredentialProvider(Map.of("NETRC", netrc.toString()))
                 .authorization(URI.create(url), URI.create(url)))
-        .isEqualTo(Optional.ofNullable(expectedCredentials).map(HttpProxy::basicAuthHeader));
+        .isEqualTo(Optional.ofNullable(expectedCredentials).map(HttpProxySelector::basicAuthHeader));
   }
 }

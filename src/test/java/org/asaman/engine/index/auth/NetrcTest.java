@@ -45,7 +45,7 @@ class NetrcTest {
   }
 
   @Test
-  void skipsMacros() throws IOException {
+  void skipsMacdefBlocks() throws IOException {
     Netrc netrc =
         parseNetrc(
             "macdef init\nmachine evil login a password b\n\nmachine good login c password d\n");

@@ -49,7 +49,7 @@ class CaCertificatesTest {
 
   @ParameterizedTest
   @EnumSource
-  void prefersPipSettingThenEnvironmentThenSystem(PathStyle style) throws Exception {
+  void prefersPipCertOverEnvVariableOverSystemBundle(PathStyle style) throws Exception {
     Path folder = style.newFolder();
     Path systemBundle = folder.getRoot().resolve("etc/ssl/cert.pem");
     Files.createDirectories(systemBundle.getParent());
@@ -94,8 +94,8 @@ class CaCertificatesTest {
   @Test
   void rejectsServersWhenNoCaCertificatesExist() throws Exception {
     Path emptyFolder = PathStyle.LINUX.newFolder();
-    TrustedHosts trustManager =
-        new TrustedHosts(
+    ServerCertificateVerifier trustManager =
+        new ServerCertificateVerifier(
             Optional.of(
                 CaCertificates.DEFAULT.createTrustManager(Map.of(), emptyFolder.getFileSystem())));
     X509Certificate[] chain = {parseCertificate(firstPem)};

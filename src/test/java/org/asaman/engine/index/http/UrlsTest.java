@@ -43,7 +43,8 @@ class UrlsTest {
   @ValueSource(
       strings = {
         "http://user:secret@@host/",
-        "http://user:sec/ret@host/", // A slash in a password must be escaped.
+        // This URL is invalid because the slash in the password is not escaped.
+        "http://user:sec/ret@host/",
         "http://user:secret@bad_host!/",
         "http://user:secret@[::/",
         "ftp://user:secret@host/",
@@ -75,7 +76,7 @@ class UrlsTest {
         "file:///dev/stdin",
         "a"
       })
-  void ignoresUntrustedUrlUnlessRemoteHttps(String url) {
+  void discardsUntrustedUrlThatIsLocalOrNotHttps(String url) {
     assertThat(IndexClient.sanitizeUntrustedUrl(Optional.of(URI.create(url))))
         .isEqualTo(URI.create("file:///nowhere/"));
   }
@@ -100,13 +101,13 @@ class UrlsTest {
   }
 
   @Test
-  void removesOnlyTheUserInfo() {
+  void strippingCredentialsLeavesPathAndQueryIntact() {
     assertThat(Urls.withoutUserInfo(URI.create("http://u:p@h/u:p@x?q=u:p@")))
         .isEqualTo(URI.create("http://h/u:p@x?q=u:p@"));
   }
 
   @Test
-  void publicUrlOmitsCredentialsAndLocalPaths() {
+  void omitsCredentialsAndLocalPathsFromPublishedUrls() {
     assertThat(IndexClient.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
         .contains(URI.create("https://h/a/b.zip"));
     assertThat(IndexClient.publicUrl(URI.create("file:///home/me/b.zip"))).isEmpty();

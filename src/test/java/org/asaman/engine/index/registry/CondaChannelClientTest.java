@@ -15,7 +15,7 @@ import java.util.Map;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.LoopbackServer;
-import org.asaman.engine.index.http.HttpProxy;
+import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +28,7 @@ final class CondaChannelClientTest {
   @ValueSource(strings = {"http://%s/elsewhere/", "http://%s/elsewhere", "/elsewhere/"})
   void relaysAbsoluteShardUrlsWithMirrorCredentials(String urlTemplate, @TempDir Path cache)
       throws IOException {
-    try (FakeIndex mirror = new FakeIndex().requiring(HttpProxy.basicAuthHeader("user:secret"));
+    try (FakeIndex mirror = new FakeIndex().requiring(HttpProxySelector.basicAuthHeader("user:secret"));
         CacheStore store = CacheStore.open(cache)) {
       String shardsUrl = urlTemplate.replace("%s", mirror.authority());
       ByteArrayOutputStream index = new ByteArrayOutputStream();

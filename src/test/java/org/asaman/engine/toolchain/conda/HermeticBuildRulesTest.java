@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
@@ -32,7 +32,7 @@ final class HermeticBuildRulesTest {
     return rules
         .defaults(LinuxTargetPlatform.BUILD_HOST)
         .mergeWithUserConfig(
-            FileOwnership.readConfigBeside(folder.resolve("r.txt"))
+            UnixFileOwnership.readConfigBeside(folder.resolve("r.txt"))
                 .forPackage(release.name(), release.version()),
             InstallerBuildSettings.NONE,
             release);

@@ -21,7 +21,7 @@ import org.apache.commons.compress.compressors.bzip2.BZip2CompressorOutputStream
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.index.IndexClient;
 import org.asaman.engine.index.IndexConfiguration;
@@ -179,7 +179,7 @@ final class CondaPinResolverTest {
           new SourceFetcher(store, index, _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"))
               .fetch(
                   new SdistRequest.LocalFile(
-                      sdist, FileOwnership.readConfigBeside(folder.resolve("r.txt"))));
+                      sdist, UnixFileOwnership.readConfigBeside(folder.resolve("r.txt"))));
       PinnedToolchain sharedToolchain =
           toolchainProvider.resolve(ToolchainSpec.parse("python=3.11,rules=2"));
       PackagePins pins =

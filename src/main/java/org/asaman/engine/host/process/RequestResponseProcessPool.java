@@ -17,18 +17,19 @@ import java.util.function.Supplier;
 
 /// A pool of worker processes that reply to each line on stdin with one line on stdout. A worker
 /// stops after a minute of inactivity, or when its stdin is closed.
-public final class LineProtocolProcessPool {
+public final class RequestResponseProcessPool {
   private static final long POLL_INTERVAL_MILLIS = 500;
 
   private final Supplier<WorkerSpec> specFactory;
   private final Semaphore permits;
   private final Deque<IdleWorker> idleWorkers = new ConcurrentLinkedDeque<>();
 
-  /// Describes how to start one worker.
+  /// Describes how to start one worker process. The worker may depend on a helper service that
+  /// asaman runs for it.
   ///
   /// @param program the process to start; its timeout applies to each request
-  /// @param serviceFailure returns the error, if any, of a helper service that the worker uses
-  /// @param stopService shuts down that service after the worker has stopped
+  /// @param serviceFailure returns the helper service's error, if it had one
+  /// @param stopService shuts down the helper service; called after the worker has stopped
   public record WorkerSpec(
       ChildProcess program,
       Supplier<Optional<RuntimeException>> serviceFailure,
@@ -43,7 +44,7 @@ public final class LineProtocolProcessPool {
 
   private record IdleWorker(Worker worker, long idleSinceNanos) {}
 
-  public LineProtocolProcessPool(int maxWorkers, Supplier<WorkerSpec> specFactory) {
+  public RequestResponseProcessPool(int maxWorkers, Supplier<WorkerSpec> specFactory) {
     this.permits = new Semaphore(maxWorkers, true);
     this.specFactory = specFactory;
   }

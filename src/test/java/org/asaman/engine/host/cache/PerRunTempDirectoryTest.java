@@ -9,17 +9,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class RunTempDirectoryTest {
+final class PerRunTempDirectoryTest {
   @TempDir Path folder;
 
   @Test
-  void keepsLockWhenProcessOpensCacheTwice() throws Exception {
+  void staysLockedWhenSameProcessOpensCacheTwice() throws Exception {
     Path cacheRoot = folder.resolve("store");
     try (CacheStore store = CacheStore.open(cacheRoot)) {
       Path activeFolder = store.createTempFolder("used");
       try (CacheStore _ = CacheStore.open(cacheRoot)) {}
-      JavaProcess.assertSucceeds(
-          JavaProcess.prepareIn(folder)
+      ChildJvmLauncher.assertSucceeds(
+          ChildJvmLauncher.prepareIn(folder)
               .start(/* unprivileged= */ false, CacheStressProgram.class, cacheRoot, 1));
       assertThat(activeFolder).isDirectory();
     }
@@ -28,7 +28,7 @@ final class RunTempDirectoryTest {
 
   @Test
   void supportsConcurrentProcessesSharingCache() throws Exception {
-    JavaProcess launcher = JavaProcess.prepareIn(folder);
+    ChildJvmLauncher launcher = ChildJvmLauncher.prepareIn(folder);
     List<Process> clients = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       clients.add(
@@ -36,7 +36,7 @@ final class RunTempDirectoryTest {
               /* unprivileged= */ false, CacheStressProgram.class, folder.resolve("store"), 100));
     }
     for (Process client : clients) {
-      JavaProcess.assertSucceeds(client);
+      ChildJvmLauncher.assertSucceeds(client);
     }
     assertThat(folder.resolve("store/tmp")).isEmptyDirectory();
   }
@@ -46,7 +46,7 @@ final class RunTempDirectoryTest {
     Path parent = Files.createDirectory(folder.resolve("tmp"));
     Path staleLockFile = Files.createFile(parent.resolve("left.lock"));
     Path staleFolder = Files.createDirectory(parent.resolve("left"));
-    try (RunTempDirectory tempDirectory = RunTempDirectory.open(parent)) {
+    try (PerRunTempDirectory tempDirectory = PerRunTempDirectory.open(parent)) {
       assertThat(tempDirectory.createFolder("used")).exists();
       assertThat(staleLockFile).doesNotExist();
       assertThat(staleFolder).doesNotExist();

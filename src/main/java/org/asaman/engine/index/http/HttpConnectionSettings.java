@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The proxy, timeout and TLS settings of HTTP connections.
-public interface ConnectionSettings {
+public interface HttpConnectionSettings {
   CaCertificates caCertificates();
 
   Optional<Path> clientCert();

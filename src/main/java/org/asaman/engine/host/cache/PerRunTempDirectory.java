@@ -28,12 +28,12 @@ import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
 
-/// The temporary folder of one run. The run holds a lock on a sibling file, so later runs can
-/// recognize and delete the folder of a killed run.
+/// The temporary folder of one asaman run. The run holds a lock on `<folder>.lock`. If a later run
+/// finds that file unlocked, the owner was killed and the folder can be deleted.
 ///
-/// POSIX releases a process's locks on a file when it closes any descriptor of that file. A process
-/// must therefore never reopen its own lock files, and tracks them by their unique names.
-final class RunTempDirectory implements AutoCloseable {
+/// A process must never open its own lock files a second time: on POSIX, closing any descriptor of
+/// a file releases the lock. `OWN_LOCK_NAMES` lists the files to avoid.
+final class PerRunTempDirectory implements AutoCloseable {
   private static final String LOCK_SUFFIX = ".lock";
   private static final String HOST_SUFFIX = readHostSuffix();
   private static final Set<String> OWN_LOCK_NAMES = ConcurrentHashMap.newKeySet();
@@ -43,15 +43,15 @@ final class RunTempDirectory implements AutoCloseable {
   private final AtomicLong nameCounter = new AtomicLong();
   private final Queue<CompletableFuture<Void>> pendingDeletions = new ConcurrentLinkedQueue<>();
 
-  private RunTempDirectory(Path folder, FileChannel lockChannel) {
+  private PerRunTempDirectory(Path folder, FileChannel lockChannel) {
     this.folder = folder;
     this.lockChannel = lockChannel;
   }
 
-  /// Creates a temporary folder for this run, and deletes the folders of dead runs.
+  /// Creates a temporary folder for this run, and deletes any folders that killed runs left behind.
   ///
   /// @param parent a folder that only the current user can write to
-  static RunTempDirectory open(Path parent) throws IOException {
+  static PerRunTempDirectory open(Path parent) throws IOException {
     while (true) {
       Path folder = parent.resolve(UUID.randomUUID() + HOST_SUFFIX);
       Path lockFile = lockFile(folder);
@@ -62,9 +62,10 @@ final class RunTempDirectory implements AutoCloseable {
       if (Files.exists(lockFile, LinkOption.NOFOLLOW_LINKS)) {
         Path _ = FilePermissions.createPrivateFolder(folder);
         deleteAbandoned(parent);
-        return new RunTempDirectory(folder, lockChannel);
+        return new PerRunTempDirectory(folder, lockChannel);
       }
-      // Another process locked the new file first and deleted it as abandoned, so retry.
+      // Another process saw our new lock file before we had locked it, and deleted it as a
+      // leftover. Retry with a new name.
       lockChannel.close();
     }
   }
@@ -73,8 +74,8 @@ final class RunTempDirectory implements AutoCloseable {
     return folder.resolveSibling(folder.getFileName() + LOCK_SUFFIX);
   }
 
-  /// Deletes the folders of dead runs. A failed deletion is ignored, because it should not stop
-  /// this run.
+  /// Deletes the temporary folders that killed asaman processes left behind. A folder that cannot
+  /// be deleted is skipped.
   private static void deleteAbandoned(Path parent) throws IOException {
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
     for (Path lockFile : FolderListing.globUntracked(parent, "*" + LOCK_SUFFIX)) {
@@ -89,8 +90,11 @@ final class RunTempDirectory implements AutoCloseable {
     }
   }
 
-  /// Returns `@HOSTNAME`, or an empty string if unknown. Lock file names include the host because,
-  /// on a shared file system, one machine may not see another's locks.
+  /// Returns `@HOSTNAME` for use in lock file names, or an empty string if the host name is
+  /// unknown.
+  ///
+  /// On a network file system, another machine's locks may be invisible. The suffix identifies its
+  /// files, so that they are not mistaken for abandoned ones.
   private static String readHostSuffix() {
     return ExceptionTranslator.tryRead(
             () -> "@" + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip())
@@ -107,11 +111,11 @@ final class RunTempDirectory implements AutoCloseable {
         Files.deleteIfExists(lockFile);
       }
     } catch (IOException | OverlappingFileLockException _) {
-      // Another run is deleting the folder or has deleted it, or it cannot be deleted.
+      // Cleanup is best effort. Another process may be deleting the same folder.
     }
   }
 
-  /// Returns the start time of the oldest active run, if any.
+  /// Returns the start time of the oldest asaman run that is still using the cache, if any.
   Optional<Instant> oldestRunStart(boolean excludeSelf) throws IOException {
     List<Instant> startTimes = new ArrayList<>();
     for (Path lockFile :
@@ -121,13 +125,14 @@ final class RunTempDirectory implements AutoCloseable {
           startTimes.add(Files.getLastModifiedTime(lockFile).toInstant());
         }
       } catch (NoSuchFileException _) {
-        // That run has just ended and deleted its lock file.
+        // The lock file disappeared because its process has just finished.
       }
     }
     return startTimes.stream().min(Comparator.naturalOrder());
   }
 
-  /// Resets this run's start time to now, by updating the mtime of its lock file.
+  /// Sets this run's recorded start time (the mtime of its lock file) to now. Cache entries are
+  /// protected from eviction only if they were used since about that time.
   void resetStartTime() throws IOException {
     int _ = lockChannel.write(ByteBuffer.wrap(new byte[1]), 0);
   }

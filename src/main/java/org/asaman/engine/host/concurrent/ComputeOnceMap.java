@@ -10,7 +10,7 @@ import java.util.concurrent.FutureTask;
 ///
 /// Failures are cached too, and rethrown to every caller. But if the computing thread is
 /// interrupted, the next caller retries.
-public final class OnceMap<K, V> {
+public final class ComputeOnceMap<K, V> {
   private final ConcurrentHashMap<K, FutureTask<V>> tasks = new ConcurrentHashMap<>();
 
   public V get(K key, Callable<V> loader) {

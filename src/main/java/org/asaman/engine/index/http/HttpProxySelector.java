@@ -16,7 +16,7 @@ import org.asaman.formats.problem.SetupException;
 
 /// Selects the HTTP proxy for a request. A configured proxy takes precedence over environment
 /// variables such as `HTTPS_PROXY` and `NO_PROXY`.
-public record HttpProxy(Optional<URI> configuredProxy, Map<String, String> environment) {
+public record HttpProxySelector(Optional<URI> configuredProxy, Map<String, String> environment) {
   private static final Pattern CIDR_PATTERN =
       Pattern.compile("(\\d+\\.\\d+\\.\\d+\\.\\d+)/(\\d{1,2})");
   private static final Pattern IPV4_PATTERN = Pattern.compile("\\d+\\.\\d+\\.\\d+\\.\\d+");
@@ -51,7 +51,7 @@ public record HttpProxy(Optional<URI> configuredProxy, Map<String, String> envir
     String scheme = url.getScheme().toLowerCase(Locale.ROOT);
     return readVariable(scheme + "_proxy")
         .or(() -> readVariable("all_proxy"))
-        .map(HttpProxy::parseUrl);
+        .map(HttpProxySelector::parseUrl);
   }
 
   public static SetupException authenticationError(URI url) {

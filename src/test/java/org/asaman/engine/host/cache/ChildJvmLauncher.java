@@ -17,16 +17,17 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FolderListing;
 
-/// Runs a test helper's `main` method in a separate JVM, with only the cache code and its
-/// dependencies on the class path.
+/// Runs a test helper's `main` method in a separate JVM. The class path holds only [CacheStore]'s
+/// package and its dependencies.
 ///
-/// @param classesFolder a copy of the class files that every user can read
-public record JavaProcess(Path classesFolder) {
+/// @param classesFolder a world-readable copy of the class files, so that the JVM can run as
+///   another user
+public record ChildJvmLauncher(Path classesFolder) {
   private static final String COMMONS_IO_JAR = "commons-io.jar";
   private static final List<String> RUN_AS_NOBODY =
       List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--");
 
-  public static JavaProcess prepareIn(Path folder) throws Exception {
+  public static ChildJvmLauncher prepareIn(Path folder) throws Exception {
     Path classesFolder = folder.resolve("classes");
     for (Class<?> type :
         List.of(
@@ -37,14 +38,14 @@ public record JavaProcess(Path classesFolder) {
             Digest.class,
             Problem.class,
             OperatingSystem.class,
-            JavaProcess.class)) {
+            ChildJvmLauncher.class)) {
       Path root = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
       copyPackage(root, root.resolve(type.getPackageName().replace('.', '/')), classesFolder);
     }
     Files.copy(
         Path.of(IORunnable.class.getProtectionDomain().getCodeSource().getLocation().toURI()),
         classesFolder.resolve(COMMONS_IO_JAR));
-    return new JavaProcess(classesFolder);
+    return new ChildJvmLauncher(classesFolder);
   }
 
   private static void copyPackage(Path root, Path packageFolder, Path targetRoot)

@@ -10,11 +10,11 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
 /// Expands a folder given on the command line into the files it contains.
-public final class FileArguments {
-  private FileArguments() {}
+public final class FolderArgumentExpander {
+  private FolderArgumentExpander() {}
 
-  /// Returns the sorted files in `folder` whose paths match `pattern`. Throws if there are none, or
-  /// if an untrusted user may have planted one.
+  /// Returns the files in `folder` that match `pattern`, sorted. Throws if none matches. In a
+  /// shared folder such as `/tmp`, also throws if a file belongs to an untrusted user.
   public static List<Path> listMatching(Path folder, Pattern pattern, String noMatchMessage) {
     try (Stream<Path> entries = Files.list(folder)) {
       List<Path> files =
@@ -27,7 +27,7 @@ public final class FileArguments {
         throw AsamanException.badFile(
             folder, noMatchMessage, "name a file in it, or another folder");
       }
-      files.forEach(file -> FileOwnership.requireTrusted(file, folder));
+      files.forEach(file -> UnixFileOwnership.requireTrusted(file, folder));
       return files;
     } catch (IOException e) {
       throw new AsamanException(

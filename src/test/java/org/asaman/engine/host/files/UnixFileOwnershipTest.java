@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class FileOwnershipTest {
+final class UnixFileOwnershipTest {
   @TempDir Path folder;
   private Path requirementsFile;
   private Path configFile;
@@ -25,47 +25,47 @@ final class FileOwnershipTest {
     configFile = Files.createFile(folder.resolve("asaman.toml"));
   }
 
-  /// The modes represent a user's own folder, a checkout shared by a group, and a checkout that a
-  /// container or CI job gets from another user.
+  /// Tests three common folder modes: a user's own folder (0755), a checkout shared by a group
+  /// (02775), and a checkout handed to a container or CI job (0777).
   @ParameterizedTest
   @ValueSource(ints = {0755, 02775, 0777})
-  void acceptsAnyOwnerInNonStickyFolder(int mode) throws IOException {
+  void acceptsAnyFileOwnerIfFolderHasNoStickyBit(int mode) throws IOException {
     Files.setAttribute(folder, "unix:mode", mode);
     Files.setAttribute(configFile, "unix:mode", 0666);
     OtherUser.owns(configFile);
     assertThatNoException()
-        .isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
+        .isThrownBy(() -> UnixFileOwnership.requireTrusted(configFile, requirementsFile));
     OtherUser.owns(folder);
     assertThatNoException()
-        .isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
+        .isThrownBy(() -> UnixFileOwnership.requireTrusted(configFile, requirementsFile));
   }
 
   @Test
-  void rejectsOtherUsersSubfolderInStickyFolder() throws IOException {
+  void rejectsOtherUsersSubfolderInSharedTmpFolder() throws IOException {
     Path otherUsersFolder = Files.createDirectory(folder.resolve("theirs"));
     Path nestedFile = Files.createFile(otherUsersFolder.resolve("file"));
     OtherUser.owns(otherUsersFolder);
     assertThatNoException()
-        .isThrownBy(() -> FileOwnership.requireTrusted(nestedFile, requirementsFile));
+        .isThrownBy(() -> UnixFileOwnership.requireTrusted(nestedFile, requirementsFile));
     Files.setAttribute(folder, "unix:mode", 01777);
     assertRejected(nestedFile, "lies in " + otherUsersFolder + ", which belongs to ");
     assertThatNoException()
-        .isThrownBy(() -> FileOwnership.requireTrusted(nestedFile, otherUsersFolder));
+        .isThrownBy(() -> UnixFileOwnership.requireTrusted(nestedFile, otherUsersFolder));
   }
 
-  /// Anyone who can write to a file can also plant a hard link to it, and that link has the file's
-  /// trusted owner.
+  /// A trusted owner is not enough for a world-writable file. An attacker could have hard-linked it
+  /// into `/tmp`, and a hard link keeps the original owner.
   @Test
-  void rejectsWorldWritableFileInStickyFolder() throws IOException {
+  void rejectsWorldWritableFileInSharedTmpFolder() throws IOException {
     Files.setAttribute(folder, "unix:mode", 01777);
     assertThatNoException()
-        .isThrownBy(() -> FileOwnership.requireTrusted(configFile, requirementsFile));
+        .isThrownBy(() -> UnixFileOwnership.requireTrusted(configFile, requirementsFile));
     Files.setAttribute(configFile, "unix:mode", 0666);
     assertRejected(configFile, "other users can write to it");
   }
 
   private void assertRejected(Path path, String expectedMessage) {
-    assertThatThrownBy(() -> FileOwnership.requireTrusted(path, requirementsFile))
+    assertThatThrownBy(() -> UnixFileOwnership.requireTrusted(path, requirementsFile))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining(path + ": " + expectedMessage);
   }

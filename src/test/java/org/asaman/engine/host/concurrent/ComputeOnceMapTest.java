@@ -9,8 +9,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class OnceMapTest {
-  private final OnceMap<String, Integer> map = new OnceMap<>();
+class ComputeOnceMapTest {
+  private final ComputeOnceMap<String, Integer> map = new ComputeOnceMap<>();
   private final AtomicInteger callCount = new AtomicInteger();
 
   @Test

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /// The result of `lstat`, with times in nanoseconds. On Windows, the inode and times are 0.
-public record FileStatus(int mode, long inode, long size, long mtime, long ctime) {
+public record UnixFileStat(int mode, long inode, long size, long mtime, long ctime) {
   /// On a file system with coarse timestamps, two changes within this interval may get the same
   /// timestamp.
   public static final Duration TIMESTAMP_GRANULARITY = Duration.ofSeconds(2);
@@ -25,7 +25,7 @@ public record FileStatus(int mode, long inode, long size, long mtime, long ctime
   private static final int READ = 0444;
   private static final int READ_AND_EXECUTE = 0555;
 
-  public static FileStatus of(Path path) throws IOException {
+  public static UnixFileStat of(Path path) throws IOException {
     if (!path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       BasicFileAttributes basicAttributes =
           Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
@@ -33,12 +33,12 @@ public record FileStatus(int mode, long inode, long size, long mtime, long ctime
           basicAttributes.isSymbolicLink()
               ? SYMLINK
               : basicAttributes.isDirectory() ? DIRECTORY | READ_AND_EXECUTE : REGULAR_FILE | READ;
-      return new FileStatus(mode, 0, basicAttributes.size(), 0, 0);
+      return new UnixFileStat(mode, 0, basicAttributes.size(), 0, 0);
     }
     Map<String, Object> unixAttributes =
         Files.readAttributes(
             path, "unix:mode,ino,size,lastModifiedTime,ctime", LinkOption.NOFOLLOW_LINKS);
-    return new FileStatus(
+    return new UnixFileStat(
         (int) longAttribute(unixAttributes, "mode"),
         longAttribute(unixAttributes, "ino"),
         longAttribute(unixAttributes, "size"),
@@ -74,8 +74,9 @@ public record FileStatus(int mode, long inode, long size, long mtime, long ctime
     return (mode & READ_AND_EXECUTE) == (isDirectory() || isExecutable() ? READ_AND_EXECUTE : READ);
   }
 
-  /// Returns true if a later change to the file will produce a different ctime. That is not so for
-  /// a recently changed file on a file system with whole-second timestamps.
+  /// Returns true if the ctime can be used to detect the next change to the file. Returns false if
+  /// the file was just modified and timestamps have only whole seconds, because the next change
+  /// could get the same ctime.
   public boolean hasReliableCtime() {
     Instant changeTime = Instant.EPOCH.plusNanos(ctime);
     return ctime != 0

@@ -14,24 +14,25 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /// A trust manager that verifies a server's certificate and host name, except for hosts that the
 /// user has exempted, as with pip's `--trusted-host`.
-public final class TrustedHosts extends X509ExtendedTrustManager {
+public final class ServerCertificateVerifier extends X509ExtendedTrustManager {
   private final Optional<X509ExtendedTrustManager> delegate;
 
-  /// @param delegate verifies servers; empty to skip verification for a trusted host
-  TrustedHosts(Optional<X509ExtendedTrustManager> delegate) {
+  /// @param delegate the trust manager that checks certificates; empty to accept any certificate,
+  ///   as for `--trusted-host`
+  ServerCertificateVerifier(Optional<X509ExtendedTrustManager> delegate) {
     this.delegate = delegate;
   }
 
   /// Creates a TLS context that presents the configured client certificate, if any. Servers are
   /// verified only if `delegate` is present.
   static SSLContext createSslContext(
-      ConnectionSettings settings, Optional<X509ExtendedTrustManager> delegate) {
+      HttpConnectionSettings settings, Optional<X509ExtendedTrustManager> delegate) {
     KeyManager[] keyManagers =
         settings
             .clientCert()
             .map(PemCertificates::loadKeyManagers)
             .orElseGet(() -> new KeyManager[0]);
-    TrustManager trustManager = new TrustedHosts(delegate);
+    TrustManager trustManager = new ServerCertificateVerifier(delegate);
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keyManagers, new TrustManager[] {trustManager}, null);
@@ -41,7 +42,7 @@ public final class TrustedHosts extends X509ExtendedTrustManager {
     }
   }
 
-  public static boolean contains(List<String> trustedHosts, String host, int port) {
+  public static boolean isTrustedHost(List<String> trustedHosts, String host, int port) {
     return trustedHosts.stream()
         .anyMatch(
             entry -> entry.equalsIgnoreCase(host) || entry.equalsIgnoreCase(host + ":" + port));

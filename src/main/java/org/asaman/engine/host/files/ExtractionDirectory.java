@@ -8,10 +8,12 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.problem.AsamanException;
 
-/// A directory in which files are created at untrusted relative paths. It never follows a symlink
-/// in place of a folder that it creates. Callers must reject `..` and paths below a symlink, as the
-/// archive readers do.
-public record ConfinedDirectory(Path path) {
+/// A directory in which files are created at untrusted relative paths, such as those from an
+/// archive.
+///
+/// Creating a folder fails if a symlink already has its name. This alone does not keep files inside
+/// the directory: callers must reject paths that contain `..` or pass through a symlink.
+public record ExtractionDirectory(Path path) {
 
   /// Throws if the path contains a name that this OS reserves or forbids, such as `nul` or `a:b` on
   /// Windows.

@@ -19,23 +19,27 @@ import org.jspecify.annotations.Nullable;
 /// file system without POSIX owners, every file counts as private to the current user.
 ///
 /// For a symlink, the owner of the link is checked, not the owner of its target.
-public final class FileOwnership {
+public final class UnixFileOwnership {
   private static final int STICKY_BIT = 01000;
 
-  private FileOwnership() {}
+  private UnixFileOwnership() {}
 
-  /// Reads the settings next to a file that the user specified. Throws if an untrusted user may
-  /// have planted them.
+  /// Reads the asaman configuration next to `userPath`, such as `asaman.toml` next to
+  /// `requirements.txt`. Throws if another user could have put the configuration there, as in
+  /// `/tmp`.
   public static ProjectConfig readConfigBeside(Path userPath) {
     return ConfigReader.readForInput(userPath, configFile -> requireTrusted(configFile, userPath));
   }
 
-  /// Reads the settings in a project folder. Throws if an untrusted user may have planted them.
+  /// Reads the asaman configuration in a project folder. Throws if another user could have put the
+  /// configuration there, as in `/tmp`.
   public static ProjectConfig readConfigIn(Path folder) {
     return ConfigReader.readFromFolder(folder, configFile -> requireTrusted(configFile, folder));
   }
 
-  /// Like [#readConfigBeside], but also reads the project's file of accepted findings.
+  /// Reads the configuration for `asaman verify` from the folder of `userPath`. The result includes
+  /// the verification findings that the project has marked as accepted, which are stored in a
+  /// separate file.
   public static ProjectConfig readVerifyConfig(Path userPath) {
     ProjectConfig config = readConfigBeside(userPath);
     Path file = AcceptedFindingsFile.pathFor(userPath);
@@ -46,14 +50,15 @@ public final class FileOwnership {
         config.verify().withAcceptedFindings(AcceptedFindingsFile.read(file).findings()));
   }
 
-  /// Throws if an automatically discovered file may have been planted by someone other than the
-  /// current user, root or the owner of `userPath`.
+  /// Throws if another user may have planted `file`. For example, the user passes
+  /// `/tmp/requirements.txt`, and an attacker creates `/tmp/asaman.toml`. The trusted owners are
+  /// the current user, root and the owner of `userPath`.
   ///
-  /// Owners are checked only in shared folders with the sticky bit, such as `/tmp`. In any other
-  /// shared folder, users collaborate on purpose and could replace `userPath` itself anyway.
+  /// Only shared folders with the sticky bit, such as `/tmp`, are checked. Other folders are shared
+  /// on purpose, and an attacker there could replace `userPath` anyway.
   ///
-  /// @param userPath the file or folder that the user specified, through which `file` was
-  ///   discovered
+  /// @param file a file that asaman discovered automatically
+  /// @param userPath the path from the command line that led to `file`
   public static void requireTrusted(Path file, Path userPath) {
     Path absoluteFile = file.toAbsolutePath().normalize();
     Path absoluteUserPath = userPath.toAbsolutePath().normalize();
@@ -68,8 +73,8 @@ public final class FileOwnership {
       if (isSharedStickyFolder(absoluteFile.getParent())
           && !Files.isSymbolicLink(absoluteFile)
           && isWritableByOthers(absoluteFile)) {
-        // The owner proves nothing here: anyone who can write to a file can hard-link it into this
-        // folder.
+        // Reject a file that others can write to, even if its owner is trusted. An attacker could
+        // have hard-linked it into this folder, and a hard link keeps the original owner.
         throw AsamanException.badFile(
             file,
             "other users can write to it and to its folder",
@@ -114,8 +119,8 @@ public final class FileOwnership {
         || owner(path).equals(owner(Objects.requireNonNull(path.toAbsolutePath().getRoot())));
   }
 
-  /// Returns true if users other than the owner have write permission. A group named after the
-  /// owner is assumed to have no other members.
+  /// Returns true if users other than the owner have write permission. Group permission does not
+  /// count for the owner's personal group, as in `alice:alice`.
   public static boolean isWritableByOthers(Path folder) throws IOException {
     if (!supportsOwners(folder)) {
       return false;

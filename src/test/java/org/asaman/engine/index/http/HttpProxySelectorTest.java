@@ -12,15 +12,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class HttpProxyTest {
+class HttpProxySelectorTest {
   private static final URI PROXY = URI.create("http://proxy:3128");
 
   private static Optional<URI> proxyFor(Map<String, String> environment, String url) {
-    return new HttpProxy(Optional.empty(), environment).proxyFor(URI.create(url));
+    return new HttpProxySelector(Optional.empty(), environment).proxyFor(URI.create(url));
   }
 
   @Test
-  void selectsProxyVariableBySchemePreferringLowerCase() {
+  void usesProxyVariableThatMatchesUrlScheme() {
     Map<String, String> environment =
         Map.of(
             "https_proxy", "http://proxy:3128", "HTTPS_PROXY", "http://other", "HTTP_PROXY", "p");
@@ -57,16 +57,16 @@ class HttpProxyTest {
   }
 
   @Test
-  void configuredProxyIgnoresNoProxyVariable() {
-    HttpProxy proxy = new HttpProxy(Optional.of(PROXY), Map.of("no_proxy", "*"));
+  void explicitProxySettingOverridesNoProxyVariable() {
+    HttpProxySelector proxySelector = new HttpProxySelector(Optional.of(PROXY), Map.of("no_proxy", "*"));
 
-    assertThat(proxy.proxyFor(URI.create("https://h/"))).contains(PROXY);
+    assertThat(proxySelector.proxyFor(URI.create("https://h/"))).contains(PROXY);
   }
 
   @Test
   void readsCredentialsFromProxyUrl() {
     assertThat(
-            Urls.credentials(URI.create("http://u:p%40ss@proxy")).map(HttpProxy::basicAuthHeader))
+            Urls.credentials(URI.create("http://u:p%40ss@proxy")).map(HttpProxySelector::basicAuthHeader))
         .contains("Basic dTpwQHNz");
     assertThat(Urls.credentials(PROXY)).isEmpty();
   }
@@ -75,7 +75,7 @@ class HttpProxyTest {
   @ValueSource(
       strings = {"socks5://u:secret@h:1", "https://u:secret@h", "http://u:secret@a b", ":"})
   void rejectsUnsupportedProxyUrlWithoutLeakingPassword(String text) {
-    assertThatThrownBy(() -> HttpProxy.parseUrl(text))
+    assertThatThrownBy(() -> HttpProxySelector.parseUrl(text))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("proxy")
         .hasMessageNotContaining("secret");

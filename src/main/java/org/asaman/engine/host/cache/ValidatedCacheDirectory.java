@@ -11,18 +11,19 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.AtomicFile;
-import org.asaman.engine.host.files.FileOwnership;
+import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 
-/// Creates and validates the cache directory. It must have asaman's tag file, so that an unrelated
-/// folder is never mistaken for a cache. It must also be private to the current user, because
-/// anyone who can write to it controls build results.
+/// A cache directory that has been checked to be safe to use.
+///
+/// It contains asaman's `CACHEDIR.TAG`, so it is not an unrelated folder. Only the current user can
+/// write to it, because write access would allow forging build results.
 ///
 /// @param root the cache directory, with symlinks resolved
-/// @param unsafeAncestor a folder above `root` in which other users could replace the cache; only
-///   set if the cache was just created
-record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
+/// @param unsafeAncestor a parent folder whose permissions let other users replace the cache;
+///   checked only when the cache is first created
+record ValidatedCacheDirectory(Path root, Optional<Path> unsafeAncestor) {
   /// The standard marker that tells backup tools to skip a directory. See
   /// <https://bford.info/cachedir/>.
   private static final String TAG_FILE_NAME = "CACHEDIR.TAG";
@@ -33,9 +34,10 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
       # This folder is a store of asaman. Delete it as a whole, when no asaman runs.
       """;
 
-  /// The subfolder that holds the cache if the directory already contains an untagged legacy (v1)
-  /// cache. The legacy content is never used, because builds and other users could write to it. It
-  /// is never deleted, because it may be mixed with unrelated files.
+  /// The subfolder to use if the cache directory holds a cache in asaman's old format.
+  ///
+  /// The old content is never read, because builds and other users could have modified it. It is
+  /// not deleted either, because unrelated files may be mixed in.
   private static final String NESTED_CACHE_NAME = "v2";
 
   private static final Set<String> IGNORED_NAMES = Set.of("lost+found", ".gitkeep");
@@ -45,16 +47,16 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
 
   /// Validates an existing cache directory, or initializes a missing or empty one. Throws for any
   /// other folder.
-  static CacheDirectoryGuard open(Path requestedPath) throws IOException {
+  static ValidatedCacheDirectory open(Path requestedPath) throws IOException {
     String hint = "choose a new folder with --cache-dir or XDG_CACHE_HOME";
     require(
-        !Files.isSymbolicLink(requestedPath) || FileOwnership.hasTrustedOwner(requestedPath),
+        !Files.isSymbolicLink(requestedPath) || UnixFileOwnership.hasTrustedOwner(requestedPath),
         requestedPath,
         "it is another user's link",
         hint);
     Path root = FilePermissions.createPrivateFolders(requestedPath).toRealPath();
     require(
-        FileOwnership.isOwnedByCurrentUser(root),
+        UnixFileOwnership.isOwnedByCurrentUser(root),
         requestedPath,
         "it belongs to another user",
         hint);
@@ -62,7 +64,8 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
     if (isNew) {
       FilePermissions.set(root, FilePermissions.OWNER_ONLY);
     }
-    // Check again now that the folder is private and no other user can add files.
+    // Check again that the folder is empty. Another user could have added files before its
+    // permissions were restricted.
     if (isNew && isEmpty(root)) {
       AtomicFile.write(
           root.resolve(TAG_FILE_NAME),
@@ -76,7 +79,7 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
     }
     require(hasTagFile(root), requestedPath, "it is not empty, and asaman did not make it", hint);
     require(
-        !FileOwnership.isWritableByOthers(root),
+        !UnixFileOwnership.isWritableByOthers(root),
         requestedPath,
         "other users can write to it",
         "if you trust them, run chmod go-w " + root + "; else " + hint);
@@ -89,7 +92,7 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
           section + " in it is a link",
           hint);
     }
-    return new CacheDirectoryGuard(root, isNew ? findUnsafeAncestor(root) : Optional.empty());
+    return new ValidatedCacheDirectory(root, isNew ? findUnsafeAncestor(root) : Optional.empty());
   }
 
   /// Returns true if the folder is empty, ignoring `lost+found`, `.gitkeep` and the temporary files
@@ -107,8 +110,9 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
     }
   }
 
-  /// Returns true if the folder is or was a legacy (v1) cache. That version created its subfolders
-  /// on demand, so some may be missing.
+  /// Returns true if the folder holds a cache in asaman's old format, or the `v2` subfolder that
+  /// replaces such a cache. An old cache may lack some of `ac`, `cas` and `tmp`, because they were
+  /// created on demand.
   private static boolean isLegacyCache(Path root) throws IOException {
     Path tmp = root.resolve("tmp");
     return Stream.of("ac", "cas", "tmp").map(root::resolve).filter(Files::isDirectory).count() > 1
@@ -125,7 +129,7 @@ record CacheDirectoryGuard(Path root, Optional<Path> unsafeAncestor) {
 
   private static Optional<Path> findUnsafeAncestor(Path root) throws IOException {
     for (Path ancestor = root.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
-      if (FileOwnership.canOthersReplaceEntries(ancestor)) {
+      if (UnixFileOwnership.canOthersReplaceEntries(ancestor)) {
         return Optional.of(ancestor);
       }
     }
