@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -39,7 +39,7 @@ final class Catalogue {
   /// Who only looks, makes the queue no longer than this; who installs may add as much again.
   private static final int LONGEST_QUEUE = 5_000;
 
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final Wheels wheels;
   private final Jobs verifier;
   private final UnprovenFiles unproven;
@@ -54,7 +54,7 @@ final class Catalogue {
   /// @param objections why files are not proven
   /// @param pages that were made of it, by their form
   record Offer(
-      IndexProjectListing project,
+      IndexProjectPage project,
       Map<String, Wheel> known,
       Map<DistributionFile, String> objections,
       Map<String, ProjectPage> pages) {}
@@ -113,12 +113,12 @@ final class Catalogue {
     if (before.listed().isAfter(now.minus(LISTED))) {
       return new Answer(before.offer().map(offer -> offer(offer.project())), before.listed(), now);
     }
-    Optional<IndexProjectListing> project;
+    Optional<IndexProjectPage> project;
     try {
       project = index.refreshProject(name);
     } catch (AsamanException e) {
       // An index that is down for a while takes nothing from those who use this one.
-      IndexProjectListing old = before.offer().map(Offer::project).orElseThrow(() -> e);
+      IndexProjectPage old = before.offer().map(Offer::project).orElseThrow(() -> e);
       return new Answer(Optional.of(offer(old)), now.minus(LISTED).plus(DOWN), now);
     }
     int more = 1 + project.map(found -> found.files().size()).orElse(0) - before.size();
@@ -134,8 +134,8 @@ final class Catalogue {
 
   /// Leaves out names that not everybody reads in the same way and, where only proven wheels count,
   /// what the index says of them beside their content.
-  private IndexProjectListing trusted(IndexProjectListing listed) {
-    return new IndexProjectListing(
+  private IndexProjectPage trusted(IndexProjectPage listed) {
+    return new IndexProjectPage(
         listed.name(),
         listed.location(),
         listed.files().stream()
@@ -145,7 +145,7 @@ final class Catalogue {
         listed.status());
   }
 
-  private Offer offer(IndexProjectListing listed) {
+  private Offer offer(IndexProjectPage listed) {
     Map<String, Wheel> known = new HashMap<>();
     wheels.of(listed.name().value()).forEach(wheel -> known.put(wheel.sha256(), wheel));
     Map<String, Wheel> named = new HashMap<>();
@@ -157,15 +157,15 @@ final class Catalogue {
                     .map(wheel -> wheel.withHash(file))
                     .orElse(file))
             .toList();
-    IndexProjectListing project =
+    IndexProjectPage project =
         withBuilt(
-            new IndexProjectListing(listed.name(), listed.location(), hashed, listed.status()));
+            new IndexProjectPage(listed.name(), listed.location(), hashed, listed.status()));
     return new Offer(
         project, known, unproven.objections(project, known), new ConcurrentHashMap<>());
   }
 
   /// A wheel that was built here is offered only while the index has no file of its name.
-  private IndexProjectListing withBuilt(IndexProjectListing listed) {
+  private IndexProjectPage withBuilt(IndexProjectPage listed) {
     List<DistributionFile> all = new ArrayList<>(listed.files());
     for (Wheels.Built wheel : wheels.builtOf(listed.name().value())) {
       listed.files().stream()
@@ -174,10 +174,10 @@ final class Catalogue {
           .filter(_ -> all.stream().noneMatch(file -> file.filename().equals(wheel.filename())))
           .ifPresent(source -> all.add(wheel.listedLike(source)));
     }
-    return new IndexProjectListing(listed.name(), listed.location(), all, listed.status());
+    return new IndexProjectPage(listed.name(), listed.location(), all, listed.status());
   }
 
-  private void askForNewest(IndexProjectListing project) {
+  private void askForNewest(IndexProjectPage project) {
     try {
       List<String> _ = askForNewest(project, SpecifierSet.ANY, 0);
     } catch (AsamanException _) {
@@ -191,7 +191,7 @@ final class Catalogue {
   }
 
   private List<String> askForNewest(
-      IndexProjectListing project, SpecifierSet wanted, int priority) {
+      IndexProjectPage project, SpecifierSet wanted, int priority) {
     List<Version> versions =
         project.files().stream()
             .filter(file -> file.yanked().isEmpty() && file.supportsPython(verifier.python()))

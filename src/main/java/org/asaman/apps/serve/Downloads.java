@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -23,7 +23,7 @@ import org.asaman.formats.requirements.ProjectName;
 record Downloads(
     Catalogue catalogue,
     ServePolicy policy,
-    IndexClient index,
+    PackageIndexClient index,
     CacheStore store,
     Wheels wheels,
     Log log,

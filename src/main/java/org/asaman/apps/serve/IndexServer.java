@@ -32,7 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -76,7 +76,7 @@ public final class IndexServer implements AutoCloseable {
   public record Parts(
       Wheels wheels,
       Jobs verifier,
-      IndexClient index,
+      PackageIndexClient index,
       CacheStore store,
       Path evidence,
       String program,

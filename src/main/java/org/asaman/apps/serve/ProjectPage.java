@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -44,7 +44,7 @@ record ProjectPage(byte[] packed, String tag) {
 
   /// @param yanked why files shall be left alone
   static ProjectPage of(
-      IndexProjectListing project, Map<DistributionFile, String> yanked, String type) {
+      IndexProjectPage project, Map<DistributionFile, String> yanked, String type) {
     return ofText(type.equals(JSON) ? json(project, yanked) : html(project, yanked));
   }
 
@@ -92,7 +92,7 @@ record ProjectPage(byte[] packed, String tag) {
     return page;
   }
 
-  private static String json(IndexProjectListing project, Map<DistributionFile, String> yanked) {
+  private static String json(IndexProjectPage project, Map<DistributionFile, String> yanked) {
     ObjectNode page = page();
     page.put("name", project.name().value());
     project
@@ -122,7 +122,7 @@ record ProjectPage(byte[] packed, String tag) {
       file.metadataHash()
           .ifPresent(hash -> entry.putObject("core-metadata").put(hash.algorithm(), hash.hex()));
       file.provenance()
-          .flatMap(IndexClient::publicUrl)
+          .flatMap(PackageIndexClient::publicUrl)
           .ifPresent(url -> entry.put("provenance", url.toString()));
       Optional<String> why = yanked(file, yanked);
       if (why.filter(text -> !text.isEmpty()).isPresent()) {
@@ -134,7 +134,7 @@ record ProjectPage(byte[] packed, String tag) {
     return page.toString();
   }
 
-  private static String html(IndexProjectListing project, Map<DistributionFile, String> yanked) {
+  private static String html(IndexProjectPage project, Map<DistributionFile, String> yanked) {
     String status =
         project
             .status()
@@ -163,7 +163,7 @@ record ProjectPage(byte[] packed, String tag) {
   }
 
   private static String link(
-      IndexProjectListing project, DistributionFile file, Map<DistributionFile, String> yanked) {
+      IndexProjectPage project, DistributionFile file, Map<DistributionFile, String> yanked) {
     String url = url(project.name(), file);
     String hash =
         file.hashes().stream()
@@ -178,7 +178,7 @@ record ProjectPage(byte[] packed, String tag) {
         + attribute("data-yanked", yanked(file, yanked))
         + attribute("data-core-metadata", file.metadataHash().map(ProjectPage::pair))
         + attribute(
-            "data-provenance", file.provenance().flatMap(IndexClient::publicUrl).map(URI::toString))
+            "data-provenance", file.provenance().flatMap(PackageIndexClient::publicUrl).map(URI::toString))
         + ">"
         + escaped(file.filename())
         + "</a><br>\n";

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -22,7 +22,7 @@ record UnprovenFiles(Policy policy, Function<String, Optional<VerificationResult
   private static final String NOT_YET = "not verified yet; try again in a few minutes";
 
   /// Why files are not proven; empty for those that are.
-  Map<DistributionFile, String> objections(IndexProjectListing project, Map<String, Wheel> known) {
+  Map<DistributionFile, String> objections(IndexProjectPage project, Map<String, Wheel> known) {
     ProjectName name = project.name();
     Map<DistributionFile, String> objections = new HashMap<>();
     Map<Version, String> releases = new HashMap<>();

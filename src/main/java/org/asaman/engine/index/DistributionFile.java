@@ -44,8 +44,8 @@ public record DistributionFile(
     }
   }
 
-  /// Creates a file without the properties that only matter for choosing among candidates, such as
-  /// `requires-python`.
+  /// Describes a file without the optional index metadata, such as `requires-python` or the yanked
+  /// status.
   public DistributionFile(
       String filename,
       URI url,
@@ -64,13 +64,12 @@ public record DistributionFile(
         Optional.empty());
   }
 
-  /// Creates a file whose upload time and size are unknown.
   public DistributionFile(String filename, URI url, List<Hash> hashes) {
     this(filename, url, hashes, Optional.empty(), OptionalLong.empty());
   }
 
-  /// Creates a file from its URL alone. Takes the name from the path, and any hashes from the
-  /// fragment.
+  /// Describes a file for which only the URL is known. The name comes from the URL's path, and the
+  /// hash from a fragment such as `#sha256=...`.
   public static DistributionFile of(URI url) {
     String name = Urls.fileName(url);
     return new DistributionFile(
@@ -94,8 +93,8 @@ public record DistributionFile(
         .orElse(true);
   }
 
-  /// Returns a copy that advertises no separate METADATA file, so that installers read the metadata
-  /// from the wheel itself.
+  /// Returns a copy without the hash of the separate `.metadata` file (PEP 714). Installers then
+  /// download the wheel to read its metadata.
   public DistributionFile withoutMetadataHash() {
     return new DistributionFile(
         filename,
@@ -128,8 +127,9 @@ public record DistributionFile(
     return allowedHashes.isEmpty() || hashes.stream().anyMatch(allowedHashes::contains);
   }
 
-  /// Like [#hasAnyHash], but also returns true if only a download can tell, because an allowed hash
-  /// uses an algorithm that the index does not list.
+  /// Returns false only if the hashes listed on the index prove that this file matches none of
+  /// `allowedHashes`. For example, if the index lists only a SHA-256, the file may still match an
+  /// allowed SHA-512.
   public boolean mayHaveAnyHash(List<Hash> allowedHashes) {
     for (Hash hash : allowedHashes) {
       if (hashes.contains(hash) || !hasHashAlgorithm(hash.algorithm())) {
@@ -139,8 +139,8 @@ public record DistributionFile(
     return allowedHashes.isEmpty();
   }
 
-  /// Returns true if a requirement allows this file. Matches by file name if the requirement lists
-  /// files, and otherwise by hash.
+  /// Returns true if a requirement allows this file. A requirement from a lock file such as
+  /// `uv.lock` may list file names, which are then compared. Otherwise its hashes are compared.
   public boolean isPermittedBy(RequirementLine requirement) {
     return requirement.files().isEmpty()
         ? mayHaveAnyHash(requirement.hashes())
@@ -166,7 +166,7 @@ public record DistributionFile(
   /// Parses the version from the file name. Returns empty unless the file is a wheel or sdist of
   /// `project`.
   public Optional<Version> version(ProjectName project) {
-    // PEP 427: a wheel's project name and version contain no dashes.
+    // Splitting at dashes is safe for a wheel: its project name and version contain none (PEP 427).
     String[] parts = filename.split("-", 3);
     return !isWheel()
         ? SdistCandidate.of(this, project).map(SdistCandidate::version)

@@ -20,15 +20,16 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// files.
 final class FindLinksReader {
   private final List<URI> locations;
-  private final Supplier<IndexTransport> transport;
+  private final Supplier<IndexHttpClient> httpClient;
   private final Lazy<List<DistributionFile>> files = new Lazy<>(this::listAllLocations);
 
-  FindLinksReader(List<URI> locations, Supplier<IndexTransport> transport) {
+  FindLinksReader(List<URI> locations, Supplier<IndexHttpClient> httpClient) {
     this.locations = locations;
-    this.transport = transport;
+    this.httpClient = httpClient;
   }
 
-  /// Returns the wheels and sdists of a project, and computes the hashes of the local ones.
+  /// Returns a project's wheels and sdists at the `--find-links` locations. Hashes are computed for
+  /// local files.
   List<DistributionFile> findFiles(ProjectName project) {
     return files.get().stream()
         .filter(file -> file.version(project).isPresent())
@@ -61,10 +62,10 @@ final class FindLinksReader {
         return List.of(DistributionFile.of(path.toUri()));
       }
     }
-    return transport
+    return httpClient
         .get()
         .fetchPage(location)
-        .map(SimpleApiReader.Listing::files)
+        .map(IndexPageReader.Listing::files)
         .orElseThrow(
             () -> NetworkErrors.requestError(location, "not found", "correct --find-links"));
   }

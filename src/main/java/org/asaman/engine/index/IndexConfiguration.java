@@ -19,7 +19,7 @@ import org.asaman.engine.index.http.ServerCertificateVerifier;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
 
 /// The effective index and network settings: pip's configuration, overridden by the user's options.
@@ -37,14 +37,14 @@ public record IndexConfiguration(
     boolean noIndex,
     List<URI> findLinks,
     List<String> ignoredSettingNotes,
-    IndexRouter router,
+    PackageIndexSelector indexSelector,
     Keyring keyring)
     implements HttpConnectionSettings {
   /// pip's default timeout.
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
 
-  /// pip's default number of retries. It also caps a configured value, since more retries do not
-  /// help.
+  /// The maximum number of retries, which equals pip's default. A higher value in pip's
+  /// configuration is reduced to this, since more retries do not help.
   static final int MAX_RETRIES = 5;
 
   /// Returns a configuration with the given indexes, and pip's defaults for everything else.
@@ -60,12 +60,12 @@ public record IndexConfiguration(
         /* noIndex= */ false,
         List.of(),
         List.of(),
-        IndexRouter.NONE,
+        PackageIndexSelector.NONE,
         Keyring.NONE);
   }
 
-  /// Applies the user's options. `--index-url` replaces both the main and the extra indexes of
-  /// pip's configuration. All other options add to the configuration.
+  /// Merges the user's index options into pip's configuration. `--index-url` replaces all of pip's
+  /// indexes, including the extra ones. Other options, such as `--find-links`, are appended.
   public IndexConfiguration withOptions(IndexOptions options) {
     List<IndexUrl> mergedIndexes = new ArrayList<>();
     if (!options.noIndex()) {
@@ -83,13 +83,15 @@ public record IndexConfiguration(
         noIndex || options.noIndex(),
         Stream.concat(findLinks.stream(), options.findLinks().stream()).distinct().toList(),
         ignoredSettingNotes,
-        router,
+        indexSelector,
         keyring);
   }
 
-  /// Returns a copy with credentials from netrc and the keyring embedded in the index and
-  /// `--find-links` URLs. A tool such as uv then sends them only to these locations, and not to
-  /// other hosts that a page links to.
+  /// Returns a copy whose index and `--find-links` URLs include `user:password@`, taken from netrc
+  /// or the keyring.
+  ///
+  /// These URLs are passed to uv. It then sends the credentials only to them, and not to other
+  /// hosts that an index page links to.
   public IndexConfiguration withCredentialsInUrls(Map<String, String> environment) {
     Netrc netrc = Netrc.load(environment);
     return new IndexConfiguration(
@@ -105,7 +107,7 @@ public record IndexConfiguration(
         noIndex,
         findLinks.stream().map(netrc::addCredentials).map(keyring::addCredentials).toList(),
         ignoredSettingNotes,
-        router,
+        indexSelector,
         keyring);
   }
 
@@ -116,13 +118,14 @@ public record IndexConfiguration(
         .formatted(indexes, proxy.map(Urls::redact), findLinks.stream().map(Urls::redact).toList());
   }
 
-  /// Returns true if a plain list of index URLs cannot express this configuration, because it has
-  /// per-package rules, flat indexes or authentication policies.
+  /// Returns true if `--index-url` and `--extra-index-url` cannot express this configuration. That
+  /// is the case with packages assigned to specific indexes, flat indexes, or per-index
+  /// authentication settings.
   public boolean needsRouting() {
     return !noIndex
-        && (!router.describeRules().isEmpty()
+        && (!indexSelector.describeRules().isEmpty()
             || indexes.stream().anyMatch(IndexUrl::flat)
-            || router.configuredIndexes().stream()
+            || indexSelector.configuredIndexes().stream()
                 .anyMatch(source -> !source.authPolicy().equals(IndexAuthPolicy.DEFAULT)));
   }
 
@@ -149,14 +152,14 @@ public record IndexConfiguration(
         Stream.concat(
                 Stream.of(url).filter(Urls::isValidHttpUrl).map(IndexUrl::new), indexes.stream())
             .toList(),
-        router,
+        indexSelector,
         keyring);
   }
 
   IndexConfiguration withRouting(
-      List<IndexUrl> generalIndexes, IndexRouter newRouter, Keyring newKeyring) {
+      List<IndexUrl> generalIndexes, PackageIndexSelector newIndexSelector, Keyring newKeyring) {
     return new IndexConfiguration(
-        generalIndexes.stream().map(newRouter::addCredentials).distinct().toList(),
+        generalIndexes.stream().map(newIndexSelector::addCredentials).distinct().toList(),
         caCertificates,
         clientCert,
         proxy,
@@ -166,7 +169,7 @@ public record IndexConfiguration(
         noIndex,
         findLinks,
         ignoredSettingNotes,
-        newRouter,
+        newIndexSelector,
         newKeyring);
   }
 
@@ -183,9 +186,9 @@ public record IndexConfiguration(
 
   public CredentialProvider createCredentialProvider(Map<String, String> environment) {
     Stream<URI> indexUrls =
-        Stream.concat(indexes.stream(), router.indexesMatching(_ -> true).stream())
+        Stream.concat(indexes.stream(), indexSelector.indexesMatching(_ -> true).stream())
             .map(IndexUrl::url);
     return new CredentialProvider(
-        Stream.concat(indexUrls, findLinks.stream()).toList(), router, keyring, environment);
+        Stream.concat(indexUrls, findLinks.stream()).toList(), indexSelector, keyring, environment);
   }
 }

@@ -12,9 +12,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Serves the files of an [IndexClient] as a single index on the loopback address, so that uv
-/// resolves with asaman's per-package index pins and credentials.
-public record IndexProxyServer(IndexClient index, CacheStore store) {
+/// A proxy on localhost that presents all configured indexes to uv as a single index. This way
+/// asaman, rather than uv, chooses the index and the credentials for each package.
+public record IndexProxyServer(PackageIndexClient index, CacheStore store) {
   public LoopbackServer start() {
     return new LoopbackServer("uv", (path, exchange) -> handleRequest(path.split("/"), exchange));
   }
@@ -23,11 +23,11 @@ public record IndexProxyServer(IndexClient index, CacheStore store) {
   /// file's position on the page.
   private void handleRequest(String[] segments, HttpExchange exchange) throws IOException {
     if (exchange.getRequestMethod().equals("HEAD")) {
-      // Do not advertise range requests, so that the whole wheel is downloaded and verified.
+      // Send no Accept-Ranges header. uv then requests whole wheels, whose hashes can be verified.
       exchange.sendResponseHeaders(200, -1);
       return;
     }
-    Optional<IndexProjectListing> listing = index.findProject(ProjectName.of(segments[0]));
+    Optional<IndexProjectPage> listing = index.findProject(ProjectName.of(segments[0]));
     if (listing.isEmpty()) {
       exchange.sendResponseHeaders(404, -1);
       return;

@@ -16,8 +16,9 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.problem.SetupException;
 
-/// An HTTP server on the loopback address that routes an external resolver's requests through
-/// asaman's own client. A random path prefix keeps other users of the machine out.
+/// An HTTP server on 127.0.0.1 for subprocesses such as uv, so that asaman can make their index
+/// requests for them. Its URLs start with a random secret, which keeps other users of the machine
+/// out.
 public final class LoopbackServer implements AutoCloseable {
   private final String secretPrefix = "/" + UUID.randomUUID() + "/";
   private final AtomicReference<Optional<RuntimeException>> firstError =
@@ -61,7 +62,8 @@ public final class LoopbackServer implements AutoCloseable {
     return IndexUrl.of("http://127.0.0.1:" + server.getAddress().getPort() + secretPrefix);
   }
 
-  /// Returns the first error from an upstream server. The resolver itself sees only status 424.
+  /// Returns the first error that occurred while handling a request. The client, such as uv,
+  /// receives only HTTP 424, so use this error to report the actual cause.
   public Optional<RuntimeException> firstError() {
     return firstError.get();
   }

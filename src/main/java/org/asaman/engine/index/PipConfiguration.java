@@ -13,12 +13,12 @@ import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpProxySelector;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -29,19 +29,19 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 public final class PipConfiguration {
   private static final double MAX_TIMEOUT_SECONDS = 86_400;
 
-  private final PipSettings settings;
+  private final PipConfigReader settings;
   private final Map<String, String> environment;
   private final Optional<Path> pipCaBundle;
 
   private PipConfiguration(Optional<Interpreter> python, Map<String, String> environment) {
-    this.settings = new PipSettings(python.map(Interpreter::prefix), environment);
+    this.settings = new PipConfigReader(python.map(Interpreter::prefix), environment);
     this.environment = environment;
     this.pipCaBundle =
         python.map(interpreter -> pipDirectory(interpreter).resolve("_vendor/certifi/cacert.pem"));
   }
 
-  /// Reads the pip configuration of an interpreter. Falls back to the `python3` on PATH if the
-  /// interpreter has neither pip nor its own `pip.conf`.
+  /// Reads the pip configuration of a Python interpreter. If that interpreter has neither pip nor a
+  /// `pip.conf`, reads the configuration of the `python3` on PATH instead.
   public static PipConfiguration of(
       Optional<Interpreter> python, Map<String, String> environment, HostFileCache fileCache) {
     return new PipConfiguration(
@@ -49,12 +49,13 @@ public final class PipConfiguration {
             .filter(interpreter ->
                 FileAccessTracker.exists(pipDirectory(interpreter))
                     || FileAccessTracker.exists(
-                        interpreter.prefix().resolve(PipSettings.configFileName())))
+                        interpreter.prefix().resolve(PipConfigReader.configFileName())))
             .or(() -> findPython("python3", environment, fileCache)),
         environment);
   }
 
-  /// Reads the pip configuration of the interpreter with this name or path, which need not exist.
+  /// Reads the pip configuration of a Python interpreter, given by name or path. A missing
+  /// interpreter is not an error.
   public static PipConfiguration of(String python, Map<String, String> environment) {
     return of(
         findPython(python, environment, HostFileCache.disabled()),
@@ -83,38 +84,38 @@ public final class PipConfiguration {
 
   /// Applies the user's options to pip's settings, and returns the effective configuration.
   ///
-  /// @param publicIndex supplies the default public index, and is called only if needed
+  /// @param publicIndex supplies the URL of PyPI, and is called only if needed
   public IndexConfiguration resolve(IndexOptions options, Supplier<IndexUrl> publicIndex) {
-    List<ConfiguredIndex> sources = new ArrayList<>();
+    List<ConfiguredPackageIndex> sources = new ArrayList<>();
     if (!options.noIndex()) {
-      for (ConfiguredIndex source :
+      for (ConfiguredPackageIndex source :
           options.configuredIndexes().isEmpty()
-              ? List.of(ConfiguredIndex.FALLBACK)
+              ? List.of(ConfiguredPackageIndex.FALLBACK)
               : options.configuredIndexes()) {
         if (source.index().filter(index -> !index.equals(publicIndex.get())).isEmpty()) {
           defaultIndexes(options, publicIndex).forEach(index -> sources.add(source.withUrl(index)));
-        } else if (source.role() == ConfiguredIndex.Role.MAIN && options.index().isPresent()) {
+        } else if (source.role() == ConfiguredPackageIndex.Role.MAIN && options.index().isPresent()) {
           sources.add(source.credentialsOnly().withPinnedPackages(source.pinnedPackages()));
         } else {
           sources.add(source);
         }
       }
     }
-    IndexRouter router = new IndexRouter(sources);
+    PackageIndexSelector indexSelector = new PackageIndexSelector(sources);
     IndexConfiguration configuration = toIndexConfiguration(List.of()).withOptions(options);
     List<IndexUrl> generalIndexes =
         new ArrayList<>(
-            router.indexesMatching(source -> source.role() != ConfiguredIndex.Role.EXPLICIT));
+            indexSelector.indexesMatching(source -> source.role() != ConfiguredPackageIndex.Role.EXPLICIT));
     generalIndexes.addAll(configuration.indexes());
     boolean isKeyringDisabled = settings.value("keyring-provider").equals(Optional.of("disabled"));
     return configuration.withRouting(
         generalIndexes,
-        router,
-        isKeyringDisabled ? Keyring.NONE : new Keyring(environment, router));
+        indexSelector,
+        isKeyringDisabled ? Keyring.NONE : new Keyring(environment, indexSelector));
   }
 
-  /// Returns the indexes to use in place of the public index: `--index-url` if given, or else pip's
-  /// main and extra indexes.
+  /// Returns the indexes for packages that would normally come from PyPI: `--index-url` if given,
+  /// or else pip's main and extra indexes.
   private List<IndexUrl> defaultIndexes(IndexOptions options, Supplier<IndexUrl> publicIndex) {
     return options
         .index()
@@ -127,8 +128,8 @@ public final class PipConfiguration {
                 .toList());
   }
 
-  /// Returns the index of `pip download`. If that is the public index, even by explicit
-  /// configuration, an index configured for `pip install` takes precedence.
+  /// Returns the `index-url` that `pip download` would use. If that is PyPI and the `[install]`
+  /// section of `pip.conf` names another index, returns the other index instead.
   private IndexUrl mainIndex(Supplier<IndexUrl> publicIndex) {
     Optional<String> configuredUrl = settings.value("index-url");
     IndexUrl downloadIndex =
@@ -141,12 +142,14 @@ public final class PipConfiguration {
         .orElse(downloadIndex);
   }
 
-  /// Combines the given indexes with pip's network settings. Ignores pip's configured `find-links`,
-  /// because the files there would affect which build tools are chosen.
+  /// Combines the given indexes with pip's network settings, such as its proxy and timeout.
+  ///
+  /// `find-links` from pip's configuration is deliberately left out. Files that happen to be in
+  /// those folders would otherwise change which build tools are chosen.
   IndexConfiguration toIndexConfiguration(List<IndexUrl> indexes) {
     int maxRetries = IndexConfiguration.MAX_RETRIES;
-    ManagerSettingsReader uvSettings =
-        new ManagerSettingsReader(Path.of(""), environment, Map.of());
+    PackageManagerConfigReader uvSettings =
+        new PackageManagerConfigReader(Path.of(""), environment, Map.of());
     return new IndexConfiguration(
         indexes,
         caCertificates(),
@@ -172,7 +175,7 @@ public final class PipConfiguration {
         settings.isEnabled("no-index")
             ? List.of("pip's configured no-index is not used; pass --no-index to use it")
             : List.of(),
-        IndexRouter.NONE,
+        PackageIndexSelector.NONE,
         Keyring.NONE);
   }
 

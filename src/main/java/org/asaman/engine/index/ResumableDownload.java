@@ -28,15 +28,17 @@ import org.asaman.formats.requirements.Hash;
 
 /// Downloads one file to disk and verifies its hashes. A retry resumes the transfer if the server
 /// supports range requests. Closing deletes the file unless it was verified.
-public final class ResumableDownload implements IndexTransport.Exchange<Void>, AutoCloseable {
-  /// Stops an endless response. The limit is far above the file size that any index accepts.
+public final class ResumableDownload implements IndexHttpClient.Request<Void>, AutoCloseable {
+  /// The maximum download size, which protects against a server that never stops sending. It is far
+  /// above the upload limit of any index.
   static final long MAX_FILE_BYTES = 8L << 30;
 
-  /// Matches a strong ETag (RFC 9110, section 8.8.3), except for characters that cannot be sent
-  /// back in a request header.
+  /// Matches a strong ETag (RFC 9110, section 8.8.3). Only printable ASCII is accepted, because the
+  /// tag is sent back in an `If-Range` header.
   private static final Pattern STRONG_ETAG_PATTERN = Pattern.compile("\"[!#-~]*\"");
 
-  /// The number of bytes between progress events. Smaller files report no progress.
+  /// Download progress is reported each time this many bytes have arrived. Files below this size
+  /// report no progress.
   private static final long PROGRESS_STEP_BYTES = 1_000_000;
 
   private static final String SHA256 = "sha256";
@@ -88,7 +90,8 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
     return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
   }
 
-  /// Records the status for [#lastStatus], and leaves error handling to the transport.
+  /// Saves the HTTP status for [#lastStatus]. Always returns false, so error statuses still fail
+  /// the request.
   @Override
   public boolean handlesStatus(int status) {
     lastStatus = status;
@@ -179,8 +182,8 @@ public final class ResumableDownload implements IndexTransport.Exchange<Void>, A
     bytesWritten += count;
   }
 
-  /// Throws unless the file matches one of the expected hashes, and every hash that the index
-  /// lists.
+  /// Throws if the downloaded file has a wrong hash. It must match at least one of
+  /// `expectedHashes`, if there are any. It must also match every hash that the index lists.
   private void verifyHashes() {
     runDiskOperation(out::close);
     List<Hash> actualHashes = hasher.finish();

@@ -45,8 +45,8 @@ public record SdistCandidate(ProjectName project, Version version, DistributionF
     return SUFFIXES.indexOf(findSuffix(file.filename()).orElseThrow());
   }
 
-  /// Returns a file name built from the normalized project name and version, so that only the
-  /// suffix is copied from the index.
+  /// Returns the sdist's file name with a normalized project name and version, such as
+  /// `foo_bar-1.0.tar.gz` for `Foo.Bar-v1.0.tar.gz`.
   public String normalizedFileName() {
     return project.value().replace('-', '_')
         + "-"

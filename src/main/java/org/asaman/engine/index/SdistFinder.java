@@ -23,9 +23,9 @@ import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Selects the sdist that satisfies a requirement, and downloads it.
-public record SdistFinder(IndexClient index) {
-  /// Limits how many candidates are downloaded to find a hash. A real release has one or two
-  /// sdists, but an index could list any number.
+public record SdistFinder(PackageIndexClient index) {
+  /// The maximum number of sdists to download in search of one with the expected hash. A release
+  /// normally has one or two, but a malicious index could list any number.
   private static final int MAX_DOWNLOADS = 10;
 
   private static final int MAX_NAMES_IN_MESSAGE = 5;
@@ -34,9 +34,11 @@ public record SdistFinder(IndexClient index) {
       Comparator.comparing((SdistCandidate sdist) -> sdist.version(), Comparator.reverseOrder())
           .thenComparingInt(SdistCandidate::formatRank);
 
-  /// Returns the sdists of exactly this version that may match one of `hashes`, best first. If the
-  /// index lists no comparable hashes, all sdists of the version are returned, since only a
-  /// download can tell. The index is not queried if `--find-links` has a match.
+  /// Returns the sdists for `project==version` that may match one of `hashes`, preferred archive
+  /// format first. Searches `--find-links` first, and the index only if that finds nothing.
+  ///
+  /// Sdists that are listed without a hash are included if no other matches. The caller must
+  /// download them to compare.
   public List<SdistCandidate> findPinned(ProjectName project, Version version, List<Hash> hashes) {
     List<DistributionFile> findLinksFiles = index.listFindLinksFiles(project);
     List<SdistCandidate> findLinksMatches =
@@ -44,7 +46,7 @@ public record SdistFinder(IndexClient index) {
     if (!findLinksMatches.isEmpty()) {
       return findLinksMatches;
     }
-    IndexProjectListing listing = requireProject(project);
+    IndexProjectPage listing = requireProject(project);
     List<SdistCandidate> sdists = findSdists(listing.files(), project, version);
     List<SdistCandidate> hashMatches = filterByHash(sdists, hashes);
     List<SdistCandidate> candidates =
@@ -57,16 +59,16 @@ public record SdistFinder(IndexClient index) {
     return candidates;
   }
 
-  /// Returns the sdist that pip would choose for an unpinned requirement: the newest that is not
-  /// yanked and that fits the specifier and the Python version. Prereleases count only if they are
-  /// requested, or if nothing else matches.
+  /// Returns the sdist that pip would choose for an unpinned requirement: the newest version that
+  /// satisfies `specifier`. Skips yanked files and those that require another Python. Prereleases
+  /// count only if requested, or if nothing else matches.
   public SdistCandidate selectBest(
       ProjectName project,
       SpecifierSet specifier,
       PrereleaseMode prereleases,
       Version python,
       List<Hash> hashes) {
-    IndexProjectListing listing = requireProject(project);
+    IndexProjectPage listing = requireProject(project);
     List<SdistCandidate> candidates =
         compatibleSdists(listing, python, file -> file.mayHaveAnyHash(hashes));
     return pickBest(candidates, specifier, prereleases)
@@ -88,7 +90,7 @@ public record SdistFinder(IndexClient index) {
   }
 
   private static List<SdistCandidate> compatibleSdists(
-      IndexProjectListing listing, Version python, Predicate<DistributionFile> filter) {
+      IndexProjectPage listing, Version python, Predicate<DistributionFile> filter) {
     return listing.files().stream()
         .filter(file -> file.yanked().isEmpty() && file.supportsPython(python))
         .filter(filter)
@@ -123,7 +125,7 @@ public record SdistFinder(IndexClient index) {
     }
   }
 
-  private IndexProjectListing requireProject(ProjectName project) {
+  private IndexProjectPage requireProject(ProjectName project) {
     return index
         .findProject(project)
         .orElseThrow(() ->
@@ -158,8 +160,8 @@ public record SdistFinder(IndexClient index) {
         .orElse(true);
   }
 
-  /// Returns the file names of the wheels that a requirement allows. Queries the index only if the
-  /// requirement lists no files.
+  /// Returns the file names of the wheels that match a requirement. If the requirement already
+  /// names its files, as an entry in `uv.lock` does, the index is not queried.
   public List<String> findWheelNames(RequirementLine line) {
     if (!line.files().isEmpty()
         || !(line.target() instanceof RequirementTarget.Named(Requirement requirement))) {
@@ -184,15 +186,15 @@ public record SdistFinder(IndexClient index) {
         .toList();
   }
 
-  /// Returns the hint to use the published wheel of a package that cannot be built.
+  /// Returns a hint that suggests `--only-binary` for a package that cannot be built.
   public static String onlyBinaryHint(String project) {
     return "take the published wheel with --only-binary " + project;
   }
 
-  /// Returns the error for a pinned version without a usable sdist: the version is unknown, it has
-  /// only wheels, or none of its `sdists` has an allowed hash.
+  /// Returns an error that explains why no sdist was found for a pinned version. Either the version
+  /// does not exist, or it has only wheels, or the hashes do not match.
   private static Problem explainMissingPin(
-      IndexProjectListing listing,
+      IndexProjectPage listing,
       Version version,
       List<SdistCandidate> sdists,
       List<Hash> allowedHashes) {
@@ -233,7 +235,7 @@ public record SdistFinder(IndexClient index) {
   }
 
   private static Problem explainNoMatch(
-      IndexProjectListing listing, SpecifierSet specifier, List<SdistCandidate> candidates) {
+      IndexProjectPage listing, SpecifierSet specifier, List<SdistCandidate> candidates) {
     Stream<Version> versions =
         candidates.stream()
             .map(SdistCandidate::version)

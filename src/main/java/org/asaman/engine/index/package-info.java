@@ -2,5 +2,5 @@
 /// wheelhouses. It parses the Simple Repository API, retries and resumes downloads, and verifies
 /// their hashes.
 ///
-/// Start at [IndexClient].
+/// Start at [PackageIndexClient].
 package org.asaman.engine.index;

@@ -15,7 +15,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.LockedRequirement;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -29,7 +29,7 @@ import org.asaman.formats.requirements.RequirementTarget;
 public record LockEntryFactory(
     Path lockFolder,
     SourceFetcher sourceFetcher,
-    IndexClient buildIndex,
+    PackageIndexClient buildIndex,
     BuildToolWheelProvider wheelProvider,
     BuildDependencyBuilder sourceToolBuilder,
     Interpreter interpreter) {
@@ -80,7 +80,7 @@ public record LockEntryFactory(
   /// Returns the pinned version's files that have a known hash. The installed wheel is included
   /// even if the index gives no hash for it.
   private static List<DistributionFile> listIndexFiles(
-      IndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
+      PackageIndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
     return index.listFiles(pin.name()).stream()
         .filter(file -> file.belongsTo(pin.release()))
         .flatMap(file -> {
@@ -94,7 +94,7 @@ public record LockEntryFactory(
               : Stream.of(
                   new DistributionFile(
                       file.filename(),
-                      IndexClient.urlForLock(file.url()),
+                      PackageIndexClient.urlForLock(file.url()),
                       List.copyOf(hashes),
                       file.uploadTime(),
                       isInstalled ? OptionalLong.of(installedWheel.digest().size()) : file.size()));

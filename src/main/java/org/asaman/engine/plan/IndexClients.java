@@ -5,7 +5,7 @@ import java.util.function.Function;
 import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
 import org.asaman.engine.buildenv.resolver.UvRunner;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.settings.IndexOptions;
@@ -18,8 +18,8 @@ import org.asaman.engine.toolchain.python.Interpreter;
 ///
 /// @param configuration the configuration of `toolIndex`
 public record IndexClients(
-    IndexClient sdistIndex,
-    IndexClient toolIndex,
+    PackageIndexClient sdistIndex,
+    PackageIndexClient toolIndex,
     Lazy<IndexConfiguration> configuration,
     UvRunner uv) {
   public static IndexClients of(BuildPlan plan, ProcessWideBuildContext context, ProgressListener listener) {
@@ -41,12 +41,12 @@ public record IndexClients(
         options -> {
           Lazy<IndexConfiguration> configuration =
               new Lazy<>(() -> readConfiguration(python, options, context, listener));
-          IndexClient index =
+          PackageIndexClient index =
               plan.request()
                   .offlineSource()
-                  .map(IndexClient::offline)
+                  .map(PackageIndexClient::offline)
                   .orElseGet(() ->
-                      new IndexClient(options, configuration, context.environment())
+                      new PackageIndexClient(options, configuration, context.environment())
                           .reportingTo(listener));
           return new IndexClients(
               index,

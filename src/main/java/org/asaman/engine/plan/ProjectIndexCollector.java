@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.asaman.engine.buildenv.resolver.DefaultIndexUrlSupplier;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.LockedIndexPins;
+import org.asaman.engine.index.settings.LockfileIndexAssigner;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
@@ -23,7 +23,7 @@ import org.asaman.formats.requirements.RequirementLine;
 final class ProjectIndexCollector {
   private ProjectIndexCollector() {}
 
-  static List<ConfiguredIndex> collect(
+  static List<ConfiguredPackageIndex> collect(
       BuildRequest request,
       List<RequirementLine> lines,
       ProcessWideBuildContext context,
@@ -40,7 +40,7 @@ final class ProjectIndexCollector {
     if (files.isEmpty()) {
       files.add(Path.of("pyproject.toml"));
     }
-    return LockedIndexPins.apply(
+    return LockfileIndexAssigner.apply(
         files.stream()
             .flatMap(file ->
                 PackageManagerSettings.readIndexes(
@@ -57,7 +57,7 @@ final class ProjectIndexCollector {
 
   /// Returns true if the index is this `asaman serve` process. A project that installs from the
   /// server configures it as an index, and the server must not query itself.
-  private static boolean isThisServer(ConfiguredIndex configuredIndex, OptionalInt serverPort) {
+  private static boolean isThisServer(ConfiguredPackageIndex configuredIndex, OptionalInt serverPort) {
     return configuredIndex
         .index()
         .map(IndexUrl::url)

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BestWheelSelector;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -42,7 +42,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   ///
   /// @param pythons the host's interpreters, with the default one first
   public void requireBestMatch(
-      PinFile file, Supplier<List<Interpreter>> pythons, Supplier<IndexClient> index) {
+      PinFile file, Supplier<List<Interpreter>> pythons, Supplier<PackageIndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
     List<BestWheelSelector> selectors =
         candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
@@ -81,7 +81,7 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
   /// Throws if the index lists the wheel's hash under a different file name. A requirements file
   /// has hashes without file names, and `--find-links` may offer a renamed wheel from the output
   /// folder, so only the index knows the real name.
-  private void requireFilenameMatchesIndex(PinFile file, Release release, IndexClient index) {
+  private void requireFilenameMatchesIndex(PinFile file, Release release, PackageIndexClient index) {
     List<String> filenames =
         index.findProjectOnIndex(release.name()).stream()
             .flatMap(project -> project.files().stream())

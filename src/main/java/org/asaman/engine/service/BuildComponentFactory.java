@@ -54,7 +54,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.BundleCreator;
 import org.asaman.engine.lock.LockEntryFactory;
 import org.asaman.engine.lock.PackagePinner;
@@ -143,11 +143,11 @@ final class BuildComponentFactory {
         new SourceFetcher(
             store, indexes.sdistIndex(), plan::prereleasePolicy, Version.parse(python.version()));
     toolDownloader = new BuildToolDownloader(store, indexes.toolIndex(), python);
-    PinnedFileCheck sdistPinCheck = new PinnedFileCheck(store, indexes.sdistIndex(), listener);
-    PinnedFileCheck toolPinCheck =
+    LockedDistributionVerifier sdistPinCheck = new LockedDistributionVerifier(store, indexes.sdistIndex(), listener);
+    LockedDistributionVerifier toolPinCheck =
         indexes.toolIndex().equals(indexes.sdistIndex())
             ? sdistPinCheck
-            : new PinnedFileCheck(store, indexes.toolIndex(), listener);
+            : new LockedDistributionVerifier(store, indexes.toolIndex(), listener);
     wheelDownloader =
         new PublishedWheelDownloader(sourceFetcher, sdistPinCheck, plan.python(), listener);
 

@@ -28,7 +28,7 @@ import org.asaman.engine.build.scheduler.WheelHandler;
 import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.TargetBuildResult;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
@@ -392,7 +392,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// Returns the client for the indexes in which this request looks up sdists.
-  public IndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
+  public PackageIndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
     return IndexClients.of(
             newPlanner(request, listener).planWithoutPackages(requireSinglePython(request)),
             context,
@@ -408,7 +408,7 @@ public final class BuildService implements AutoCloseable {
   public record RebuildSession(
       List<RequirementsInput> inputs,
       List<PublishedWheelRebuilder> rebuilders,
-      IndexClient index,
+      PackageIndexClient index,
       BuildServerConnections connections)
       implements AutoCloseable {
     /// Returns the default interpreter, which determines which published wheel of each package is

@@ -9,7 +9,7 @@ import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -83,7 +83,7 @@ final class HermeticTargetSystem implements TargetSystem {
   public SourcePackage withPinnedCondaPackages(
       SourcePackage unpinnedSource,
       Optional<PackagePins> lockedPins,
-      IndexClient index,
+      PackageIndexClient index,
       CachePolicy cachePolicy,
       ProgressListener listener) {
     SourcePackage source = unpinnedSource.withDefaults(sharedToolchain.spec().defaults());

@@ -19,7 +19,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ProcessExecutionContext;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -107,7 +107,7 @@ public sealed interface TargetSystem
   default SourcePackage withPinnedCondaPackages(
       SourcePackage source,
       Optional<PackagePins> lockedPins,
-      IndexClient index,
+      PackageIndexClient index,
       CachePolicy cachePolicy,
       ProgressListener listener) {
     return source;

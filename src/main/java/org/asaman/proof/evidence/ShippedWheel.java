@@ -3,7 +3,7 @@ package org.asaman.proof.evidence;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.source.crates.Crate;
 import org.asaman.engine.toolchain.conda.CondaPackage;
@@ -46,7 +46,7 @@ public record ShippedWheel(
             new Recipe.ListedFile(
                 sdist.filename(),
                 sha256,
-                IndexClient.publicUrl(sdist.url())
+                PackageIndexClient.publicUrl(sdist.url())
                     .filter(url -> IndexOptions.localPath(url).isEmpty())));
   }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.service.event.ProgressListener;
@@ -50,7 +50,7 @@ public record Witnesses(
     Result require,
     boolean machineCode,
     Strictness strictness,
-    IndexClient index,
+    PackageIndexClient index,
     Consumer<byte[]> keep,
     Set<String> silent,
     Set<String> useful,
@@ -58,7 +58,7 @@ public record Witnesses(
   public Witnesses(
       TrustedBuildersConfig trust,
       Result require,
-      IndexClient index,
+      PackageIndexClient index,
       Consumer<byte[]> keep,
       ProgressListener listener) {
     this(

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.asaman.engine.buildenv.resolver.ReleaseDateFinder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.formats.digest.Digest;
@@ -29,7 +29,7 @@ import org.asaman.proof.model.Publisher;
 import org.asaman.proof.recipe.Recipe;
 
 /// Finds and fetches the wheels that an index hosts.
-public record HostedWheels(CacheStore store, IndexClient index) {
+public record HostedWheels(CacheStore store, PackageIndexClient index) {
   private static final ProjectName SETUPTOOLS = ProjectName.of("setuptools");
 
   /// Which of a release's wheels are meant.
@@ -243,11 +243,11 @@ public record HostedWheels(CacheStore store, IndexClient index) {
       throw new AsamanException(
           new Problem.BadArchive(file.filename(), "", "is a file that the index does not have"));
     }
-    URI url = IndexClient.sanitizeUntrustedUrl(file.url());
+    URI url = PackageIndexClient.sanitizeUntrustedUrl(file.url());
     return new DistributionFile(file.filename(), url, List.of(hash));
   }
 
-  private IndexProjectListing project(ProjectName name) {
+  private IndexProjectPage project(ProjectName name) {
     index.requireNotQuarantined(name);
     return index
         .findProject(name)
@@ -288,7 +288,7 @@ public record HostedWheels(CacheStore store, IndexClient index) {
     return index.downloadPinned(project, wheel, store);
   }
 
-  private Publisher publisher(IndexProjectListing project, DistributionFile file) {
+  private Publisher publisher(IndexProjectPage project, DistributionFile file) {
     String name = index.fetchPublisher(file).orElse("");
     Instant uploaded = file.uploadTime().orElse(Instant.MAX);
     String before =

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
@@ -16,7 +16,7 @@ import org.asaman.formats.requirements.Release;
 
 /// Pairs the wheels in a project's `dist` with the source distribution beside them, until the index
 /// has that release.
-record UnpublishedReleases(IndexClient index, CacheStore store) {
+record UnpublishedReleases(PackageIndexClient index, CacheStore store) {
   Original.OnDisk withSource(Original.OnDisk wheel) {
     Release release = wheel.release();
     Predicate<DistributionFile> own =

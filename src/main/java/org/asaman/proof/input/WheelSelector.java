@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -36,19 +36,19 @@ import org.asaman.proof.model.Dependency;
 /// is ranked here.
 public record WheelSelector(
     CacheStore store,
-    IndexClient index,
+    PackageIndexClient index,
     InstallableNames names,
     HostedWheels.Kind kind,
     boolean allPlatforms) {
   public WheelSelector(
-      CacheStore store, IndexClient index, Interpreter python, HostedWheels.Kind kind) {
+      CacheStore store, PackageIndexClient index, Interpreter python, HostedWheels.Kind kind) {
     this(store, index, python, kind, false);
   }
 
   /// @param allPlatforms whether installers on other systems and for other Pythons count too
   public WheelSelector(
       CacheStore store,
-      IndexClient index,
+      PackageIndexClient index,
       Interpreter python,
       HostedWheels.Kind kind,
       boolean allPlatforms) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -54,7 +54,7 @@ import org.asaman.proof.stress.Verdict;
 /// @param synced the wheels of a synced project, most of which are already rebuilt
 record BuildRecordCheck(
     BuildService service,
-    IndexClient index,
+    PackageIndexClient index,
     Optional<Witnesses> witnesses,
     RebuildMode rebuild,
     IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> synced,

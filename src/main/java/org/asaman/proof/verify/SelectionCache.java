@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -33,7 +33,7 @@ final class SelectionCache {
   private static final Duration FRESH = Duration.ofMinutes(10);
 
   private final CacheStore store;
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final WheelSelector selector;
   private final String conditions;
 

@@ -17,7 +17,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.VerificationInterpreters;
 import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
 import org.asaman.engine.plan.buildrecord.UserLockFinder;
@@ -332,7 +332,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         BuildService.deduplicateMessages(listener));
   }
 
-  private Optional<Witnesses> witnesses(IndexClient index) {
+  private Optional<Witnesses> witnesses(PackageIndexClient index) {
     CacheStore store = service.store();
     return options
         .trust()

@@ -13,7 +13,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.Wheelhouse;
+import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.IndexClients;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -33,7 +33,7 @@ public final class FetchStep {
   private final CacheStore store;
   private final ProgressListener listener;
   private final Lazy<IndexClients> indexes;
-  private final List<Wheelhouse> wheelhouses;
+  private final List<WheelhouseClient> wheelhouses;
 
   public FetchStep(SyncPlan plan, BuildPlanner planner) {
     this.plan = plan;
@@ -43,7 +43,7 @@ public final class FetchStep {
     this.wheelhouses =
         plan.request().sources().wheelhouses().stream()
             .map(address ->
-                new Wheelhouse(
+                new WheelhouseClient(
                     address,
                     () -> indexes.get().configuration().get(),
                     planner.context().environment(),
@@ -53,7 +53,7 @@ public final class FetchStep {
   }
 
   /// Why one `--wheels-from` location did not supply a wheel.
-  private record Miss(Wheelhouse wheelhouse, Wheelhouse.Miss cause) {}
+  private record Miss(WheelhouseClient wheelhouse, WheelhouseClient.Miss cause) {}
 
   private record Download(PlannedWheel planned, Optional<WheelFile> wheel, List<Miss> misses) {}
 
@@ -73,7 +73,7 @@ public final class FetchStep {
     if (wheelhouses.isEmpty() && request.sources().mayBuild() && !onlyDownloads) {
       return plan;
     }
-    Map<Wheelhouse.WheelRequest, PlannedWheel> wanted = new LinkedHashMap<>();
+    Map<WheelhouseClient.WheelRequest, PlannedWheel> wanted = new LinkedHashMap<>();
     plan.wheels()
         .forEach(
             planned -> plan.fetchable(planned).forEach(file -> wanted.putIfAbsent(file, planned)));
@@ -114,19 +114,19 @@ public final class FetchStep {
     return fetched;
   }
 
-  private Download fetch(PlannedWheel planned, Wheelhouse.WheelRequest wanted)
+  private Download fetch(PlannedWheel planned, WheelhouseClient.WheelRequest wanted)
       throws InterruptedException {
     List<Miss> misses = new ArrayList<>();
-    for (Wheelhouse wheelhouse : wheelhouses) {
+    for (WheelhouseClient wheelhouse : wheelhouses) {
       switch (wheelhouse.fetch(wanted)) {
-        case Wheelhouse.Miss cause -> misses.add(new Miss(wheelhouse, cause));
-        case Wheelhouse.Hit(String fileName, Digest content) -> {
+        case WheelhouseClient.Miss cause -> misses.add(new Miss(wheelhouse, cause));
+        case WheelhouseClient.Hit(String fileName, Digest content) -> {
           WheelFile wheel = WheelFile.inCache(store, fileName, content, WheelFile.Origin.FETCHED);
           // If the wheelhouse chose the file name, its tags must match those in the `WHEEL` file.
           if (wanted.fileName().isPresent() || wheel.hasOriginalTags()) {
             return new Download(planned, Optional.of(wheel), List.of());
           }
-          misses.add(new Miss(wheelhouse, Wheelhouse.Miss.ABSENT));
+          misses.add(new Miss(wheelhouse, WheelhouseClient.Miss.ABSENT));
         }
       }
     }
@@ -176,7 +176,7 @@ public final class FetchStep {
   }
 
   private static String text(Miss miss) {
-    Wheelhouse.Miss cause = miss.wheelhouse().refineMiss(miss.cause());
+    WheelhouseClient.Miss cause = miss.wheelhouse().refineMiss(miss.cause());
     String where = miss.wheelhouse() + (cause.detail().isEmpty() ? "" : ": " + cause.detail());
     return switch (cause.reason()) {
       case ABSENT -> "absent from " + where;

@@ -11,7 +11,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -164,7 +164,7 @@ final class Prefetch implements AutoCloseable {
 
     private void fetchLocked(PlannedWheel wheel, LockedPackage entry) {
       SourcePackage _ = sources.fetch(wheel.toBuild(false).sdistRequest());
-      IndexClient index = indexes.toolIndex();
+      PackageIndexClient index = indexes.toolIndex();
       for (Release tool : entry.buildRequirements()) {
         // Only the Python itself can choose among several wheels.
         List<DistributionFile> files =

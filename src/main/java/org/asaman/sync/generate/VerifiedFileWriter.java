@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -210,7 +210,7 @@ public record VerifiedFileWriter(
     return new Witnesses(
         trust.withQuorum(count),
         Result.MATCH,
-        IndexClient.withoutIndex(Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
+        PackageIndexClient.withoutIndex(Path.of(python.orElse(BuildRequest.DEFAULT_PYTHON)), variables),
         _ -> {},
         listener);
   }

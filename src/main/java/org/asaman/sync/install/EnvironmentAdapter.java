@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.requirements.PortablePath;
@@ -70,7 +70,7 @@ interface EnvironmentAdapter {
   }
 
   /// Lists the files that affect the environment's location, besides the project's settings files.
-  default List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
+  default List<Path> locationFiles(PackageManagerConfigReader settings, Path venv) {
     return List.of();
   }
 

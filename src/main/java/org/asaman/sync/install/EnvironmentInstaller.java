@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.plan.IndexClients;
 import org.asaman.engine.plan.OutputFolderGuard;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
@@ -211,7 +211,7 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
   private boolean searchesOutputFolder(SyncRequest request) {
     UvConfigFiles files =
         new UvConfigFiles(
-            ManagerSettingsReader.forInputFile(
+            PackageManagerConfigReader.forInputFile(
                 request.input(), host.environment(), python.markers()));
     List<String> locations = new ArrayList<>();
     files.readAll(files.readProjectSettings()).stream()

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
@@ -59,7 +59,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
     if (FirstPartyProjectDetector.readName(project).isEmpty()) {
       return false;
     }
-    TomlTableReader settings = ManagerSettingsReader.readToolTable(project, tool);
+    TomlTableReader settings = PackageManagerConfigReader.readToolTable(project, tool);
     return settings.has(key)
         ? settings.isTrue(key)
         : !settings.optionalString("package-type").equals(Optional.of("application"));

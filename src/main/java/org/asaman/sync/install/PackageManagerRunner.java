@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
@@ -57,8 +57,8 @@ public record PackageManagerRunner(
 
   /// Lists the files that affect which environment the package manager selects.
   Stream<Path> files(Path venv) {
-    ManagerSettingsReader settings =
-        new ManagerSettingsReader(project, host.environment(), Map.of());
+    PackageManagerConfigReader settings =
+        new PackageManagerConfigReader(project, host.environment(), Map.of());
     List<Path> files = new ArrayList<>(List.of(program, venv.resolve(VirtualEnvironment.CONFIG)));
     EnvironmentAdapter.all()
         .forEach(adapter -> files.addAll(adapter.locationFiles(settings, venv)));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.project.ProjectDependencyFiles;
 
 /// The virtual environment of a PDM project.
@@ -47,7 +47,7 @@ final class PdmEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
+  public List<Path> locationFiles(PackageManagerConfigReader settings, Path venv) {
     List<Path> files = new ArrayList<>();
     files.add(settings.folder().resolve(".pdm-python"));
     settings.userConfigFolder("pdm").ifPresent(folder -> files.add(folder.resolve("config.toml")));

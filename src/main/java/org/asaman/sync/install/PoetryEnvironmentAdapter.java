@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// The virtual environment of a Poetry project.
@@ -36,7 +36,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   }
 
   @Override
-  public List<Path> locationFiles(ManagerSettingsReader settings, Path venv) {
+  public List<Path> locationFiles(PackageManagerConfigReader settings, Path venv) {
     List<Path> files = new ArrayList<>();
     files.add(venv.resolveSibling("envs.toml")); // Poetry records its active environment here.
     Stream.of(
@@ -70,7 +70,7 @@ final class PoetryEnvironmentAdapter implements EnvironmentAdapter {
   /// constraint with alternatives.
   private static boolean needsPoetry(Path project) {
     TomlTableReader file =
-        ManagerSettingsReader.readTomlIfExists(project.resolve("pyproject.toml"))
+        PackageManagerConfigReader.readTomlIfExists(project.resolve("pyproject.toml"))
             .orElseGet(() -> TomlTableReader.parse("", "", ""));
     return (!file.has("build-system") && !file.has("project"))
         || file.tableAt("tool.poetry.dependencies").flatten().entrySet().stream()

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -122,7 +122,7 @@ public record PlannedWheel(
 
   /// Throws unless asaman's lock pins the published wheel that a sync would choose.
   public void requireBestPublished(
-      Supplier<List<Interpreter>> pythons, Supplier<IndexClient> index) {
+      Supplier<List<Interpreter>> pythons, Supplier<PackageIndexClient> index) {
     new PublishedWheelCheck(target.lock(), line, published().orElseThrow())
         .requireBestMatch(lockFile(true), pythons, index);
   }

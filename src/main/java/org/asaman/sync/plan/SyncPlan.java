@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.index.Wheelhouse;
+import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.lock.file.BuildLockDiff;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -225,7 +225,7 @@ public final class SyncPlan {
   }
 
   /// Returns the hashes and file names to look for in a wheelhouse, instead of building the wheel.
-  public List<Wheelhouse.WheelRequest> fetchable(PlannedWheel planned) {
+  public List<WheelhouseClient.WheelRequest> fetchable(PlannedWheel planned) {
     return planned.isMissing() && planned.release().isPresent()
         ? new WheelReuseCheck(project, List.of()).listedFiles(planned)
         : List.of();

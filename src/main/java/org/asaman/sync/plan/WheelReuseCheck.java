@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.Wheelhouse;
+import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildDepsMode;
@@ -126,32 +126,32 @@ public final class WheelReuseCheck {
   }
 
   /// Returns the wheels in the verified file that could be reused if they were downloaded.
-  List<Wheelhouse.WheelRequest> listedFiles(PlannedWheel planned) {
+  List<WheelhouseClient.WheelRequest> listedFiles(PlannedWheel planned) {
     Release release = planned.lockedRelease();
-    List<Wheelhouse.WheelRequest> files = new ArrayList<>();
+    List<WheelhouseClient.WheelRequest> files = new ArrayList<>();
     for (Hash hash : new TreeSet<>(listed.hashesOf(release))) {
       if (planned.published().isPresent()) {
         DistributionFile file = planned.published().get();
         if (file.hashes().equals(List.of(hash))) {
           files.add(
-              new Wheelhouse.WheelRequest(
+              new WheelhouseClient.WheelRequest(
                   release,
                   hash,
                   Optional.of(file.filename()),
-                  file.size().orElse(Wheelhouse.MAX_WHEEL_BYTES)));
+                  file.size().orElse(WheelhouseClient.MAX_WHEEL_BYTES)));
         }
       } else if (keepsPins(planned)) {
         String seal = seal(planned, hash);
         if (listed.assumedSeals().contains(seal)) {
           files.add(
-              new Wheelhouse.WheelRequest(
-                  release, hash, Optional.empty(), Wheelhouse.MAX_WHEEL_BYTES));
+              new WheelhouseClient.WheelRequest(
+                  release, hash, Optional.empty(), WheelhouseClient.MAX_WHEEL_BYTES));
         }
         listed.notesOf(release).stream()
             .filter(note -> note.seal().equals(Optional.of(seal)))
             .forEach(note ->
                 files.add(
-                    new Wheelhouse.WheelRequest(
+                    new WheelhouseClient.WheelRequest(
                         release, hash, Optional.of(note.fileName()), note.size())));
       }
     }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.service.event.ProgressListener;
@@ -104,8 +104,8 @@ public record OutdatedInputCheck(SyncProject project, UvSettings uv, ProgressLis
 
   /// The folders of the uv workspace whose root has the lock.
   private List<Path> workspace() {
-    ManagerSettingsReader settings =
-        ManagerSettingsReader.forInputFile(project.request().input(), Map.of(), Map.of());
+    PackageManagerConfigReader settings =
+        PackageManagerConfigReader.forInputFile(project.request().input(), Map.of(), Map.of());
     List<Path> folders = new UvConfigFiles(settings).workspaceProjects();
     return folders.getFirst().equals(settings.folder()) ? folders : List.of();
   }

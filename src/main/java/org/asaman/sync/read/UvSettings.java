@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.packagemanager.IgnoredSettingWarnings;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
@@ -43,7 +43,7 @@ public record UvSettings(Path input, Map<String, String> variables, List<TomlTab
 
   public static UvSettings of(Path input, Map<String, String> variables) {
     UvConfigFiles uv =
-        new UvConfigFiles(ManagerSettingsReader.forInputFile(input, variables, Map.of()));
+        new UvConfigFiles(PackageManagerConfigReader.forInputFile(input, variables, Map.of()));
     return new UvSettings(
         input,
         variables,

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -51,7 +51,7 @@ final class RepairTest {
   private static boolean isOffered(String project) {
     Map<String, String> environment = System.getenv();
     try {
-      return new IndexClient(
+      return new PackageIndexClient(
               IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment)
           .findProject(ProjectName.of(project))
           .isPresent();

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.config.VerificationConfig;
@@ -72,7 +72,7 @@ final class IndexServerTest {
   private volatile Instant now = Instant.now();
 
   /// Says of a wheel what its own name says.
-  private record Stated(IndexClient index) implements Jobs {
+  private record Stated(PackageIndexClient index) implements Jobs {
     @Override
     public Version python() {
       return Version.parse("3.11");
@@ -124,8 +124,8 @@ final class IndexServerTest {
     behind.add("tool", GOOD, CONTENT, Map.of("upload-time", "2024-03-01T00:00:00Z"));
     behind.add("tool", BAD, "other".getBytes(StandardCharsets.US_ASCII));
     behind.add("tool", SDIST, new byte[] {3}, Map.of("requires-python", ">=3.8"));
-    IndexClient index =
-        new IndexClient(
+    PackageIndexClient index =
+        new PackageIndexClient(
             IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(behind.index()), Map.of());
     wheels = Wheels.open(folder.resolve("asaman.db").toString());
     server =

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.requirements.Hash;
@@ -46,7 +46,7 @@ final class RepositoryResultsTest {
             new Policy(Result.MATCH, VerificationConfig.NONE.withFlagIf(VerificationFlag.REPOSITORY, required)),
             _ -> Optional.empty())
         .objections(
-            new IndexProjectListing(
+            new IndexProjectPage(
                 ProjectName.of("tool"), "here", List.of(file), Optional.empty()),
             Map.of(SHA256, known))
         .values();

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HtmlUploadTimeTest {
   @Test
-  void parsesUploadTimeAndIgnoresInvalidValue(@TempDir Path folder) throws IOException {
+  void readsOnlyValidUploadTimesFromIndexPage(@TempDir Path folder) throws IOException {
     Files.writeString(
         Files.createDirectory(folder.resolve("a")).resolve("index.html"),
         "<a href='a-1.tar.gz' data-upload-time='2024-01-02T03:04:05.678Z'>a-1.tar.gz</a>"
             + "<a href='a-2.tar.gz' data-upload-time='soon'>a-2.tar.gz</a>");
     var index =
-        new IndexClient(
+        new PackageIndexClient(
             IndexOptionsFixture.DEFAULT,
             () -> IndexConfiguration.of(new IndexUrl(folder.toUri())),
             Map.of());

@@ -11,13 +11,12 @@ public final class IndexOptionsFixture {
 
   private IndexOptionsFixture() {}
 
-  /// Returns the options for `--find-links`.
   public static IndexOptions withFindLinks(URI... links) {
     return new IndexOptions(
         Optional.empty(), List.of(), List.of(), /* noIndex= */ false, List.of(links), List.of());
   }
 
-  /// Returns the options for `--no-index --find-links`.
+  /// Returns options equivalent to `--no-index --find-links LINK`.
   static IndexOptions onlyFindLinks(URI... links) {
     return new IndexOptions(
         Optional.empty(), List.of(), List.of(), /* noIndex= */ true, List.of(links), List.of());

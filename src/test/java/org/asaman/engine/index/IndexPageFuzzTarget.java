@@ -6,15 +6,15 @@ import java.net.URI;
 import java.util.Map;
 import org.asaman.engine.index.http.HttpResponse;
 
-/// Lets fuzz tests parse arbitrary bytes as an index page with the package-private
-/// [SimpleApiReader].
+/// Lets fuzz tests in other packages feed arbitrary bytes to the package-private parser for index
+/// pages.
 public final class IndexPageFuzzTarget {
   private IndexPageFuzzTarget() {}
 
   public static void parse(String contentType, byte[] data) throws IOException {
     Map<String, String> headers = Map.of("Content-Type", contentType);
     var _ =
-        new SimpleApiReader(ReleaseFilter.ALL, Map.of())
+        new IndexPageReader(FilenameVersionFilter.ALL, Map.of())
             .read(
                 new HttpResponse(
                     URI.create("https://index.example/simple/tool/"),

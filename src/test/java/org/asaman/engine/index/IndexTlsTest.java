@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
@@ -92,10 +92,10 @@ class IndexTlsTest {
             /* noIndex= */ false,
             List.of(),
             List.of(),
-            IndexRouter.NONE,
+            PackageIndexSelector.NONE,
             Keyring.NONE);
     Backoff fastBackoff = new Backoff(Duration.ofMillis(1), Duration.ofMillis(1));
-    return new IndexClient(
+    return new PackageIndexClient(
             IndexOptionsFixture.DEFAULT,
             () -> configuration,
             environment,
@@ -172,7 +172,7 @@ class IndexTlsTest {
   }
 
   @Test
-  void checksCertificateIfOnlyOtherHostsAreTrusted() {
+  void checksCertificateOfHostNotListedAsTrusted() {
     ClientSettings settings =
         ClientSettings.DEFAULT.withTrustedHosts(
             "127.0.0.2", mutualTlsServer.authority(), "localhost");
@@ -185,7 +185,8 @@ class IndexTlsTest {
   @Test
   void authenticatesWithClientCertificate() throws Exception {
     ClientSettings settings = ClientSettings.DEFAULT.withCert(tls.certificate());
-    // A PKCS #8 key wraps the PKCS #1 key after a 26-byte header.
+    // Also test the key in PKCS #1 format, which is the PKCS #8 encoding without its 26-byte
+    // header.
     byte[] pkcs8 = tls.key().getEncoded();
     Path pkcs1Pem =
         Files.writeString(
@@ -223,7 +224,7 @@ class IndexTlsTest {
   }
 
   @Test
-  void matchesTrustedHostByServerPortNotProxyPort() throws Exception {
+  void trustedHostOptionAppliesToIndexNotToProxy() throws Exception {
     try (ConnectProxy proxy = new ConnectProxy("Basic bWU6c2VjcmV0")) {
       ClientSettings settings =
           ClientSettings.DEFAULT.withProxy("http://me:secret@" + proxy.authority());

@@ -23,7 +23,8 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests against the real `python3` and its pip, isolated from the user's own pip settings.
+/// These tests run the `python3` and pip installed on this machine, but ignore the developer's pip
+/// settings.
 class PipConfigurationTest {
   private static final Path PYTHON = Path.of("python3");
 
@@ -55,7 +56,7 @@ class PipConfigurationTest {
   }
 
   @Test
-  void usesPipDefaults() {
+  void usesPipDefaultsIfNothingIsConfigured() {
     IndexConfiguration configuration = load(Map.of());
 
     assertThat(configuration.indexes()).hasSize(1);
@@ -96,7 +97,7 @@ class PipConfigurationTest {
   }
 
   @Test
-  void prefersDownloadThenGlobalThenInstallSection() throws IOException {
+  void readsPipConfSectionsInOrderOfPrecedence() throws IOException {
     IndexConfiguration configuration =
         loadWithPipConf(
             """
@@ -122,14 +123,14 @@ class PipConfigurationTest {
   }
 
   @Test
-  void prefersInstallSectionIndexOverPublicIndex() throws IOException {
+  void prefersIndexConfiguredForPipInstallOverPypi() throws IOException {
     String template = "[global]\nindex-url = %s\n[install]\nindex-url = http://own.example/\n";
     assertThat(loadWithPipConf(template.formatted(load(Map.of()).indexes().getFirst())).indexes())
         .startsWith(IndexUrl.of("http://own.example/"));
   }
 
   @Test
-  void treatsNoBreakSpacesAsWhitespace() throws IOException {
+  void acceptsNonBreakingSpacesInPipConf() throws IOException {
     assertThat(loadWithPipConf("[global]\nindex-url\u00A0=\u00A0http://own.example/\n").indexes())
         .startsWith(IndexUrl.of("http://own.example/"));
   }
@@ -144,7 +145,7 @@ class PipConfigurationTest {
   }
 
   @Test
-  void ignoresActiveVenvIfPythonHasDebianPip() throws IOException {
+  void ignoresPipConfOfActiveVenvForDebianSystemPython() throws IOException {
     Path debianPrefix = folder.resolve("debian");
     Path activeVenv = folder.resolve("active");
     runCommand(
@@ -183,7 +184,7 @@ class PipConfigurationTest {
   }
 
   @Test
-  void ignoresConfiguredFindLinksAndNoIndex() {
+  void ignoresPipFindLinksAndPipNoIndexVariables() {
     IndexConfiguration configuration =
         load(Map.of("PIP_FIND_LINKS", "/wheels", "PIP_NO_INDEX", "1"));
 
@@ -228,15 +229,15 @@ class PipConfigurationTest {
   }
 
   @Test
-  void reportsInvalidIndexUrlWithoutCredentials() {
+  void hidesPasswordWhenReportingInvalidIndexUrl() {
     assertThatThrownBy(() -> load(Map.of("PIP_INDEX_URL", "ftp://me:secret@h/")))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("pip's configuration")
         .hasMessageNotContaining("secret");
   }
 
-  /// An empty `PYTHONPATH` entry means the working directory, from which Python would import
-  /// modules at startup.
+  /// Python treats an empty `PYTHONPATH` entry as the working directory. When asaman starts Python
+  /// to locate pip's configuration, no module from that directory may run.
   @Test
   void doesNotImportFromWorkingDirectoryViaPythonpath() throws IOException {
     for (String module : List.of("pip", "json", "encodings")) {
@@ -258,7 +259,7 @@ class PipConfigurationTest {
   }
 
   @Test
-  void readsPipConfOfVenvWithoutPip() throws IOException {
+  void readsVenvPipConfEvenIfPipIsNotInstalled() throws IOException {
     Path venv = folder.resolve("venv");
     runCommand(environment(Map.of()), "python3", "-m", "venv", "--without-pip", venv.toString());
     Map<String, String> environment =

@@ -46,8 +46,8 @@ class ResumableDownloadTest {
     return content;
   }
 
-  private IndexClient createClient() {
-    return new IndexClient(
+  private PackageIndexClient createClient() {
+    return new PackageIndexClient(
         IndexOptionsFixture.DEFAULT,
         () -> IndexConfiguration.of(server.index()),
         Map.of(),
@@ -57,7 +57,7 @@ class ResumableDownloadTest {
 
   private void download(Map<String, Object> entry, Hash... expectedHashes) {
     server.add("foo", "foo-1.0.tar.gz", CONTENT, entry);
-    IndexClient index = createClient();
+    PackageIndexClient index = createClient();
     DistributionFile file =
         index.findProject(ProjectName.of("foo")).orElseThrow().files().getFirst();
     index.download(file, List.of(expectedHashes), folder.resolve("target"));
@@ -100,7 +100,7 @@ class ResumableDownloadTest {
   }
 
   @Test
-  void deletesFileAndDoesNotRetryOnHashMismatch() {
+  void discardsDownloadOnHashMismatch() {
     assertThatThrownBy(() -> download(Map.of(), WRONG_HASH))
         .isInstanceOfSatisfying(
             AsamanException.class,
@@ -137,7 +137,7 @@ class ResumableDownloadTest {
   }
 
   @Test
-  void abortsDownloadThatExceedsListedSize() {
+  void abortsDownloadLargerThanSizeListedOnIndex() {
     server.failing(FILE_PATH, new Fault.Other(randomBytes(400_000)));
 
     assertThatThrownBy(() -> download(Map.of(), CORRECT_HASH))
@@ -185,7 +185,7 @@ class ResumableDownloadTest {
   }
 
   @Test
-  void reportsNotFoundIfListedFileReturns404() {
+  void reportsNotFoundIfDownloadReturns404() {
     server.failing("/files/foo-1.0.tar.gz", new FakeIndex.Fault.Status(404, Map.of()));
     assertThatThrownBy(() -> download(Map.of(), CORRECT_HASH))
         .isInstanceOfSatisfying(
@@ -197,7 +197,7 @@ class ResumableDownloadTest {
   @Test
   void reportsLocalWriteErrorWithoutRetry() {
     server.add("foo", "foo-1.0.tar.gz", CONTENT);
-    IndexClient index = createClient();
+    PackageIndexClient index = createClient();
     Path target = folder.resolve("missing/target");
 
     assertThatThrownBy(() ->
@@ -211,7 +211,7 @@ class ResumableDownloadTest {
 
   @Test
   void rejectsUnsupportedUrls() {
-    IndexClient index = createClient();
+    PackageIndexClient index = createClient();
 
     for (String url : List.of("ftp://h/x", "http://a_b/x", "git+https://h/x", "mailto:x")) {
       assertThatThrownBy(() ->
@@ -225,7 +225,7 @@ class ResumableDownloadTest {
   @Test
   void verifiesHashInUrlFragment() {
     server.add("foo", "foo-1.0.tar.gz", CONTENT);
-    IndexClient index = createClient();
+    PackageIndexClient index = createClient();
 
     assertThatThrownBy(() ->
             index.download(

@@ -37,10 +37,10 @@ class SdistCandidateTest {
 
   @ParameterizedTest
   @CsvSource({
-    "foo-bar-1.0.tar.gz, foo", // Belongs to foo-bar, as "bar-1.0" is not a version.
+    "foo-bar-1.0.tar.gz, foo", // An sdist of the project foo-bar, not foo.
     "foo-1.0.tar.gz, foo-bar",
     "foo-1.0-py3-none-any.whl, foo",
-    "foo-1.0.linux-x86_64.tar.gz, foo", // A legacy bdist_dumb archive.
+    "foo-1.0.linux-x86_64.tar.gz, foo", // A binary archive from bdist_dumb.
     "foo-1.0-py2.7.egg, foo",
     "foo-.tar.gz, foo",
     "foo--1.0.tar.gz, foo",

@@ -61,7 +61,7 @@ class SdistFinderTest {
             List.of(findLinks).stream().map(Path::toUri).toList(),
             List.of());
     return new SdistFinder(
-        new IndexClient(
+        new PackageIndexClient(
             options,
             () -> IndexConfiguration.of().withOptions(options),
             Map.of(),
@@ -73,7 +73,8 @@ class SdistFinderTest {
     return content.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// Returns the hash of a test file. Each test file has its own name as its content.
+  /// Returns the SHA-256 of a file on the fake index. In these tests, a file's content is simply
+  /// its name.
   private static Hash hash(String fileName) {
     return new Hash("sha256", FakeIndex.sha256(bytes(fileName)));
   }
@@ -127,7 +128,7 @@ class SdistFinderTest {
   }
 
   @Test
-  void downloadsCandidatesIfIndexListsNoHashes() throws IOException {
+  void downloadsSdistsToCompareHashesIfIndexListsNone() throws IOException {
     publish("foo-1.0.tar.gz", NO_HASH).publish("foo-1.0.zip", NO_HASH);
     List<Hash> allowedHashes = List.of(hash("foo-1.0.zip"));
     SdistFinder finder = createFinder();
@@ -204,7 +205,7 @@ class SdistFinderTest {
   }
 
   @Test
-  void reportsThatHashesMatchOnlyWheels() {
+  void failsIfPinnedHashesMatchOnlyWheels() {
     publish("foo-1.0.tar.gz", "foo-1.0-py3-none-any.whl");
 
     assertProblem(
@@ -257,7 +258,7 @@ class SdistFinderTest {
     "'<1.5', IF_NEEDED, foo-1.0.tar.gz",
     "'', ALLOW, foo-2.0rc1.tar.gz",
     "'>=2.0rc1', IF_NEEDED, foo-2.0rc1.tar.gz",
-    "'>=1.95', IF_NEEDED, foo-2.0rc1.tar.gz", // No final release matches.
+    "'>=1.95', IF_NEEDED, foo-2.0rc1.tar.gz", // Only a prerelease satisfies >=1.95.
   })
   void selectsNewestCompatibleVersionLikePip(
       String specifier, PrereleaseMode prereleases, String expected) {
@@ -285,7 +286,7 @@ class SdistFinderTest {
   }
 
   @Test
-  void selectsOlderVersionThatMatchesHash() {
+  void skipsNewerVersionThatDoesNotMatchPinnedHash() {
     publish("foo-1.0.tar.gz", "foo-1.9.tar.gz");
 
     SdistCandidate sdist =

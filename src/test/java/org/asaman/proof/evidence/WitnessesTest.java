@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
@@ -250,8 +250,8 @@ final class WitnessesTest {
   }
 
   private Witnesses witnesses(int quorum, TrustedBuildersConfig.TrustedBuilder... builders) {
-    IndexClient index =
-        new IndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
+    PackageIndexClient index =
+        new PackageIndexClient(IndexOptionsFixture.DEFAULT, IndexConfiguration::of, Map.of());
     return new Witnesses(
         new TrustedBuildersConfig(quorum, List.of(builders)), Result.COMPILED, index, _ -> {}, events::add);
   }

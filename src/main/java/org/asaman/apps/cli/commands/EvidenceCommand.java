@@ -13,7 +13,7 @@ import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildSettings;
@@ -83,7 +83,7 @@ public final class EvidenceCommand extends VerifyCommand {
       SignedResults results,
       Optional<SigningKey> key)
       throws InterruptedException {
-    IndexClient index =
+    PackageIndexClient index =
         service.sdistIndex(common.request(List.of(), RemoteServerOptions.NONE), progress);
     Download download = new Download(index, service.store(), new TreeSet<>());
     EvidenceArchive archive =
@@ -118,7 +118,7 @@ public final class EvidenceCommand extends VerifyCommand {
   }
 
   /// Gets files by their hashes, from wherever the index lists them now.
-  private record Download(IndexClient index, CacheStore store, SortedSet<String> missing)
+  private record Download(PackageIndexClient index, CacheStore store, SortedSet<String> missing)
       implements EvidenceArchive.Source {
     Part tool(String name, String version, String fileName, String sha256) {
       return new Part(
@@ -132,7 +132,7 @@ public final class EvidenceCommand extends VerifyCommand {
       }
       DistributionFile file =
           new DistributionFile(
-              name, IndexClient.sanitizeUntrustedUrl(url), List.of(Hash.sha256(sha256)));
+              name, PackageIndexClient.sanitizeUntrustedUrl(url), List.of(Hash.sha256(sha256)));
       try {
         return Optional.of(
             store.verifiedPath(index.downloadPinned(ProjectName.of(project), file, store)));

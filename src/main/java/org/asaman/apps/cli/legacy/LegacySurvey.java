@@ -18,7 +18,7 @@ import org.asaman.apps.report.Page;
 import org.asaman.apps.report.Report;
 import org.asaman.apps.report.VerifyJson;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.formats.digest.Digest;
@@ -155,7 +155,7 @@ final class LegacySurvey extends LegacyVerification {
     return plan;
   }
 
-  private Plan choose(List<ProjectName> names, String key, IndexClient index) {
+  private Plan choose(List<ProjectName> names, String key, PackageIndexClient index) {
     List<String> wheels = new ArrayList<>();
     List<Skipped> skipped = new ArrayList<>();
     for (ProjectName name : names) {
@@ -172,7 +172,7 @@ final class LegacySurvey extends LegacyVerification {
     return new Plan("asaman/survey-plan/1", key, wheels, skipped);
   }
 
-  private Optional<Release> newest(ProjectName name, IndexClient index) {
+  private Optional<Release> newest(ProjectName name, PackageIndexClient index) {
     List<DistributionFile> files =
         index.findProject(name).stream()
             .flatMap(project -> project.files().stream())

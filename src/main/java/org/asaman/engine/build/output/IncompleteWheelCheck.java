@@ -17,7 +17,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -47,12 +47,12 @@ public final class IncompleteWheelCheck {
   private final AtomicBoolean skipReported = new AtomicBoolean();
 
   private final CacheStore store;
-  private final IndexClient sdistIndex;
+  private final PackageIndexClient sdistIndex;
   private final TargetSystem system;
   private final ProgressListener listener;
 
   public IncompleteWheelCheck(
-      CacheStore store, IndexClient sdistIndex, TargetSystem system, ProgressListener listener) {
+      CacheStore store, PackageIndexClient sdistIndex, TargetSystem system, ProgressListener listener) {
     this.store = store;
     this.sdistIndex = sdistIndex;
     this.system = system;
@@ -193,9 +193,9 @@ public final class IncompleteWheelCheck {
             new ProgressEvent.VerboseMessage(
                 source.subject()
                     + " is not compared: its published wheel is too large or cannot be read"));
-      } else if (wheel.isEmpty() && sdistIndex.isOffline()) {
+      } else if (wheel.isEmpty() && sdistIndex.isIndexDisabled()) {
         reportSkippedOnce("no index is used");
-      } else if (!sdistIndex.isOffline()) {
+      } else if (!sdistIndex.isIndexDisabled()) {
         store.putValue(
             wheel.isEmpty() ? noWheelKey : Digest.ofUtf8(cacheKey), String.join("\0", names));
       }
@@ -211,7 +211,7 @@ public final class IncompleteWheelCheck {
   /// Returns the best wheel published alongside this sdist. `--find-links` folders may hold the
   /// user's own wheels, so they are searched only if no index is used.
   private Optional<DistributionFile> findPublishedWheel(SourcePackage source) {
-    IndexClient index = sdistIndex.isOffline() ? sdistIndex : sdistIndex.withoutFindLinks();
+    PackageIndexClient index = sdistIndex.isIndexDisabled() ? sdistIndex : sdistIndex.withoutFindLinks();
     List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));
     List<DistributionFile> files =
         index.listFiles(source.name()).stream()

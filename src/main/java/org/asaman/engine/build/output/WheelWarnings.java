@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -23,7 +23,7 @@ import org.asaman.formats.wheel.WheelName;
 ///
 /// @param locked true if a build lock pins the build tools of all packages
 public record WheelWarnings(
-    IndexClient index, HermeticBuildRules rules, boolean locked, ProgressListener listener) {
+    PackageIndexClient index, HermeticBuildRules rules, boolean locked, ProgressListener listener) {
   private static final int MAX_LISTED_FILES = 8;
 
   void report(BuiltWheel wheel) {

@@ -2,7 +2,7 @@ package org.asaman.engine.build.output;
 
 import java.util.List;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
@@ -14,14 +14,14 @@ import org.asaman.formats.requirements.Hash;
 public final class YankedReleaseCheck {
   private static final int MAX_REASON_LENGTH = 200;
 
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final ProgressListener listener;
 
   /// Set after the first failed index request, so that other packages do not wait for the index
   /// again.
   private volatile boolean indexUnreachable;
 
-  public YankedReleaseCheck(IndexClient index, ProgressListener listener) {
+  public YankedReleaseCheck(PackageIndexClient index, ProgressListener listener) {
     this.index = index;
     this.listener = listener;
   }

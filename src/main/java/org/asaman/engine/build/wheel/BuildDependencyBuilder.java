@@ -24,8 +24,8 @@ import org.asaman.engine.buildenv.resolver.UvError;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
@@ -77,9 +77,9 @@ public final class BuildDependencyBuilder {
   private final Interpreter interpreter;
   private final BuildRequirementResolver resolver;
   private final SourceFetcher sourceFetcher;
-  private final IndexClient buildIndex;
-  private final PinnedFileCheck sdistIndexCheck;
-  private final PinnedFileCheck toolIndexCheck;
+  private final PackageIndexClient buildIndex;
+  private final LockedDistributionVerifier sdistIndexCheck;
+  private final LockedDistributionVerifier toolIndexCheck;
   private final BuildCallback buildCallback;
   private final boolean buildAllFromSource;
   private final ProgressListener listener;
@@ -88,9 +88,9 @@ public final class BuildDependencyBuilder {
       Interpreter interpreter,
       BuildRequirementResolver resolver,
       SourceFetcher sourceFetcher,
-      IndexClient buildIndex,
-      PinnedFileCheck sdistIndexCheck,
-      PinnedFileCheck toolIndexCheck,
+      PackageIndexClient buildIndex,
+      LockedDistributionVerifier sdistIndexCheck,
+      LockedDistributionVerifier toolIndexCheck,
       BuildCallback buildCallback,
       boolean buildAllFromSource,
       ProgressListener listener) {

@@ -17,7 +17,7 @@ import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
-import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
@@ -38,7 +38,7 @@ public final class BuildToolSelector {
   private final BuildSettings settings;
   private final SourceFetcher sourceFetcher;
   private final BuildToolDownloader downloader;
-  private final PinnedFileCheck distributionVerifier;
+  private final LockedDistributionVerifier distributionVerifier;
   private final BuildDependencyBuilder toolBuilder;
   private final ExcludeNewerCheck excludeNewerCheck;
 
@@ -47,7 +47,7 @@ public final class BuildToolSelector {
       BuildSettings settings,
       SourceFetcher sourceFetcher,
       BuildToolDownloader downloader,
-      PinnedFileCheck distributionVerifier,
+      LockedDistributionVerifier distributionVerifier,
       BuildDependencyBuilder toolBuilder,
       ExcludeNewerCheck excludeNewerCheck) {
     this.system = system;

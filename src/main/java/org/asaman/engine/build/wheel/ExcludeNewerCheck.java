@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedRequirement;
@@ -40,7 +40,7 @@ import org.asaman.formats.requirements.Release;
 public record ExcludeNewerCheck(
     BuildRequest request,
     TargetSystem system,
-    PinnedFileCheck distributionVerifier,
+    LockedDistributionVerifier distributionVerifier,
     ProgressListener listener) {
   private static final String LATER_DATE_HINT =
       "to allow it, set a later exclude-newer in your settings for asaman";

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedSettingsCheck;
@@ -38,8 +38,8 @@ public record PackageSourcePreparer(
     SourceFetcher sourceFetcher,
     GitDependencyArchiver gitArchiver,
     TargetSystem system,
-    PinnedFileCheck sdistIndexCheck,
-    PinnedFileCheck toolIndexCheck,
+    LockedDistributionVerifier sdistIndexCheck,
+    LockedDistributionVerifier toolIndexCheck,
     ExcludeNewerCheck excludeNewerCheck,
     CachePolicy cachePolicy,
     ProgressListener listener) {

@@ -9,8 +9,8 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.plan.PublishedWheelPlan;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -31,7 +31,7 @@ import org.asaman.formats.wheel.WheelName;
 /// that the user pinned.
 public record PublishedWheelDownloader(
     SourceFetcher sourceFetcher,
-    PinnedFileCheck distributionVerifier,
+    LockedDistributionVerifier distributionVerifier,
     Interpreter interpreter,
     ProgressListener listener) {
 
@@ -86,7 +86,7 @@ public record PublishedWheelDownloader(
           && line.hashes().isEmpty()
           && line.target() instanceof RequirementTarget.Named) {
         distributionVerifier.requireListed(
-            new PinnedFileCheck.Pin(
+            new LockedDistributionVerifier.Pin(
                 plan.lockFile().orElseThrow(),
                 WheelName.parse(file.filename()).release(),
                 file.filename(),
@@ -95,7 +95,7 @@ public record PublishedWheelDownloader(
       }
       return new DistributionFile(
           file.filename(),
-          IndexClient.urlForLock(file.url()),
+          PackageIndexClient.urlForLock(file.url()),
           List.of(Hash.sha256(digest.hash())),
           file.uploadTime(),
           OptionalLong.of(digest.size()));

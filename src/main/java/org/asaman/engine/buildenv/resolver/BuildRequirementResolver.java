@@ -25,7 +25,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -92,7 +92,7 @@ public final class BuildRequirementResolver {
 
   private final UvRunner uv;
   private final CacheStore store;
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final GreedyRequirementResolver greedyResolver;
   private final Interpreter interpreter;
   private final InstantSource clock;
@@ -103,7 +103,7 @@ public final class BuildRequirementResolver {
   /// @param cachePolicy controls whether resolutions cached by earlier runs are reused
   public BuildRequirementResolver(
       UvRunner uv,
-      IndexClient index,
+      PackageIndexClient index,
       Interpreter interpreter,
       InstantSource clock,
       CachePolicy cachePolicy) {
@@ -246,7 +246,7 @@ public final class BuildRequirementResolver {
     lines.add(interpreter.fingerprint());
     lines.add("no-index " + UvRunner.hasNoIndex(configuration));
     configuration.indexes().forEach(index -> lines.add("index " + index));
-    lines.addAll(configuration.router().describeRules());
+    lines.addAll(configuration.indexSelector().describeRules());
     configuration.findLinks().forEach(link -> lines.addAll(fingerprintFindLinks(link)));
     return String.join("\n", lines);
   }

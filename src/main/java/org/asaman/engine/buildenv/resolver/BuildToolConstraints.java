@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.InstallerBuildSettings.Constraint;
 import org.asaman.formats.requirements.Hash;
@@ -84,7 +84,7 @@ public record BuildToolConstraints(
   /// `setuptools>=70` for an sdist from 2020. Each such tool adds a date shortly after its release,
   /// when all its files have been uploaded. The last date is today.
   List<ExcludeNewerCutoff> retryCutoffsForInstallerConfig(
-      ExcludeNewerCutoff firstCutoff, IndexClient index, Instant now) {
+      ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
     List<Requirement> requirements =
         Stream.concat(
                 constraints.stream().map(Constraint::requirement),
@@ -99,7 +99,7 @@ public record BuildToolConstraints(
   /// released after `firstCutoff`. Callers try these dates last, so that builds which already
   /// resolve are not affected.
   List<ExcludeNewerCutoff> retryCutoffsForAsamanConfig(
-      ExcludeNewerCutoff firstCutoff, IndexClient index, Instant now) {
+      ExcludeNewerCutoff firstCutoff, PackageIndexClient index, Instant now) {
     return asamanConfigRequirements.isEmpty()
         ? List.of()
         : laterCutoffsFor(
@@ -109,7 +109,7 @@ public record BuildToolConstraints(
   private static List<ExcludeNewerCutoff> laterCutoffsFor(
       List<Requirement> requirements,
       ExcludeNewerCutoff firstCutoff,
-      IndexClient index,
+      PackageIndexClient index,
       Instant now) {
     if (firstCutoff.reason() == ExcludeNewerCutoff.Reason.ASKED) {
       return List.of();
@@ -127,7 +127,7 @@ public record BuildToolConstraints(
         .toList();
   }
 
-  private static Optional<Instant> findFirstUploadTime(Requirement requirement, IndexClient index) {
+  private static Optional<Instant> findFirstUploadTime(Requirement requirement, PackageIndexClient index) {
     return index.listFiles(requirement.name()).stream()
         .filter(file ->
             file.version(requirement.name()).filter(requirement.specifier()::contains).isPresent())

@@ -8,9 +8,9 @@ import java.util.function.Function;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexProjectListing;
-import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.IndexProjectPage;
+import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -22,20 +22,20 @@ import org.asaman.formats.problem.PinFile;
 /// index.
 public final class BuildToolDownloader implements BuildToolWheelProvider {
   private final CacheStore store;
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final Interpreter interpreter;
   private final BestWheelSelector wheelSelector;
   private final Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lockedFileLookup;
   private final ComputeOnceMap<PinnedBuildRequirement, BuildToolWheel> wheels = new ComputeOnceMap<>();
 
-  public BuildToolDownloader(CacheStore store, IndexClient index, Interpreter interpreter) {
+  public BuildToolDownloader(CacheStore store, PackageIndexClient index, Interpreter interpreter) {
     this(
         store, index, interpreter, new BestWheelSelector(interpreter::tags), _ -> Optional.empty());
   }
 
   private BuildToolDownloader(
       CacheStore store,
-      IndexClient index,
+      PackageIndexClient index,
       Interpreter interpreter,
       BestWheelSelector wheelSelector,
       Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lockedFileLookup) {
@@ -55,7 +55,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
 
   /// Returns a provider that also verifies that the package index really publishes each wheel.
   /// Without this check, a tampered lock file could supply the URL and hash of any file.
-  public BuildToolWheelProvider withIndexCheck(PinnedFileCheck fileCheck, PinFile pinFile) {
+  public BuildToolWheelProvider withIndexCheck(LockedDistributionVerifier fileCheck, PinFile pinFile) {
     return (packageLabel, pin) -> {
       BuildToolWheel wheel = fetch(packageLabel, pin);
       Optional<URI> url =
@@ -67,7 +67,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
                       .findFirst())
               .map(DistributionFile::url);
       fileCheck.requireListed(
-          new PinnedFileCheck.Pin(pinFile, pin.release(), wheel.fileName(), wheel.digest(), url));
+          new LockedDistributionVerifier.Pin(pinFile, pin.release(), wheel.fileName(), wheel.digest(), url));
       return wheel;
     };
   }
@@ -119,7 +119,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   /// Lists the project's files on the index, leaving out those whose hash contradicts `pin`. Throws
   /// if no file is left.
   private List<DistributionFile> listMatchingFiles(String packageLabel, PinnedBuildRequirement pin) {
-    Optional<IndexProjectListing> project = index.findProject(pin.name());
+    Optional<IndexProjectPage> project = index.findProject(pin.name());
     List<DistributionFile> files =
         project.stream()
             .flatMap(listing -> listing.files().stream())

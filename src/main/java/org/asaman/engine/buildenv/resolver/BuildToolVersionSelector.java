@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Specifier;
@@ -35,7 +35,7 @@ final class BuildToolVersionSelector {
   private final List<String> unparsedFileNames = new ArrayList<>();
 
   BuildToolVersionSelector(
-      IndexProjectListing project, Version pythonVersion, BestWheelSelector wheelSelector) {
+      IndexProjectPage project, Version pythonVersion, BestWheelSelector wheelSelector) {
     this.name = project.name();
     this.pythonVersion = pythonVersion;
     this.wheelSelector = wheelSelector;

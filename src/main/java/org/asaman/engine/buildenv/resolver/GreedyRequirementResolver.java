@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
@@ -40,14 +40,14 @@ final class GreedyRequirementResolver {
   /// downloads through a chain of dependencies.
   private static final int MAX_TOOLS = 64;
 
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final CacheStore store;
   private final Interpreter interpreter;
   private final BestWheelSelector wheelSelector;
   private final ComputeOnceMap<ProjectName, BuildToolVersionSelector> versionSelectors = new ComputeOnceMap<>();
   private final ComputeOnceMap<DistributionFile, BuildToolMetadata> metadataCache = new ComputeOnceMap<>();
 
-  GreedyRequirementResolver(IndexClient index, CacheStore store, Interpreter interpreter) {
+  GreedyRequirementResolver(PackageIndexClient index, CacheStore store, Interpreter interpreter) {
     this.index = index;
     this.store = store;
     this.interpreter = interpreter;

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -65,7 +65,7 @@ public record ResolvedBuildRequirements(
   }
 
   /// Returns warnings about build tools that may be newer than the cutoff date.
-  public List<String> cutoffWarnings(IndexClient index) {
+  public List<String> cutoffWarnings(PackageIndexClient index) {
     return Stream.concat(missingUploadTimeWarning().stream(), findLinksWarning(index).stream())
         .toList();
   }
@@ -90,7 +90,7 @@ public record ResolvedBuildRequirements(
 
   /// Returns a warning if the user passed `--exclude-newer` and some tools come from
   /// `--find-links`. uv does not filter such files by date.
-  public Optional<String> findLinksWarning(IndexClient index) {
+  public Optional<String> findLinksWarning(PackageIndexClient index) {
     return cutoff
         .filter(date -> date.reason() == ExcludeNewerCutoff.Reason.ASKED)
         .map(_ ->

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -105,7 +105,7 @@ public record UvError(String stderr, int exitCode) {
 
   /// Finds the projects that `--exclude-newer` rejected for lack of an upload time. Takes the wheel
   /// names from uv's error output, and looks each one up on the index.
-  Set<ProjectName> findUndatedProjects(IndexClient index) {
+  Set<ProjectName> findUndatedProjects(PackageIndexClient index) {
     Set<String> wheelNames =
         WHEEL_NAME_PATTERN
             .matcher(stderr)

@@ -19,7 +19,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.ProcessExecutionContext.Mount;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexProxyServer;
 import org.asaman.engine.index.LoopbackServer;
@@ -82,7 +82,7 @@ public record UvRunner(
   /// differently from asaman. When that matters, uv is pointed at a local proxy server that
   /// downloads through `index`.
   ChildProcess.ProcessResult compile(
-      IndexClient index,
+      PackageIndexClient index,
       PythonLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {

@@ -13,7 +13,7 @@ import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.NetworkErrors;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
-import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.problem.SetupException;
 
 /// Chooses the credentials for each HTTP request.
@@ -29,7 +29,7 @@ public final class CredentialProvider {
   private final List<URI> configuredUrls;
   private final Netrc netrc;
   private final Keyring keyring;
-  private final IndexRouter indexRouter;
+  private final PackageIndexSelector indexRouter;
   private final Lazy<UvCredentialStore> uvCredentials;
 
   /// The servers (`scheme://host:port`) that have asked for authentication. Like uv, asaman sends
@@ -39,7 +39,7 @@ public final class CredentialProvider {
   /// @param configuredUrls the indexes and find-links pages that the user configured
   public CredentialProvider(
       List<URI> configuredUrls,
-      IndexRouter indexRouter,
+      PackageIndexSelector indexRouter,
       Keyring keyring,
       Map<String, String> environment) {
     this.netrc = Netrc.load(environment);

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
@@ -25,13 +25,13 @@ import org.asaman.formats.problem.SetupException;
 
 /// Fetches credentials from the `keyring` command, and caches the result for each index.
 public final class Keyring {
-  public static final Keyring NONE = new Keyring(Map.of(), IndexRouter.NONE);
+  public static final Keyring NONE = new Keyring(Map.of(), PackageIndexSelector.NONE);
 
   private final Map<String, String> environment;
-  private final IndexRouter indexRouter;
+  private final PackageIndexSelector indexRouter;
   private final Map<URI, Optional<String>> credentialsByIndex = new ConcurrentHashMap<>();
 
-  public Keyring(Map<String, String> environment, IndexRouter indexRouter) {
+  public Keyring(Map<String, String> environment, PackageIndexSelector indexRouter) {
     this.environment = environment;
     this.indexRouter = indexRouter;
   }
@@ -70,7 +70,7 @@ public final class Keyring {
                 redactedUrl,
                 Urls.withoutUserInfo(indexUrl).getRawAuthority(),
                 redactedUrl.replaceFirst("/$", "")));
-    for (ConfiguredIndex source : indexRouter.configuredIndexes()) {
+    for (ConfiguredPackageIndex source : indexRouter.configuredIndexes()) {
       if (!source.name().isEmpty()
           && source.index().map(IndexUrl::url).equals(Optional.of(indexUrl))) {
         PackageManager.lockAdapters()

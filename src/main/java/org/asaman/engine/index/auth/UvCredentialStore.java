@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.Urls;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.toml.TomlTableReader;
@@ -23,7 +23,7 @@ public final class UvCredentialStore {
   private final List<Credential> credentials;
 
   public UvCredentialStore(Map<String, String> environment) {
-    ManagerSettingsReader settings = new ManagerSettingsReader(Path.of(""), environment, Map.of());
+    PackageManagerConfigReader settings = new PackageManagerConfigReader(Path.of(""), environment, Map.of());
     Optional<Path> dataHome =
         settings
             .environmentVariable(OperatingSystem.isWindows() ? "APPDATA" : "XDG_DATA_HOME")
@@ -44,7 +44,7 @@ public final class UvCredentialStore {
 
   private static List<Credential> read(Path file) {
     try {
-      return ManagerSettingsReader.readTomlIfExists(file).stream()
+      return PackageManagerConfigReader.readTomlIfExists(file).stream()
           .flatMap(document -> document.tables("credential").stream())
           .map(UvCredentialStore::parseCredential)
           .toList();

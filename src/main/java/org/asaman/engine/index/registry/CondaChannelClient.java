@@ -18,7 +18,7 @@ import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexTransport;
+import org.asaman.engine.index.IndexHttpClient;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.ResumableDownload;
 import org.asaman.engine.index.http.HttpResponse;
@@ -36,20 +36,22 @@ import org.asaman.formats.requirements.Hash;
 /// credentials and proxies as for a Python package index.
 public final class CondaChannelClient {
   private static final long MAX_FILE_BYTES = 1L << 30;
-  private static final String RELAYED_SHARDS_PATH = "relayed-shards/";
+  private static final String PROXIED_SHARDS_PATH = "relayed-shards/";
   private static final Map<String, String> CONDITIONAL_HEADER_NAMES =
       Map.of("ETag", "If-None-Match", "Last-Modified", "If-Modified-Since");
 
   private final URI channelUrl;
-  private final IndexTransport transport;
+  private final IndexHttpClient httpClient;
   private final CacheStore store;
   private final ProgressListener listener;
   private final ComputeOnceMap<String, Optional<Digest>> indexFiles = new ComputeOnceMap<>();
 
-  /// Maps each shard folder on the loopback relay to the upstream URL of its shards.
+  /// Maps a folder on the local proxy to the remote URL that it stands for. These folders hold
+  /// shards, which are conda's per-package metadata files.
   private final Map<String, URI> upstreamShardUrls = new ConcurrentHashMap<>();
 
-  /// A cached repodata file. The component names are stored as JSON in the cache.
+  /// A cached conda metadata file, such as `repodata.json`. Do not rename these fields: they are
+  /// the JSON keys in the cache.
   ///
   /// @param validators headers such as `If-None-Match`, for a later conditional request
   record CacheEntry(String sha256, long size, Map<String, String> validators) {
@@ -58,8 +60,8 @@ public final class CondaChannelClient {
     }
   }
 
-  /// @param isMirror true if the user configured this channel as a mirror. Only a mirror receives
-  ///   the `default` credentials of a netrc file
+  /// @param isMirror true if the user chose this URL with `--toolchain-mirror`. Only then are the
+  ///   credentials in netrc's `default` entry sent to it
   public CondaChannelClient(
       String channelUrl,
       boolean isMirror,
@@ -73,8 +75,8 @@ public final class CondaChannelClient {
       throw AsamanException.usage(
           "'" + redactSecrets(channelUrl) + "' is not an address", "correct --toolchain-mirror");
     }
-    this.transport =
-        new IndexTransport(
+    this.httpClient =
+        new IndexHttpClient(
             isMirror ? networkSettings.withAdditionalIndex(this.channelUrl) : networkSettings,
             environment,
             Backoff.DEFAULT,
@@ -118,7 +120,8 @@ public final class CondaChannelClient {
           Optional<CacheEntry> cachedEntry =
               JsonCache.find(store, key, CacheEntry.class)
                   .filter(entry -> store.has(entry.digest()));
-          // A shard is named after its hash, so a cached shard needs no revalidation.
+          // A file that is named after its hash never changes, so the cached copy needs no request.
+          // This is true of conda's per-package metadata files (shards).
           return cachedEntry
               .filter(entry -> path.contains(entry.sha256()))
               .or(() ->
@@ -134,7 +137,7 @@ public final class CondaChannelClient {
             .getOrDefault(
                 path.substring(0, nameStart), channelUrl.resolve(path.substring(0, nameStart)))
             .resolve(path.substring(nameStart)),
-        new IndexTransport.Exchange<>() {
+        new IndexHttpClient.Request<>() {
           @Override
           public Map<String, String> requestHeaders() {
             return cachedEntry.map(CacheEntry::validators).orElse(Map.of());
@@ -145,7 +148,8 @@ public final class CondaChannelClient {
             return ResponseBodyStream.TimeLimit.FILE_DOWNLOAD;
           }
 
-          // Mirrors that lack an optional repodata format respond with various error statuses.
+          // Only repodata.json is mandatory. For other formats such as .zst, treat these error
+          // statuses as "not found", because mirrors do not always answer 404.
           @Override
           public boolean handlesStatus(int status) {
             return (status == 304 && cachedEntry.isPresent())
@@ -186,9 +190,9 @@ public final class CondaChannelClient {
     }
   }
 
-  private <T> T get(URI url, IndexTransport.Exchange<T> exchange) {
+  private <T> T get(URI url, IndexHttpClient.Request<T> request) {
     try {
-      return transport.get(url, exchange);
+      return httpClient.get(url, request);
     } catch (AsamanException e) {
       throw toChannelError(url, e);
     } catch (SetupException e) {
@@ -196,8 +200,9 @@ public final class CondaChannelClient {
     }
   }
 
-  /// Redacts secrets from a transport error, and gives it a hint that fits a conda channel. Drops
-  /// the cause, which may contain a token.
+  /// Rewrites an HTTP error for display: removes secrets from its URL and message, and adds a hint
+  /// about `--toolchain-mirror`. The original exception is not attached, because it may contain an
+  /// access token.
   private static AsamanException toChannelError(URI url, AsamanException error) {
     String displayUrl = redactSecrets(Urls.redact(url));
     return switch (error.problem()) {
@@ -219,19 +224,21 @@ public final class CondaChannelClient {
     };
   }
 
-  /// Rewrites an absolute shards URL in a shard index to point to the relay, and returns the digest
-  /// of the result. The solver would otherwise fetch the shards directly, without the user's
-  /// credentials.
-  private Digest routeShardsThroughRelay(String path, Digest digest) {
-    Optional<CondaShardIndex> index =
-        CondaShardIndex.read(store.verifiedPath(digest))
+  /// Makes the conda solver download per-package metadata (shards) through asaman's local proxy.
+  ///
+  /// A channel's list of shards may give an absolute URL, which the solver would request without
+  /// the user's credentials. This method replaces that URL, and returns the digest of the rewritten
+  /// list.
+  private Digest routeShardsThroughProxy(String path, Digest digest) {
+    Optional<CondaShardedRepodata> index =
+        CondaShardedRepodata.read(store.verifiedPath(digest))
             .filter(shardIndex -> shardIndex.shardsBaseUrl().matches("(\\w+:)?/.*"));
     if (index.isEmpty()) {
       return digest;
     }
     URI indexUrl = channelUrl.resolve(path);
     upstreamShardUrls.put(
-        path.replace(CondaShardIndex.FILE_NAME, RELAYED_SHARDS_PATH),
+        path.replace(CondaShardedRepodata.FILE_NAME, PROXIED_SHARDS_PATH),
         Urls.resolveLink(indexUrl, index.get().shardsBaseUrl().replaceFirst("/*$", "/"))
             .orElseThrow(() ->
                 toChannelError(
@@ -240,11 +247,12 @@ public final class CondaChannelClient {
                         indexUrl,
                         "has its shards at an address that asaman does not follow",
                         "use another --toolchain-mirror"))));
-    return store.write(out -> index.get().writeWithBaseUrl(RELAYED_SHARDS_PATH, out));
+    return store.write(out -> index.get().writeWithBaseUrl(PROXIED_SHARDS_PATH, out));
   }
 
-  /// Starts a loopback server that relays the channel's repodata to the solver.
-  public LoopbackServer startRelay() {
+  /// Starts a proxy on localhost, through which the conda solver (py-rattler) reads the channel's
+  /// package metadata.
+  public LoopbackServer startProxy() {
     return new LoopbackServer(
         "py-rattler",
         (path, exchange) -> {
@@ -252,15 +260,15 @@ public final class CondaChannelClient {
               Optional.of(path)
                   .filter(_ -> path.matches("(\\w[\\w.-]*/){0,4}\\w[\\w.-]*"))
 
-                  // The solver probes every repodata format. Skip the .bz2 download if the .zst
-                  // file exists.
+                  // The conda solver requests repodata.json in every compression format, but needs
+                  // only one. If the .zst file exists, do not download the .bz2 file.
                   .filter(_ ->
                       !path.endsWith(".bz2")
                           || fetchIndexFile(path.replace(".bz2", ".zst")).isEmpty())
                   .flatMap(this::fetchIndexFile)
                   .map(digest ->
-                      path.endsWith(CondaShardIndex.FILE_NAME)
-                          ? routeShardsThroughRelay(path, digest)
+                      path.endsWith(CondaShardedRepodata.FILE_NAME)
+                          ? routeShardsThroughProxy(path, digest)
                           : digest);
           if (file.isEmpty() || exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(file.isEmpty() ? 404 : 200, -1);

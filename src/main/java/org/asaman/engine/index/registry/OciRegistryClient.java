@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexConfiguration;
-import org.asaman.engine.index.IndexTransport;
+import org.asaman.engine.index.IndexHttpClient;
 import org.asaman.engine.index.ResumableDownload;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.NetworkErrors;
@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// @param digest the SHA-256 of the image's manifest, or of its multi-platform manifest list
 public record OciRegistryClient(
-    IndexTransport transport, URI registryUrl, String repository, String digest) {
+    IndexHttpClient httpClient, URI registryUrl, String repository, String digest) {
   /// The prefix that marks a reference to a container image.
   public static final String SCHEME = "oci://";
 
@@ -68,7 +68,7 @@ public record OciRegistryClient(
     boolean isLocal = Urls.isLocalhost(URI.create("http://" + host));
     OciRegistryClient client =
         new OciRegistryClient(
-            new IndexTransport(
+            new IndexHttpClient(
                 IndexConfiguration.of(), environment, Backoff.DEFAULT, Map.of("Accept", ACCEPT)),
             URI.create((isLocal ? "http://" : "https://") + host + "/v2/"),
             matcher.group("name"),
@@ -92,7 +92,7 @@ public record OciRegistryClient(
             endpointUrl(kind == PartKind.MANIFEST ? "manifests" : "blobs", "sha256:" + sha256),
             List.of(Hash.sha256(sha256)));
     try (ResumableDownload download = new ResumableDownload(file, List.of(), target, _ -> {})) {
-      transport.get(file.url(), download, authenticate());
+      httpClient.get(file.url(), download, authenticate());
     }
   }
 
@@ -102,7 +102,7 @@ public record OciRegistryClient(
 
   private String resolveTag(String tag) {
     return Digest.of(
-            transport.get(
+            httpClient.get(
                 endpointUrl("manifests", tag), OciRegistryClient::readJsonBody, authenticate()))
         .hash();
   }
@@ -110,8 +110,8 @@ public record OciRegistryClient(
   /// Returns the `Authorization` header for the registry: a bearer token if the registry demands
   /// one, or else the user's credentials.
   private Optional<String> authenticate() {
-    return transport
-        .get(registryUrl, new BearerChallengeExchange())
+    return httpClient
+        .get(registryUrl, new BearerChallengeRequest())
         .map(challenge -> {
           Map<String, String> parameters = new HashMap<>();
           CHALLENGE_PARAMETER_PATTERN
@@ -120,7 +120,7 @@ public record OciRegistryClient(
               .forEach(match -> parameters.put(match.group(1), match.group(2)));
           return "Bearer " + fetchToken(parameters);
         })
-        .or(() -> transport.authorizationFor(registryUrl));
+        .or(() -> httpClient.authorizationFor(registryUrl));
   }
 
   private String fetchToken(Map<String, String> parameters) {
@@ -130,13 +130,13 @@ public record OciRegistryClient(
             .formatted(
                 URLEncoder.encode(parameters.getOrDefault("service", ""), StandardCharsets.UTF_8),
                 repository);
-    // The registry chooses the token server, so send that server only the registry's own
-    // credentials.
+    // The registry can name any host as its token server. Send only the credentials for the
+    // registry, never those that the user has stored for that other host.
     byte[] response =
-        transport.get(
+        httpClient.get(
             URI.create(realm + "?" + query),
             OciRegistryClient::readJsonBody,
-            transport.authorizationFor(registryUrl));
+            httpClient.authorizationFor(registryUrl));
     try {
       var json = new JsonMapper().readTree(response);
       String token = json.path("token").asString(json.path("access_token").asString(""));
@@ -144,7 +144,7 @@ public record OciRegistryClient(
         return token;
       }
     } catch (JacksonException _) {
-      // Invalid JSON is reported below as a missing token.
+      // Invalid JSON leads to the "gives no token" error below.
     }
     throw NetworkErrors.requestError(realm, "gives no token for " + repository, "");
   }
@@ -161,15 +161,15 @@ public record OciRegistryClient(
         return realm;
       }
     } catch (IllegalArgumentException _) {
-      // A malformed URL is rejected below, like an unsafe one.
+      // A malformed URL leads to the error below.
     }
     throw NetworkErrors.requestError(registryUrl, "asks for a login at no safe address", "");
   }
 
   /// Reads the registry's `WWW-Authenticate: Bearer` challenge. The result is empty if the registry
   /// demands no token.
-  private static final class BearerChallengeExchange
-      implements IndexTransport.Exchange<Optional<String>> {
+  private static final class BearerChallengeRequest
+      implements IndexHttpClient.Request<Optional<String>> {
     @Override
     public boolean handlesStatus(int status) {
       return status == 401;
@@ -196,7 +196,8 @@ public record OciRegistryClient(
     return body;
   }
 
-  /// The two kinds of image parts, which a registry serves under different URLs.
+  /// The kinds of file that make up a container image. A registry serves them under `/manifests/`
+  /// and `/blobs/`.
   public enum PartKind {
     /// A manifest, or a list of manifests.
     MANIFEST,

@@ -1,5 +1,5 @@
-/// Downloads from servers other than Python package indexes: conda channels and OCI container
-/// registries. Both clients reuse the index transport for retries, credentials and proxies.
+/// Clients for conda channels and OCI container registries. They handle retries, credentials and
+/// proxies with the same HTTP code as the client for Python package indexes.
 ///
 /// Start at [CondaChannelClient] or [OciRegistryClient].
 package org.asaman.engine.index.registry;

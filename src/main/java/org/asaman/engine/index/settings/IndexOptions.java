@@ -19,7 +19,7 @@ public record IndexOptions(
     List<String> trustedHosts,
     boolean noIndex,
     List<URI> findLinks,
-    List<ConfiguredIndex> configuredIndexes) {
+    List<ConfiguredPackageIndex> configuredIndexes) {
   /// The options for `--no-index` without any `--find-links`.
   public static final IndexOptions NO_INDEX =
       new IndexOptions(

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -121,7 +121,7 @@ public record LockedPackage(
       case RequirementTarget.Named _ -> true;
       case RequirementTarget.Unbuildable _ -> false;
       case RequirementTarget.Git git -> sdist.filename().endsWith(git.source().archiveSuffix());
-      case RequirementTarget.Url url -> IndexClient.urlForLock(url.uri()).equals(sdist.url());
+      case RequirementTarget.Url url -> PackageIndexClient.urlForLock(url.uri()).equals(sdist.url());
       case RequirementTarget.ArchivePath path -> {
         try {
           Digest digest = Digest.of(Files.readAllBytes(path.path()));

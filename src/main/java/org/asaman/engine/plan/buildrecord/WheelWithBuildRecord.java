@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
@@ -123,7 +123,7 @@ public record WheelWithBuildRecord(
   }
 
   /// Returns true if the user's index lists the recorded sdist, with its hash, for this release.
-  public boolean isSdistOnIndex(IndexClient index) {
+  public boolean isSdistOnIndex(PackageIndexClient index) {
     return index
         .locateFile(release().name(), recordedSdist())
         .filter(file -> !file.hashes().isEmpty() && !file.isWheel())
@@ -276,7 +276,7 @@ public record WheelWithBuildRecord(
     BuildRecord.Run run = record.run();
     return new DistributionFile(
         sdist.filename(),
-        IndexClient.sanitizeUntrustedUrl(run.sdistUrl().map(URI::create)),
+        PackageIndexClient.sanitizeUntrustedUrl(run.sdistUrl().map(URI::create)),
         List.of(Hash.sha256(sdist.sha256())),
         run.sdistUploadTime().map(Instant::parse),
         OptionalLong.of(sdist.size()));

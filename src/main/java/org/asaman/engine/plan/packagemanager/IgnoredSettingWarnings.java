@@ -4,8 +4,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.formats.requirements.OptionLine;
 import org.asaman.formats.requirements.RequirementsFileOptions;
 import org.asaman.formats.requirements.RequirementsOption;
@@ -51,7 +51,7 @@ public final class IgnoredSettingWarnings {
     warnings.add(location + ": asaman does not apply " + setting + "; " + hint);
   }
 
-  void checkUv(List<TomlTableReader> files, ManagerSettingsReader settings) {
+  void checkUv(List<TomlTableReader> files, PackageManagerConfigReader settings) {
     for (TomlTableReader file : files) {
       UNSUPPORTED_UV_KEYS.forEach(key -> warnIfSet(file, key.name(), key.hint()));
       if (file.tables("index").stream().anyMatch(index -> index.has("exclude-newer"))) {
@@ -71,7 +71,7 @@ public final class IgnoredSettingWarnings {
         .forEach(key -> warn("the environment", "uv's " + key.name(), key.hint()));
   }
 
-  void checkPip(PipSettings pip, List<OptionLine> options) {
+  void checkPip(PipConfigReader pip, List<OptionLine> options) {
     UNSUPPORTED_PIP_KEYS.stream()
         .filter(key -> pip.installValue(key.name()).isPresent())
         .forEach(key -> warn("pip's configuration", key.name(), key.hint()));

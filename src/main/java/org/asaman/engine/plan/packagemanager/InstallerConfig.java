@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.InstallerBuildSettings.Setting;
@@ -91,7 +91,7 @@ public record InstallerConfig(
     SortedMap<ProjectName, NonIndexSource> mergedSources = new TreeMap<>(nonIndexSources);
     sources.keys().stream()
         .filter(name ->
-            ManagerSettingsReader.dependencyTables(sources, name).stream()
+            PackageManagerConfigReader.dependencyTables(sources, name).stream()
                 .anyMatch(source -> !source.has("index")))
         .forEach(name ->
             mergedSources.putIfAbsent(

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
-import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
+import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.engine.plan.packagemanager.InstallerConfig.NonIndexSource;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettingsAdapter.BuildSettingsKind;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -50,7 +50,7 @@ public final class InstallerConfigReader {
 
   private final Path input;
   private final List<RequirementLine> requirements;
-  private final ManagerSettingsReader settingsReader;
+  private final PackageManagerConfigReader settingsReader;
   private final UvConfigFiles uvFiles;
   private final IgnoredSettingWarnings ignoredSettings = new IgnoredSettingWarnings();
   private final List<Setting> globalSettings = new ArrayList<>();
@@ -69,7 +69,7 @@ public final class InstallerConfigReader {
       Map<String, String> markers) {
     this.input = input;
     this.requirements = requirements;
-    this.settingsReader = ManagerSettingsReader.forInputFile(input, environment, markers);
+    this.settingsReader = PackageManagerConfigReader.forInputFile(input, environment, markers);
     this.uvFiles = new UvConfigFiles(settingsReader);
   }
 
@@ -80,7 +80,7 @@ public final class InstallerConfigReader {
       ProjectConfig config, List<OptionLine> options, Set<ProjectName> nonIndexPackages) {
     PackageManagerSettingsAdapter adapter = PackageManagerSettings.adapter(PackageManager.of(input));
     Set<BuildSettingsKind> kinds = adapter.buildSettingsKinds();
-    PipSettings pip = new PipSettings(Optional.empty(), settingsReader.environment());
+    PipConfigReader pip = new PipConfigReader(Optional.empty(), settingsReader.environment());
     Stream.of(
             settingsReader.environmentVariable("UV_BUILD_CONSTRAINT"),
             pip.installValue("build-constraint"))
@@ -125,7 +125,7 @@ public final class InstallerConfigReader {
       Path folder, Map<String, String> environment, Map<String, String> markers) {
     Path file = folder.resolve("pyproject.toml");
     Set<ProjectName> nonIndexPackages =
-        ManagerSettingsReader.readTomlIfExists(file).stream()
+        PackageManagerConfigReader.readTomlIfExists(file).stream()
             .flatMap(pyproject -> pyproject.tableAt("project").strings("dependencies").stream())
             .flatMap(text -> URL_REQUIREMENT_PATTERN.matcher(text).results())
             .map(match -> ProjectName.of(match.group(1)))
@@ -168,7 +168,7 @@ public final class InstallerConfigReader {
     }
   }
 
-  private void readPip(PipSettings pip, List<OptionLine> options) {
+  private void readPip(PipConfigReader pip, List<OptionLine> options) {
     String location = "pip's configuration";
     // Convert pip's value to a full timestamp. A bare date means the start of that day, and a
     // missing time zone is treated as UTC.
@@ -237,7 +237,7 @@ public final class InstallerConfigReader {
     TomlTableReader project =
         requireTrustedOwner(
             script.orElseGet(() ->
-                ManagerSettingsReader.readToolTable(uvFiles.workspaceProjects().getFirst(), "uv")));
+                PackageManagerConfigReader.readToolTable(uvFiles.workspaceProjects().getFirst(), "uv")));
     if (files.stream().noneMatch(file -> file.file().equals(project.file()))) {
       readUvConstraints(project);
     }
@@ -268,7 +268,7 @@ public final class InstallerConfigReader {
     readScriptSettings()
         .map(Stream::of)
         .orElseGet(() ->
-            projects.stream().map(folder -> ManagerSettingsReader.readToolTable(folder, "uv")))
+            projects.stream().map(folder -> PackageManagerConfigReader.readToolTable(folder, "uv")))
         .map(this::requireTrustedOwner)
         .forEach(this::readSources);
     for (Path member : projects) {
@@ -423,7 +423,7 @@ public final class InstallerConfigReader {
   private void readSources(TomlTableReader project) {
     TomlTableReader sources = project.tableOrEmpty("sources");
     for (String name : sources.keys()) {
-      for (TomlTableReader source : ManagerSettingsReader.dependencyTables(sources, name)) {
+      for (TomlTableReader source : PackageManagerConfigReader.dependencyTables(sources, name)) {
         if (!source.has("index") && settingsReader.matchesMarkers(source)) {
           Optional<Path> folder =
               source

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.requirements.ProjectName;
@@ -33,13 +33,13 @@ public final class PackageManagerSettings {
 
   /// Returns the package indexes configured for a lock or requirements file, in the order in which
   /// the package manager queries them.
-  public static List<ConfiguredIndex> readIndexes(
+  public static List<ConfiguredPackageIndex> readIndexes(
       Path input,
       Map<String, String> environment,
       Map<String, String> markers,
       Supplier<IndexUrl> publicIndex) {
     Path file = input.toAbsolutePath().normalize();
-    ManagerSettingsReader settings = ManagerSettingsReader.forInputFile(file, environment, markers);
+    PackageManagerConfigReader settings = PackageManagerConfigReader.forInputFile(file, environment, markers);
     Optional<TomlTableReader> script =
         InlineScriptMetadata.readForLock(file)
             .map(inlineScript -> inlineScript.metadata().tableAt("tool.uv"));

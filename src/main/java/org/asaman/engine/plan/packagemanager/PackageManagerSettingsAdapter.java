@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsFileOptions;
@@ -24,7 +24,7 @@ interface PackageManagerSettingsAdapter {
   }
 
   /// Returns the indexes with their credentials, in the order in which the manager queries them.
-  List<ConfiguredIndex> readIndexes(ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex);
+  List<ConfiguredPackageIndex> readIndexes(PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex);
 
   /// Returns true if the project configures indexes for this package manager, as in
   /// `[[tool.poetry.source]]`. asaman then also uses those indexes for a `requirements.txt` in the
@@ -41,7 +41,7 @@ interface PackageManagerSettingsAdapter {
 
   /// Adds a warning for each build setting of this package manager that asaman does not apply.
   default void warnAboutIgnoredSettings(
-      ManagerSettingsReader settings, IgnoredSettingWarnings ignoredSettings) {}
+      PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {}
 
   /// Returns a predicate for the packages that the project's `no-binary` setting forces to be built
   /// from source.

@@ -9,22 +9,22 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads PDM's package indexes from `[[tool.pdm.source]]`. Missing values come from `pdm.toml` and
 /// the user's configuration file.
-public record PdmIndexConfigReader(ManagerSettingsReader settings) {
+public record PdmIndexConfigReader(PackageManagerConfigReader settings) {
   private static final String DEFAULT_SOURCE_NAME = "pypi";
 
-  public List<ConfiguredIndex> read() {
+  public List<ConfiguredPackageIndex> read() {
     LinkedHashMap<String, List<TomlTableReader>> tablesByName = new LinkedHashMap<>();
     for (TomlTableReader source :
-        ManagerSettingsReader.readToolTable(settings.folder(), "pdm").tables("source")) {
+        PackageManagerConfigReader.readToolTable(settings.folder(), "pdm").tables("source")) {
       tablesByName.put(source.string("name"), new ArrayList<>(List.of(source)));
     }
     Optional<Path> userConfigFile =
@@ -35,7 +35,7 @@ public record PdmIndexConfigReader(ManagerSettingsReader settings) {
                 settings.userConfigFolder("pdm").map(folder -> folder.resolve("config.toml")));
     List<TomlTableReader> configTables =
         Stream.concat(Stream.of(settings.folder().resolve("pdm.toml")), userConfigFile.stream())
-            .flatMap(file -> ManagerSettingsReader.readTomlIfExists(file).stream())
+            .flatMap(file -> PackageManagerConfigReader.readTomlIfExists(file).stream())
             .map(file -> file.tableOrEmpty(DEFAULT_SOURCE_NAME))
             .toList();
     boolean useStoredIndexes =
@@ -63,17 +63,17 @@ public record PdmIndexConfigReader(ManagerSettingsReader settings) {
         .toList();
   }
 
-  private ConfiguredIndex parseIndex(
+  private ConfiguredPackageIndex parseIndex(
       String name, List<TomlTableReader> tables, List<TomlTableReader> configTables) {
     boolean isDefault = name.equals(DEFAULT_SOURCE_NAME);
     Function<String, Optional<String>> lookup =
         key ->
-            ManagerSettingsReader.firstString(tables, key)
+            PackageManagerConfigReader.firstString(tables, key)
                 .or(() ->
                     isDefault
                         ? settings
                             .environmentVariable("PDM_PYPI_" + key)
-                            .or(() -> ManagerSettingsReader.firstString(configTables, key))
+                            .or(() -> PackageManagerConfigReader.firstString(configTables, key))
                         : Optional.empty());
     Optional<IndexUrl> index =
         lookup
@@ -82,13 +82,13 @@ public record PdmIndexConfigReader(ManagerSettingsReader settings) {
                 settings.expandVariables(
                     url.replace("/${PROJECT_ROOT}", settings.folder().toString())))
             .map(url ->
-                ManagerSettingsReader.parseIndexUrl(
+                PackageManagerConfigReader.parseIndexUrl(
                         url,
                         settings.folder(),
                         "PDM's source " + name,
                         lookup.apply("type").equals(Optional.of("find_links")))
                     .withCredentials(lookup.apply("username"), lookup.apply("password")));
-    return new ConfiguredIndex(
+    return new ConfiguredPackageIndex(
         name,
         index,
         isDefault ? Role.MAIN : Role.EXTRA,
@@ -108,7 +108,7 @@ public record PdmIndexConfigReader(ManagerSettingsReader settings) {
                     pattern -> {
                       // Compile the pattern now, so that an invalid one is reported with its line
                       // number.
-                      var _ = ConfiguredIndex.compileGlob(pattern);
+                      var _ = ConfiguredPackageIndex.compileGlob(pattern);
                       return pattern;
                     })
                 .stream())

@@ -3,9 +3,9 @@ package org.asaman.engine.plan.packagemanager;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 
 /// Reads the settings for projects that install with pip or `uv pip`.
 ///
@@ -14,8 +14,8 @@ import org.asaman.engine.index.settings.ManagerSettingsReader;
 final class PipSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> readIndexes(
-      ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredPackageIndex> readIndexes(
+      PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexConfigReader.forPip(settings).read();
   }
 

@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
 /// Reads the index and build settings of Pipenv.
 final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> readIndexes(
-      ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredPackageIndex> readIndexes(
+      PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
     return new PipenvIndexConfigReader(settings, publicIndex).read();
   }
 
@@ -29,8 +29,8 @@ final class PipenvSettingsAdapter implements PackageManagerSettingsAdapter {
   }
 
   @Override
-  public void warnAboutIgnoredSettings(ManagerSettingsReader settings, IgnoredSettingWarnings ignoredSettings) {
-    ManagerSettingsReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
+  public void warnAboutIgnoredSettings(PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
+    PackageManagerConfigReader.readTomlIfExists(settings.folder().resolve("Pipfile"))
         .ifPresent(file ->
             ignoredSettings.warnIfSet(
                 file.tableAt("pipenv"), "cool-down-period", IgnoredSettingWarnings.EXCLUDE_NEWER_HINT));

@@ -6,19 +6,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads Poetry's package indexes (`[[tool.poetry.source]]`) and their credentials.
-public record PoetryIndexConfigReader(ManagerSettingsReader settings) {
+public record PoetryIndexConfigReader(PackageManagerConfigReader settings) {
   private static final List<String> PRIORITIES =
       List.of("default", "primary", "secondary", "supplemental", "explicit");
 
-  public List<ConfiguredIndex> read() {
-    TomlTableReader poetry = ManagerSettingsReader.readToolTable(settings.folder(), "poetry");
+  public List<ConfiguredPackageIndex> read() {
+    TomlTableReader poetry = PackageManagerConfigReader.readToolTable(settings.folder(), "poetry");
     List<TomlTableReader> groups =
         new ArrayList<>(
             List.of(poetry.tableOrEmpty("dependencies"), poetry.tableOrEmpty("dev-dependencies")));
@@ -26,7 +26,7 @@ public record PoetryIndexConfigReader(ManagerSettingsReader settings) {
     namedGroups
         .keys()
         .forEach(name -> groups.add(namedGroups.table(name).tableOrEmpty("dependencies")));
-    List<ConfiguredIndex> sources = new ArrayList<>();
+    List<ConfiguredPackageIndex> sources = new ArrayList<>();
     for (TomlTableReader entry :
         poetry.tables("source").stream()
             .sorted(Comparator.comparingInt(source -> PRIORITIES.indexOf(priority(source))))
@@ -42,14 +42,14 @@ public record PoetryIndexConfigReader(ManagerSettingsReader settings) {
           entry
               .optionalString("url")
               .map(url ->
-                  ManagerSettingsReader.parseIndexUrl(url, settings.folder(), entry.file())
+                  PackageManagerConfigReader.parseIndexUrl(url, settings.folder(), entry.file())
                       .withCredentials(
                           findCredential(name, "username"), findCredential(name, "password")));
-      sources.add(new ConfiguredIndex(name, index, role));
+      sources.add(new ConfiguredPackageIndex(name, index, role));
     }
     if (sources.stream()
         .noneMatch(source -> source.role() == Role.MAIN || source.index().isEmpty())) {
-      sources.addFirst(ConfiguredIndex.FALLBACK);
+      sources.addFirst(ConfiguredPackageIndex.FALLBACK);
     }
     return sources.stream()
         .map(source ->
@@ -78,9 +78,9 @@ public record PoetryIndexConfigReader(ManagerSettingsReader settings) {
     return settings
         .environmentVariable("POETRY_HTTP_BASIC_" + sourceName + "_" + key)
         .or(() ->
-            ManagerSettingsReader.firstString(
+            PackageManagerConfigReader.firstString(
                 files.stream()
-                    .flatMap(file -> ManagerSettingsReader.readTomlIfExists(file).stream())
+                    .flatMap(file -> PackageManagerConfigReader.readTomlIfExists(file).stream())
                     .map(file -> file.tableOrEmpty("http-basic").tableOrEmpty(sourceName))
                     .toList(),
                 key));

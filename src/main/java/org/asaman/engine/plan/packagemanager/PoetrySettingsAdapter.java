@@ -4,29 +4,29 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Reads the index and build settings of Poetry.
 final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> readIndexes(
-      ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredPackageIndex> readIndexes(
+      PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
     return new PoetryIndexConfigReader(settings).read();
   }
 
   @Override
   public boolean declaresIndexes(Path project) {
-    return ManagerSettingsReader.readToolTable(project, "poetry").has("source");
+    return PackageManagerConfigReader.readToolTable(project, "poetry").has("source");
   }
 
   @Override
-  public void warnAboutIgnoredSettings(ManagerSettingsReader settings, IgnoredSettingWarnings ignoredSettings) {
+  public void warnAboutIgnoredSettings(PackageManagerConfigReader settings, IgnoredSettingWarnings ignoredSettings) {
     ignoredSettings.warnIfSet(
-        ManagerSettingsReader.readToolTable(settings.folder(), "poetry"),
+        PackageManagerConfigReader.readToolTable(settings.folder(), "poetry"),
         "build-constraints",
         IgnoredSettingWarnings.BUILD_REQUIRES_HINT);
     TrackedEnvironmentVariables.of(settings.environment())
@@ -40,7 +40,7 @@ final class PoetrySettingsAdapter implements PackageManagerSettingsAdapter {
                 .userConfigFolder("pypoetry")
                 .map(folder -> folder.resolve("config.toml"))
                 .stream())
-        .flatMap(path -> ManagerSettingsReader.readTomlIfExists(path).stream())
+        .flatMap(path -> PackageManagerConfigReader.readTomlIfExists(path).stream())
         .forEach(file -> {
           ignoredSettings.warnIfSet(
               file.tableAt("installer"),

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FolderListing;
@@ -17,7 +17,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Finds uv's configuration files and the members of a uv workspace.
-public record UvConfigFiles(ManagerSettingsReader settings) {
+public record UvConfigFiles(PackageManagerConfigReader settings) {
   /// Returns uv's project, user and system settings, in order of precedence. Honors
   /// `UV_CONFIG_FILE` and `UV_NO_CONFIG`.
   public List<TomlTableReader> readAll(TomlTableReader projectSettings) {
@@ -31,12 +31,12 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
             .environmentVariable("UV_NO_CONFIG")
             .filter(UvConfigFiles::isTruthy)
             .isPresent()) {
-      return explicitFile.flatMap(ManagerSettingsReader::readTomlIfExists).stream().toList();
+      return explicitFile.flatMap(PackageManagerConfigReader::readTomlIfExists).stream().toList();
     }
     List<TomlTableReader> files = new ArrayList<>(List.of(projectSettings));
     settings
         .configHome()
-        .flatMap(home -> ManagerSettingsReader.readTomlIfExists(home.resolve("uv/uv.toml")))
+        .flatMap(home -> PackageManagerConfigReader.readTomlIfExists(home.resolve("uv/uv.toml")))
         .ifPresent(files::add);
     (OperatingSystem.isWindows()
             ? settings
@@ -52,7 +52,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
                 .filter(UvConfigFiles::isTruthy)
                 .isEmpty())
         .flatMap(folder ->
-            ManagerSettingsReader.readTomlIfExists(Path.of(folder, "uv/uv.toml")).stream())
+            PackageManagerConfigReader.readTomlIfExists(Path.of(folder, "uv/uv.toml")).stream())
         .findFirst()
         .ifPresent(files::add);
     return files;
@@ -74,8 +74,8 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   }
 
   private static TomlTableReader readFromFolder(Path folder) {
-    return ManagerSettingsReader.readTomlIfExists(folder.resolve("uv.toml"))
-        .orElseGet(() -> ManagerSettingsReader.readToolTable(folder, "uv"));
+    return PackageManagerConfigReader.readTomlIfExists(folder.resolve("uv.toml"))
+        .orElseGet(() -> PackageManagerConfigReader.readToolTable(folder, "uv"));
   }
 
   /// Returns the root of the project's workspace, or the project folder if the project is not a
@@ -116,7 +116,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
   }
 
   private static List<Path> expandWorkspaceGlobs(Path root, String key) {
-    return ManagerSettingsReader.readToolTable(root, "uv")
+    return PackageManagerConfigReader.readToolTable(root, "uv")
         .tableOrEmpty("workspace")
         .parseEach(
             key,
@@ -149,7 +149,7 @@ public record UvConfigFiles(ManagerSettingsReader settings) {
     }
     return ExceptionTranslator.read(folder, () -> FolderListing.list(folder)).stream()
         .filter(FileAccessTracker::isDirectory)
-        .filter(entry -> ConfiguredIndex.compileGlob(pattern).matches(entry.getFileName()))
+        .filter(entry -> ConfiguredPackageIndex.compileGlob(pattern).matches(entry.getFileName()))
         .toList();
   }
 

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ConfiguredIndex;
-import org.asaman.engine.index.settings.ConfiguredIndex.Role;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex.Role;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads uv's package indexes. In order of precedence, they come from environment variables and
@@ -21,20 +21,20 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param includePipTables whether to also read the `[pip]` tables, which configure `uv pip`
 /// @param script the inline `[tool.uv]` table, if the lock belongs to a script
 public record UvIndexConfigReader(
-    ManagerSettingsReader settings, boolean includePipTables, Optional<TomlTableReader> script) {
+    PackageManagerConfigReader settings, boolean includePipTables, Optional<TomlTableReader> script) {
   /// Returns a reader for the indexes that `uv sync` uses for a project or script.
   public static UvIndexConfigReader forSync(
-      ManagerSettingsReader settings, Optional<TomlTableReader> script) {
+      PackageManagerConfigReader settings, Optional<TomlTableReader> script) {
     return new UvIndexConfigReader(settings, /* includePipTables= */ false, script);
   }
 
   /// Returns a reader for the indexes that `uv pip` uses.
-  public static UvIndexConfigReader forPip(ManagerSettingsReader settings) {
+  public static UvIndexConfigReader forPip(PackageManagerConfigReader settings) {
     return new UvIndexConfigReader(settings, /* includePipTables= */ true, Optional.empty());
   }
 
-  public List<ConfiguredIndex> read() {
-    List<ConfiguredIndex> candidates = new ArrayList<>();
+  public List<ConfiguredPackageIndex> read() {
+    List<ConfiguredPackageIndex> candidates = new ArrayList<>();
     candidates.addAll(readFromVariable("UV_INDEX", Role.EXTRA));
     candidates.addAll(readFromVariable("UV_DEFAULT_INDEX", Role.MAIN));
     candidates.addAll(readFromVariable("UV_EXTRA_INDEX_URL", Role.EXTRA));
@@ -52,16 +52,16 @@ public record UvIndexConfigReader(
             .map(List::of)
             .orElseGet(() ->
                 uvFiles.workspaceProjects().stream()
-                    .map(folder -> ManagerSettingsReader.readToolTable(folder, "uv"))
+                    .map(folder -> PackageManagerConfigReader.readToolTable(folder, "uv"))
                     .toList());
     projects.forEach(project ->
         readFromTable(project).forEach(index -> candidates.add(index.credentialsOnly())));
     List<TomlTableReader> sourceTables =
         projects.stream().flatMap(project -> project.optionalTable("sources").stream()).toList();
     Set<String> seenNames = new HashSet<>();
-    List<ConfiguredIndex> indexes = new ArrayList<>();
-    Optional<ConfiguredIndex> defaultIndex = Optional.empty();
-    for (ConfiguredIndex index : candidates) {
+    List<ConfiguredPackageIndex> indexes = new ArrayList<>();
+    Optional<ConfiguredPackageIndex> defaultIndex = Optional.empty();
+    for (ConfiguredPackageIndex index : candidates) {
       if (index.name().isEmpty() || seenNames.add(index.name())) {
         // `[tool.uv.sources]` can tie a package to an index for just one extra or group. Skip such
         // entries for `uv sync`, because only uv.lock shows whether they apply.
@@ -80,30 +80,30 @@ public record UvIndexConfigReader(
         }
       }
     }
-    indexes.add(defaultIndex.orElse(ConfiguredIndex.FALLBACK));
+    indexes.add(defaultIndex.orElse(ConfiguredPackageIndex.FALLBACK));
     return indexes;
   }
 
-  private List<ConfiguredIndex> readFromVariable(String name, Role role) {
+  private List<ConfiguredPackageIndex> readFromVariable(String name, Role role) {
     return settings.environmentVariable(name).stream()
         .flatMap(value -> Stream.of(value.strip().split("\\s+")))
         .map(entry -> {
           int separator = entry.matches("[\\w.-]+=.*") ? entry.indexOf('=') : -1;
           return createIndex(
               entry.substring(0, Math.max(0, separator)),
-              ManagerSettingsReader.parseIndexUrl(
+              PackageManagerConfigReader.parseIndexUrl(
                   entry.substring(separator + 1), Path.of(""), name),
               role);
         })
         .toList();
   }
 
-  private List<ConfiguredIndex> readFromTable(TomlTableReader table) {
+  private List<ConfiguredPackageIndex> readFromTable(TomlTableReader table) {
     Function<String, IndexUrl> parseUrl =
         url ->
-            ManagerSettingsReader.parseIndexUrl(
+            PackageManagerConfigReader.parseIndexUrl(
                 url, Path.of(table.file()).resolveSibling(""), table.file());
-    List<ConfiguredIndex> indexes = new ArrayList<>();
+    List<ConfiguredPackageIndex> indexes = new ArrayList<>();
     for (TomlTableReader entry : table.tables("index")) {
       Role role =
           entry.isTrue("default")
@@ -111,7 +111,7 @@ public record UvIndexConfigReader(
               : entry.isTrue("explicit") ? Role.EXPLICIT : Role.EXTRA;
       boolean flat = entry.optionalString("format").equals(Optional.of("flat"));
       IndexUrl index =
-          ManagerSettingsReader.parseIndexUrl(
+          PackageManagerConfigReader.parseIndexUrl(
               entry.string("url"), Path.of(table.file()).resolveSibling(""), table.file(), flat);
       indexes.add(
           createIndex(entry.optionalString("name").orElse(""), index, role)
@@ -126,8 +126,8 @@ public record UvIndexConfigReader(
     return indexes;
   }
 
-  private ConfiguredIndex createIndex(String name, IndexUrl index, Role role) {
-    return new ConfiguredIndex(
+  private ConfiguredPackageIndex createIndex(String name, IndexUrl index, Role role) {
+    return new ConfiguredPackageIndex(
         name,
         Optional.of(
             index.withCredentials(

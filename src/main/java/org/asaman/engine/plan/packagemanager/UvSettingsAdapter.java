@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.index.settings.ManagerSettingsReader;
+import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.toml.TomlTableReader;
@@ -17,8 +17,8 @@ import org.asaman.formats.toml.TomlTableReader;
 final class UvSettingsAdapter implements PackageManagerSettingsAdapter {
 
   @Override
-  public List<ConfiguredIndex> readIndexes(
-      ManagerSettingsReader settings, Supplier<IndexUrl> publicIndex) {
+  public List<ConfiguredPackageIndex> readIndexes(
+      PackageManagerConfigReader settings, Supplier<IndexUrl> publicIndex) {
     return UvIndexConfigReader.forSync(settings, Optional.empty()).read();
   }
 
@@ -30,7 +30,7 @@ final class UvSettingsAdapter implements PackageManagerSettingsAdapter {
   @Override
   public Predicate<ProjectName> noBinary(RequirementsFile file) {
     TomlTableReader uvSettings =
-        new UvConfigFiles(ManagerSettingsReader.forInputFile(file.path(), Map.of(), Map.of()))
+        new UvConfigFiles(PackageManagerConfigReader.forInputFile(file.path(), Map.of(), Map.of()))
             .readProjectSettings();
     List<ProjectName> noBinaryPackages = uvSettings.parseEach("no-binary-package", ProjectName::of);
     List<ProjectName> noBuildPackages = uvSettings.parseEach("no-build-package", ProjectName::of);

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.index.settings.ConfiguredIndex;
+import org.asaman.engine.index.settings.ConfiguredPackageIndex;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -40,7 +40,7 @@ public record PackageIndexArguments(
   /// Returns the index options for finding sdists. If several files set `--index-url`, the last one
   /// wins, as in pip.
   public IndexOptions forSdists(
-      List<RequirementsFile> files, List<ConfiguredIndex> configuredIndexes) {
+      List<RequirementsFile> files, List<ConfiguredPackageIndex> configuredIndexes) {
     return new IndexOptions(
         indexUrl
             .or(() ->
@@ -96,7 +96,7 @@ public record PackageIndexArguments(
         () -> IndexUrl.of(url), "an index cannot be used: ", "name a URL of a simple index");
   }
 
-  private static List<ConfiguredIndex> credentialsOnly(List<ConfiguredIndex> indexes) {
-    return indexes.stream().map(ConfiguredIndex::credentialsOnly).toList();
+  private static List<ConfiguredPackageIndex> credentialsOnly(List<ConfiguredPackageIndex> indexes) {
+    return indexes.stream().map(ConfiguredPackageIndex::credentialsOnly).toList();
   }
 }

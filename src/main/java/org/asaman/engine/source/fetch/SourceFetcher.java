@@ -15,7 +15,7 @@ import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.cache.JsonCache;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.source.fetch.SourcePackage.Kind;
@@ -47,7 +47,7 @@ import org.asaman.formats.requirements.Version;
 /// reads their metadata.
 public record SourceFetcher(
     CacheStore store,
-    IndexClient index,
+    PackageIndexClient index,
     Function<ProjectName, PrereleaseMode> prereleases,
     Version pythonVersion) {
   /// The cache entry for an sdist found on an index. The component names are stored as JSON.

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.PinnedFileCheck;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTextReader;
@@ -117,10 +117,10 @@ public record SourcePackage(
         newInstaller);
   }
 
-  /// Describes how `pinFile` pins this sdist, for validation by [PinnedFileCheck]. The URL is
+  /// Describes how `pinFile` pins this sdist, for validation by [LockedDistributionVerifier]. The URL is
   /// included for a lock, but not for a build record or recipe.
-  public PinnedFileCheck.Pin toPin(PinFile pinFile, DistributionFile file) {
-    return new PinnedFileCheck.Pin(
+  public LockedDistributionVerifier.Pin toPin(PinFile pinFile, DistributionFile file) {
+    return new LockedDistributionVerifier.Pin(
         pinFile,
         release(),
         file.filename(),
@@ -148,7 +148,7 @@ public record SourcePackage(
 
     static SdistFile of(String fileName, Digest digest, DistributionFile indexFile) {
       return new SdistFile(
-          fileName, digest, IndexClient.publicUrl(indexFile.url()), indexFile.uploadTime());
+          fileName, digest, PackageIndexClient.publicUrl(indexFile.url()), indexFile.uploadTime());
     }
   }
 

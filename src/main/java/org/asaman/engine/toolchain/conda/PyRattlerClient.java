@@ -23,7 +23,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.RequestResponseProcessPool;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -49,7 +49,7 @@ public final class PyRattlerClient {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
   private final CacheStore store;
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final Interpreter interpreter;
   private final Supplier<SortedMap<String, String>> networkVariables;
   private final String channelLocation;
@@ -97,7 +97,7 @@ public final class PyRattlerClient {
   /// @param channelFactory creates the client for a channel URL
   public PyRattlerClient(
       CacheStore store,
-      IndexClient index,
+      PackageIndexClient index,
       Interpreter interpreter,
       Supplier<SortedMap<String, String>> networkVariables,
       Optional<String> mirror,
@@ -225,7 +225,7 @@ public final class PyRattlerClient {
     // Preparing the command can throw. Do it first, so that the server below is not left running.
     var _ = command.get();
     Map<String, String> variables = new HashMap<>(networkVariables.get());
-    LoopbackServer relay = channel().startRelay();
+    LoopbackServer relay = channel().startProxy();
     variables.put("CHANNEL", relay.indexUrl().url().toString());
     variables.put(
         "NO_PROXY",

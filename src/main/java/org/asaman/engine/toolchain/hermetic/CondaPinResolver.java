@@ -9,7 +9,7 @@ import java.util.Set;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -38,7 +38,7 @@ public record CondaPinResolver(
     CacheStore store,
     CondaToolchainProvider toolchainProvider,
     PinnedToolchain sharedToolchain,
-    IndexClient index,
+    PackageIndexClient index,
     Map<String, String> markers,
     CachePolicy cachePolicy,
     ProgressListener listener) {

@@ -15,7 +15,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder.ToolSelection;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -268,7 +268,7 @@ record RecipeSearch(
     return new Recipe.ListedFile(
         wheel.name().fileName(),
         wheel.digest().hash(),
-        task.files().wheel().flatMap(file -> IndexClient.publicUrl(file.url())));
+        task.files().wheel().flatMap(file -> PackageIndexClient.publicUrl(file.url())));
   }
 
   /// Tries guesses, from the likeliest on, always further from the one that came nearest.

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.index.Attestation;
+import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.requirements.MetadataHeaders;
@@ -36,17 +36,17 @@ record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
 
   /// That of the attestation, then that of the metadata, as far as they are on known hosts.
   static List<Claim> of(
-      Optional<Attestation> attestation, List<String> links, GitHostAllowlist hosts) {
+      Optional<PublisherAttestation> attestation, List<String> links, GitHostAllowlist hosts) {
     Map<String, Claim> claims = new LinkedHashMap<>();
     Stream.of(
             attestation
-                .flatMap(Attestation::repository)
+                .flatMap(PublisherAttestation::repository)
                 .flatMap(hosts::toRepositoryUrl)
                 .map(address ->
                     new Claim(
                         GitRemote.fromPackage(address),
                         ClaimedBy.ATTESTATION,
-                        attestation.flatMap(Attestation::commit))),
+                        attestation.flatMap(PublisherAttestation::commit))),
             links.stream()
                 .flatMap(link -> hosts.toRepositoryUrl(link).stream())
                 .findFirst()

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
-import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.PackageIndexClient;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCloneCache;
 import org.asaman.engine.source.git.GitRefs.Ref;
@@ -41,7 +41,7 @@ import org.asaman.proof.tree.ReleaseFiles;
 /// A takeover often brings several releases. So it asks the release before, and also the last one
 /// that is 30 days older. Of a younger project it takes the first, and without dates the fifth
 /// before.
-record EarlierReleases(IndexClient index, GitCloneCache git) {
+record EarlierReleases(PackageIndexClient index, GitCloneCache git) {
   private static final Duration SETTLED = Duration.ofDays(30);
   private static final int SETTLED_RELEASES = 5;
   private static final int MOST_SEARCHED = 10;
@@ -160,7 +160,7 @@ record EarlierReleases(IndexClient index, GitCloneCache git) {
             .thenComparingLong(file -> file.size().orElse(file.isWheel() ? 0 : 1));
     SortedMap<Version, DistributionFile> earlier = new TreeMap<>();
     for (DistributionFile file :
-        index.findProject(release.name()).map(IndexProjectListing::files).orElse(List.of())) {
+        index.findProject(release.name()).map(IndexProjectPage::files).orElse(List.of())) {
       file.version(release.name())
           .filter(version -> !version.equals(release.version()))
           .filter(version ->

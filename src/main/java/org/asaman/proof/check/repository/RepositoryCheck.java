@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.index.Attestation;
+import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.git.CachedGitClone;
 import org.asaman.engine.source.git.GitCommitTree;
@@ -39,7 +39,7 @@ import org.asaman.proof.tree.ReleaseFiles;
 ///
 /// Threads may share it. It remembers no outcome: branches and tags can change at any time.
 public final class RepositoryCheck {
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final GitRepositoryConfig config;
   private final GitCloneCache git;
   private final ProgressListener listener;
@@ -66,7 +66,7 @@ public final class RepositoryCheck {
   /// @throws SetupException if git is not installed
   public RepositoryCheck(
       CacheStore store,
-      IndexClient index,
+      PackageIndexClient index,
       GitRepositoryConfig config,
       Map<String, String> environment,
       ProgressListener listener) {
@@ -123,7 +123,7 @@ public final class RepositoryCheck {
 
   /// Whoever uploads an sdist by hand must not escape the attestation of the release's wheels.
   private DistributionFile attested(Release release, DistributionFile file) {
-    if (file.provenance().isPresent() || IndexClient.publicUrl(file.url()).isEmpty()) {
+    if (file.provenance().isPresent() || PackageIndexClient.publicUrl(file.url()).isEmpty()) {
       return file;
     }
     return index.findProject(release.name()).stream()
@@ -139,11 +139,11 @@ public final class RepositoryCheck {
   ///
   /// @param unused hears why the attestation does not decide
   private RepositoryOutcome followClaims(
-      Subject subject, Optional<Attestation> attestation, Consumer<String> unused)
+      Subject subject, Optional<PublisherAttestation> attestation, Consumer<String> unused)
       throws InterruptedException {
     ReleaseFiles files = subject.files();
     attestation
-        .flatMap(Attestation::repository)
+        .flatMap(PublisherAttestation::repository)
         .filter(url -> git.allowedHosts().toRepositoryUrl(url).isEmpty())
         .ifPresent(url ->
             unused.accept(GitRemote.withoutCredentials(url) + " is not on a known code host"));

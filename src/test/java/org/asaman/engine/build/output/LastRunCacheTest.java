@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.index.settings.PipSettings;
+import org.asaman.engine.index.settings.PipConfigReader;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -48,7 +48,7 @@ final class LastRunCacheTest {
         assertThat(ProjectDependencyFiles.glob(project, "*.lock")).isEmpty();
         assertThat(ProjectDependencyFiles.readText(project.resolve("settings"))).isEmpty();
         assertThat(ProjectRootFinder.ancestorsInRepository(project)).contains(project);
-        PipSettings _ = new PipSettings(Optional.empty(), context.environment());
+        PipConfigReader _ = new PipConfigReader(Optional.empty(), context.environment());
       });
       runCache.watchReads();
       runCache.save("answer");

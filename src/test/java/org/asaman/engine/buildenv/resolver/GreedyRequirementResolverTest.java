@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.settings.IndexOptions;
@@ -65,13 +65,13 @@ class GreedyRequirementResolverTest {
         IndexConfiguration indexes = IndexConfiguration.of(server.index());
         GreedyRequirementResolver greedyResolver =
             new GreedyRequirementResolver(
-                new IndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of()),
+                new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of()),
                 caseStore,
                 RequirementResolverFixture.PYTHON);
         BuildRequirementResolver uvResolver =
             new BuildRequirementResolver(
                 RequirementResolverFixture.uv(caseStore, () -> indexes),
-                IndexClient.offline("here"),
+                PackageIndexClient.offline("here"),
                 RequirementResolverFixture.PYTHON,
                 InstantSource.system(),
                 CachePolicy.REFRESH);
@@ -112,7 +112,7 @@ class GreedyRequirementResolverTest {
       server.add(RequirementResolverFixture.writeWheel(folder, "low", "1.0"), FIRST_UPLOAD_TIME.toString());
       server.add(RequirementResolverFixture.writeWheel(folder, "low", "2.0"), FIRST_UPLOAD_TIME.toString());
       IndexConfiguration indexes = RequirementResolverFixture.indexConfig(server.url("", "dated"));
-      IndexClient index = new IndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of());
+      PackageIndexClient index = new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> indexes, Map.of());
       BuildRequirementResolver resolver =
           new BuildRequirementResolver(
               RequirementResolverFixture.missingUv(store, () -> indexes),
@@ -146,8 +146,8 @@ class GreedyRequirementResolverTest {
       Path findLinks =
           RequirementResolverFixture.writeWheel(folder.resolve("links"), "low", "2.0").getParent();
       IndexOptions options = IndexOptionsFixture.withFindLinks(findLinks.toUri());
-      IndexClient index =
-          new IndexClient(
+      PackageIndexClient index =
+          new PackageIndexClient(
               options,
               () -> RequirementResolverFixture.indexConfig(server.url("", "dated")).withOptions(options),
               Map.of());

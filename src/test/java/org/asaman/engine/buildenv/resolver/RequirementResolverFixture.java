@@ -19,13 +19,13 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
@@ -79,7 +79,7 @@ public final class RequirementResolverFixture {
         indexes.isEmpty(),
         findLinks,
         List.of(),
-        IndexRouter.NONE,
+        PackageIndexSelector.NONE,
         Keyring.NONE);
   }
 
@@ -94,7 +94,7 @@ public final class RequirementResolverFixture {
             indexes.noIndex(),
             indexes.findLinks(),
             List.of());
-    IndexClient index = new IndexClient(options, () -> indexes, System.getenv());
+    PackageIndexClient index = new PackageIndexClient(options, () -> indexes, System.getenv());
     return new BuildToolDownloader(store, index, PYTHON).fetchAll("foo 1.0", pins);
   }
 
@@ -155,8 +155,8 @@ public final class RequirementResolverFixture {
   }
 
   public static BuildRequirementResolver resolver(UvRunner uv, InstantSource clock) {
-    IndexClient index =
-        new IndexClient(IndexOptionsFixture.DEFAULT, uv.indexes(), uv.environment());
+    PackageIndexClient index =
+        new PackageIndexClient(IndexOptionsFixture.DEFAULT, uv.indexes(), uv.environment());
     return new BuildRequirementResolver(uv, index, PYTHON, clock, CachePolicy.USE);
   }
 

@@ -3,7 +3,7 @@ package org.asaman.engine.buildenv.resolver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.requirements.ProjectName;
@@ -17,8 +17,8 @@ class UvErrorTest {
       server.add("a", "a-1-py3-none-any.whl", new byte[1]);
       server.add(
           "b", "b-1-py3-none-any.whl", new byte[2], Map.of("upload-time", "2024-03-01T00:00:00Z"));
-      IndexClient index =
-          new IndexClient(
+      PackageIndexClient index =
+          new PackageIndexClient(
               IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(server.index()), Map.of());
       assertThat(
               new UvError("new words on a-1-py3-none-any.whl, 'b-1-py3-none-any.whl'", 1)

@@ -20,7 +20,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.auth.Keyring;
 import org.asaman.engine.index.http.CaCertificates;
-import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -43,7 +43,7 @@ class UvRunnerTest {
         /* noIndex= */ false,
         List.of(),
         List.of(),
-        IndexRouter.NONE,
+        PackageIndexSelector.NONE,
         Keyring.NONE);
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,14 +77,14 @@ class UrlsTest {
         "a"
       })
   void discardsUntrustedUrlThatIsLocalOrNotHttps(String url) {
-    assertThat(IndexClient.sanitizeUntrustedUrl(Optional.of(URI.create(url))))
+    assertThat(PackageIndexClient.sanitizeUntrustedUrl(Optional.of(URI.create(url))))
         .isEqualTo(URI.create("file:///nowhere/"));
   }
 
   @Test
   void acceptsRemoteHttpsUrl() {
     URI url = URI.create("https://files.example.org/a.tar.gz");
-    assertThat(IndexClient.sanitizeUntrustedUrl(Optional.of(url))).isEqualTo(url);
+    assertThat(PackageIndexClient.sanitizeUntrustedUrl(Optional.of(url))).isEqualTo(url);
   }
 
   @Test
@@ -108,9 +108,9 @@ class UrlsTest {
 
   @Test
   void omitsCredentialsAndLocalPathsFromPublishedUrls() {
-    assertThat(IndexClient.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
+    assertThat(PackageIndexClient.publicUrl(URI.create("https://u:secret@h/a/b.zip?token=secret#x")))
         .contains(URI.create("https://h/a/b.zip"));
-    assertThat(IndexClient.publicUrl(URI.create("file:///home/me/b.zip"))).isEmpty();
+    assertThat(PackageIndexClient.publicUrl(URI.create("file:///home/me/b.zip"))).isEmpty();
   }
 
   @Test

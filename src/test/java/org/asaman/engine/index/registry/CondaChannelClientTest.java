@@ -26,7 +26,7 @@ final class CondaChannelClientTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"http://%s/elsewhere/", "http://%s/elsewhere", "/elsewhere/"})
-  void relaysAbsoluteShardUrlsWithMirrorCredentials(String urlTemplate, @TempDir Path cache)
+  void proxiesMetadataFromPasswordProtectedMirror(String urlTemplate, @TempDir Path cache)
       throws IOException {
     try (FakeIndex mirror = new FakeIndex().requiring(HttpProxySelector.basicAuthHeader("user:secret"));
         CacheStore store = CacheStore.open(cache)) {
@@ -37,7 +37,7 @@ final class CondaChannelClientTest {
             (ENCODED_URL_KEY + "\u00d9" + (char) shardsUrl.length() + shardsUrl + "rest")
                 .getBytes(ISO_8859_1));
       }
-      mirror.add("any", CondaShardIndex.FILE_NAME, index.toByteArray());
+      mirror.add("any", CondaShardedRepodata.FILE_NAME, index.toByteArray());
       mirror.page("/elsewhere/abc.msgpack.zst", "text/plain", "a shard");
       CondaChannelClient channel =
           new CondaChannelClient(
@@ -48,14 +48,14 @@ final class CondaChannelClientTest {
               store,
               _ -> {});
 
-      try (LoopbackServer relay = channel.startRelay()) {
-        URI baseUrl = relay.indexUrl().url().resolve("files/");
-        try (InputStream relayedIndex =
+      try (LoopbackServer proxy = channel.startProxy()) {
+        URI baseUrl = proxy.indexUrl().url().resolve("files/");
+        try (InputStream proxiedIndex =
                 new ZstdInputStream(
-                    baseUrl.resolve(CondaShardIndex.FILE_NAME).toURL().openStream());
+                    baseUrl.resolve(CondaShardedRepodata.FILE_NAME).toURL().openStream());
             InputStream shard =
                 baseUrl.resolve("relayed-shards/abc.msgpack.zst").toURL().openStream()) {
-          assertThat(new String(relayedIndex.readAllBytes(), ISO_8859_1))
+          assertThat(new String(proxiedIndex.readAllBytes(), ISO_8859_1))
               .isEqualTo(ENCODED_URL_KEY + "\u00afrelayed-shards/rest");
           assertThat(shard).hasContent("a shard");
         }

@@ -96,7 +96,7 @@ class OciRegistryClientTest {
   }
 
   @Test
-  void doesNotForwardTokenToBlobServer() {
+  void dropsBearerTokenOnRedirectToAnotherServer() {
     Path target = folder.resolve("layer");
     createClient("@sha256:" + SHA256).download(SHA256, OciRegistryClient.PartKind.BLOB, target);
     assertThat(target).hasBinaryContent(CONTENT);
@@ -115,7 +115,7 @@ class OciRegistryClientTest {
   }
 
   @Test
-  void rejectsTagAndSuggestsItsCurrentDigest() {
+  void rejectsImageTagThatIsNotPinnedByDigest() {
     assertThatThrownBy(() -> createClient(":1")).hasMessageContaining("a/b@sha256:" + SHA256);
     assertThatThrownBy(() -> createClient(" no"))
         .hasMessageContaining("is not the address of an image");

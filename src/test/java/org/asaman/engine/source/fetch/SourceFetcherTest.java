@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.formats.config.ProjectConfig;
@@ -79,7 +79,7 @@ class SourceFetcherTest {
     SourceFetcher sourceFetcher =
         new SourceFetcher(
             store,
-            new IndexClient(
+            new PackageIndexClient(
                 IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(index.index()), Map.of()),
             _ -> PrereleaseMode.IF_NEEDED,
             Version.parse("3.12"));

@@ -23,7 +23,7 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.host.files.FilePermissions;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.BuildPlanner;
@@ -174,7 +174,7 @@ final class CondaPinResolverTest {
         folder.resolve("pyproject.toml"), "[tool.asaman.packages." + name + "]\n" + settings);
     try (CacheStore store = CacheStore.open(scratch.resolve("store"))) {
       CondaToolchainProvider toolchainProvider = createProvider(store);
-      IndexClient index = createIndex(store, "--no-index --find-links " + folder);
+      PackageIndexClient index = createIndex(store, "--no-index --find-links " + folder);
       SourcePackage source =
           new SourceFetcher(store, index, _ -> PrereleaseMode.IF_NEEDED, Version.parse("3.11"))
               .fetch(
@@ -403,7 +403,7 @@ final class CondaPinResolverTest {
         .hasMessageContaining("--only-binary plain");
   }
 
-  private IndexClient createIndex(CacheStore store, String options) throws IOException {
+  private PackageIndexClient createIndex(CacheStore store, String options) throws IOException {
     ProcessWideBuildContext context = new ProcessWideBuildContext("asaman", Needed.uv(), store, System.getenv());
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);

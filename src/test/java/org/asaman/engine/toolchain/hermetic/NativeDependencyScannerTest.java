@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.conda.CondaRequirement;
@@ -35,7 +35,7 @@ class NativeDependencyScannerTest {
     SourceFetcher sourceFetcher =
         new SourceFetcher(
             store,
-            IndexClient.offline("here"),
+            PackageIndexClient.offline("here"),
             _ -> PrereleaseMode.IF_NEEDED,
             Version.parse("3.11"));
     return new NativeDependencyScanner(

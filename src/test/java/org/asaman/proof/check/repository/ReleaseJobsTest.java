@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.zip.ZipFile;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
-import org.asaman.engine.index.IndexProjectListing;
+import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.engine.source.git.GitRunner;
 import org.asaman.formats.config.GitRepositoryConfig;
@@ -479,10 +479,10 @@ class ReleaseJobsTest {
     Release release = Chain.RELEASE;
     try (FakeIndex pages = new FakeIndex()) {
       pages.add("demo", "demo-1.0.zip", Files.readAllBytes(archive), listed);
-      IndexClient index =
-          new IndexClient(
+      PackageIndexClient index =
+          new PackageIndexClient(
               IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(pages.index()), Map.of());
-      IndexProjectListing project = index.findProject(release.name()).orElseThrow();
+      IndexProjectPage project = index.findProject(release.name()).orElseThrow();
       GitRepositoryConfig config =
           new GitRepositoryConfig(
               listed.isEmpty() ? Map.of(release.name(), repository.toString()) : Map.of(),

@@ -17,7 +17,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexOptionsFixture;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -105,8 +105,8 @@ class RepositoryCheckTest {
 
   private RepositoryOutcome check(String version) throws Exception {
     Release release = Release.parse("demo==" + version);
-    IndexClient index =
-        new IndexClient(
+    PackageIndexClient index =
+        new PackageIndexClient(
             IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(served.index()), Map.of());
     DistributionFile file =
         index.findProject(release.name()).orElseThrow().files().stream()

@@ -18,14 +18,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The publisher and source of a file, according to its attestation on the index (PEP 740). This
-/// class does not verify signatures.
+/// Who published a wheel or sdist and from which repository, according to its PEP 740 attestation.
+/// This class does not verify signatures.
 ///
 /// @param publisher the trusted publisher, such as `GitHub psf/requests`
 /// @param repository the repository URL in the signing certificate, or else one derived from the
 ///   publisher
 /// @param commit the commit that triggered the publishing workflow
-public record Attestation(String publisher, Optional<String> repository, Optional<String> commit) {
+public record PublisherAttestation(String publisher, Optional<String> repository, Optional<String> commit) {
   // The OIDs of Sigstore's certificate extensions "Source Repository URI" and "Source Repository
   // Digest".
   private static final String REPOSITORY_OID = "1.3.6.1.4.1.57264.1.12";
@@ -37,7 +37,7 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
   /// Parses the first attestation in a file's provenance JSON.
   ///
   /// @throws AsamanException if the provenance is malformed or describes another file
-  static Attestation parse(byte[] provenance, DistributionFile file) {
+  static PublisherAttestation parse(byte[] provenance, DistributionFile file) {
     try {
       JsonNode bundle = JsonMapper.shared().readTree(provenance).at("/attestation_bundles/0");
       if (!bundle.at("/publisher/kind").isString()) {
@@ -57,9 +57,12 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
     return AsamanException.badFile(file.filename(), "its provenance " + reason, "");
   }
 
-  /// Returns true if the file is the only subject of a Base64-encoded in-toto statement. Compares
-  /// by SHA-256 if the index lists one, because an uploader could otherwise detach an attestation
-  /// by spelling the file name differently.
+  /// Returns true if an attestation describes `file` and nothing else.
+  ///
+  /// Compares SHA-256 hashes, and uses names only if the index lists no hash. If names decided, an
+  /// uploader could get the attestation ignored by spelling the file name differently.
+  ///
+  /// @param statement the attestation's in-toto statement, in Base64
   private static boolean hasSubject(String statement, DistributionFile file) {
     JsonNode subjects =
         JsonMapper.shared().readTree(Base64.getMimeDecoder().decode(statement)).path("subject");
@@ -71,13 +74,13 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
                     .equals(sortedNameParts(file.filename())));
   }
 
-  /// Splits a file name into sorted, lowercase parts for comparison, because signers normalize the
-  /// project name and sort a wheel's tags.
+  /// Splits a file name into sorted, lowercase parts, so that equivalent spellings compare equal.
+  /// Attestation tools may rewrite `Foo-1-py3.py2-none-any.whl` as `foo-1-py2.py3-none-any.whl`.
   private static List<String> sortedNameParts(String filename) {
     return Stream.of(filename.toLowerCase(Locale.ROOT).split("[-_.]+")).sorted().toList();
   }
 
-  private static Attestation parseBundle(JsonNode bundle) {
+  private static PublisherAttestation parseBundle(JsonNode bundle) {
     String publisher =
         Stream.of("kind", "repository", "email")
             .map(field -> bundle.path("publisher").path(field).asString(""))
@@ -88,7 +91,7 @@ public record Attestation(String publisher, Optional<String> repository, Optiona
             bundle.at("/attestations/0/verification_material/certificate").asString(""));
     Optional<String> certifiedRepository =
         certificate.flatMap(cert -> readExtension(cert, REPOSITORY_OID));
-    return new Attestation(
+    return new PublisherAttestation(
         publisher,
         certifiedRepository.or(() ->
             Optional.of(publisher)

@@ -8,34 +8,34 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.asaman.formats.requirements.Version;
 
-/// Skips the files of unneeded releases by name while an index page is parsed. Some projects list
-/// 20,000 files, of which a run needs ten.
+/// Speeds up the parsing of an index page by skipping files of unneeded versions, judging by their
+/// names. Some projects list 20,000 files when only ten are needed.
 ///
-/// @param releaseNumbers the numeric parts of the requested versions without trailing zeros, such
-///   as `1.2` for `1.2.0rc1`. An empty set keeps all files
-record ReleaseFilter(Set<String> releaseNumbers) {
-  static final ReleaseFilter ALL = new ReleaseFilter(Set.of());
+/// @param releaseNumbers the needed versions without suffixes and trailing zeros, such as `1.2` for
+///   `1.2.0rc1`. An empty set keeps all files
+record FilenameVersionFilter(Set<String> releaseNumbers) {
+  static final FilenameVersionFilter ALL = new FilenameVersionFilter(Set.of());
 
-  /// Matches the file names that every installer parses the same way. Files with other names are
-  /// never skipped.
+  /// Extracts the version from the name of a wheel, sdist or egg. Deliberately does not match
+  /// unusual names, from which different installers might read different versions.
   private static final Pattern UNAMBIGUOUS_FILENAME =
       Pattern.compile(
-          // The project name of an old sdist may contain hyphens. Allow only those that cannot
-          // start a version.
+          // In old sdists the project name may contain hyphens, as in foo-bar-1.0.tar.gz. Exclude
+          // parts like "-v1", which could be the start of the version.
           "[\\w.]++(?:-(?![vV]\\d|.*\\.whl)[a-zA-Z][\\w.]*+){0,8}"
               + "-((?:0|[1-9]\\d*+)(?:\\.(?:0|[1-9]\\d*+)){0,8})(?:(?:a|b|rc|\\.dev|\\.post)\\d++)?"
               + "(?:-[\\w.]++-\\w++-[\\w.]+\\.whl|\\.tar\\.gz|\\.zip|(?:-py|\\.win)[\\w.-]+\\.(?:egg|exe))");
 
-  static ReleaseFilter of(List<Version> versions) {
-    return new ReleaseFilter(
+  static FilenameVersionFilter of(List<Version> versions) {
+    return new FilenameVersionFilter(
         versions.stream()
             .map(
                 version -> stripTrailingZeros(version.toString().replaceFirst("\\.?[^\\d.].*", "")))
             .collect(Collectors.toSet()));
   }
 
-  /// Returns true if the file name and the URL agree that the file belongs to a release that was
-  /// not requested.
+  /// Returns true if a file on an index page can be skipped because its version is not needed. A
+  /// file whose URL ends in a different file name is never skipped.
   boolean skips(String filename, String url) {
     return !releaseNumbers.isEmpty()
         && filenameFromUrl(url).equals(filename)
@@ -44,8 +44,8 @@ record ReleaseFilter(Set<String> releaseNumbers) {
             .isPresent();
   }
 
-  /// Returns true if one of the files belongs to a requested release. If none does, an error
-  /// message may need the unfiltered list.
+  /// Returns true if at least one file has a needed version. If none does, the caller parses the
+  /// page again without this filter, so that its error message can list the available versions.
   boolean matchesAny(List<DistributionFile> files) {
     return releaseNumbers.isEmpty()
         || files.stream()

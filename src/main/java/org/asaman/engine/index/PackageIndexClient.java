@@ -41,17 +41,16 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Lists and downloads package files from indexes (the Simple Repository API) and `--find-links`
-/// locations.
+/// Lists and downloads wheels and sdists from package indexes and `--find-links` locations.
 ///
-/// The client is lazy, and does not even read pip's configuration until a request needs it. It is
-/// thread-safe, and caches each project page in memory.
-public final class IndexClient {
+/// The client is thread-safe and caches project pages in memory. It reads pip's configuration only
+/// when a request first needs it.
+public final class PackageIndexClient {
   private static final URI PLACEHOLDER_URL = URI.create("file:///nowhere/");
   private static final int MAX_PROVENANCE_BYTES = 8 << 20;
 
   private final Lazy<IndexConfiguration> configuration;
-  private final Lazy<IndexTransport> transport;
+  private final Lazy<IndexHttpClient> httpClient;
   private final FindLinksReader findLinks;
   private final boolean noIndex;
   private volatile ProgressListener downloadListener = _ -> {};
@@ -59,29 +58,28 @@ public final class IndexClient {
       new ConcurrentHashMap<>();
   private final Optional<String> offlineLocation;
   private final KeyedLocks<ProjectName> fetchLocks = new KeyedLocks<>();
-  private final Map<ProjectName, ReleaseFilter> releaseFilters = new ConcurrentHashMap<>();
+  private final Map<ProjectName, FilenameVersionFilter> versionFilters = new ConcurrentHashMap<>();
   private final Map<ProjectName, Map<String, String>> conditionalHeaders =
       new ConcurrentHashMap<>();
-  private final ConcurrentMap<ProjectName, Lazy<Optional<IndexProjectListing>>> listingCache;
+  private final ConcurrentMap<ProjectName, Lazy<Optional<IndexProjectPage>>> listingCache;
   private final ConcurrentMap<ProjectName, Lazy<List<DistributionFile>>> laterIndexFiles =
       new ConcurrentHashMap<>();
 
-  /// Creates a client for the user's index options.
-  ///
-  /// @param configuration called on first use. Its result must already include `options`
-  public IndexClient(
+  /// @param configuration supplies pip's configuration with `options` already merged in. It is
+  ///   called lazily, on first use
+  public PackageIndexClient(
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
       Map<String, String> environment) {
     this(options, configuration, environment, Backoff.DEFAULT, Optional.empty());
   }
 
-  /// Returns a client that serves only files that are already cached, and reports all others as not
-  /// found.
+  /// Returns a client that never uses the network. Any file that is not in the cache is reported as
+  /// not found.
   ///
-  /// @param location the origin of the cached files for error messages, such as `in bundle.tar`
-  public static IndexClient offline(String location) {
-    return new IndexClient(
+  /// @param location completes the error message "not found ...", such as `in bundle.tar`
+  public static PackageIndexClient offline(String location) {
+    return new PackageIndexClient(
         IndexOptions.NO_INDEX,
         IndexConfiguration::of,
         Map.of(),
@@ -90,8 +88,8 @@ public final class IndexClient {
   }
 
   /// Returns a client that downloads URLs with pip's network settings, but searches no index.
-  public static IndexClient withoutIndex(Path python, Map<String, String> environment) {
-    return new IndexClient(
+  public static PackageIndexClient withoutIndex(Path python, Map<String, String> environment) {
+    return new PackageIndexClient(
         IndexOptions.NO_INDEX,
         () ->
             PipConfiguration.of(python.toString(), environment)
@@ -100,7 +98,7 @@ public final class IndexClient {
         environment);
   }
 
-  IndexClient(
+  PackageIndexClient(
       IndexOptions options,
       Supplier<IndexConfiguration> configuration,
       Map<String, String> environment,
@@ -108,45 +106,46 @@ public final class IndexClient {
       Optional<String> offlineLocation) {
     this.offlineLocation = offlineLocation;
     this.configuration = new Lazy<>(configuration);
-    this.transport =
+    this.httpClient =
         new Lazy<>(
-            () -> new IndexTransport(this.configuration.get(), environment, backoff, Map.of()));
-    this.findLinks = new FindLinksReader(options.findLinks(), transport);
+            () -> new IndexHttpClient(this.configuration.get(), environment, backoff, Map.of()));
+    this.findLinks = new FindLinksReader(options.findLinks(), httpClient);
     this.noIndex = options.noIndex();
     this.listingCache = new ConcurrentHashMap<>();
   }
 
-  private IndexClient(IndexClient original) {
+  private PackageIndexClient(PackageIndexClient original) {
     this.offlineLocation = original.offlineLocation;
     this.configuration = original.configuration;
-    this.transport = original.transport;
-    this.findLinks = new FindLinksReader(List.of(), transport);
+    this.httpClient = original.httpClient;
+    this.findLinks = new FindLinksReader(List.of(), httpClient);
     this.noIndex = original.noIndex;
     this.downloadListener = original.downloadListener;
     this.listingCache = original.listingCache;
   }
 
   /// Sets the listener for the progress of large downloads, and returns this client.
-  public IndexClient reportingTo(ProgressListener listener) {
+  public PackageIndexClient reportingTo(ProgressListener listener) {
     downloadListener = listener;
     return this;
   }
 
   /// Returns a client that ignores `--find-links`, and shares cached pages and connections with
   /// this one.
-  public IndexClient withoutFindLinks() {
-    return new IndexClient(this);
+  public PackageIndexClient withoutFindLinks() {
+    return new PackageIndexClient(this);
   }
 
-  /// Returns a project's unfiltered listing, but only if exactly one index is configured and no
-  /// other location offers the project.
-  public Optional<IndexProjectListing> findProjectOnSoleIndex(ProjectName name) {
+  /// Returns all files of a project in the simple case of a single configured index. Returns empty
+  /// if there are several indexes, per-package rules or `--find-links` files, or if
+  /// [#filterToReleases] applies to the project.
+  public Optional<IndexProjectPage> findProjectOnSoleIndex(ProjectName name) {
     IndexConfiguration config = configuration.get();
     boolean isSoleSource =
         !config.noIndex()
             && config.indexes().size() == 1
             && !config.needsRouting()
-            && !releaseFilters.containsKey(name)
+            && !versionFilters.containsKey(name)
             && findLinks.includesAll(config.findLinks())
             && listFindLinksFiles(name).isEmpty();
     return isSoleSource ? findProjectOnIndex(name) : Optional.empty();
@@ -155,35 +154,36 @@ public final class IndexClient {
   /// Returns a project's files from `--find-links`, followed by those from the first index that has
   /// the project. Later indexes are not queried, because the same name there may be an unrelated
   /// project.
-  public Optional<IndexProjectListing> findProject(ProjectName name) {
+  public Optional<IndexProjectPage> findProject(ProjectName name) {
     List<DistributionFile> files = new ArrayList<>(listFindLinksFiles(name));
-    Optional<IndexProjectListing> listing = findProjectOnIndex(name);
+    Optional<IndexProjectPage> listing = findProjectOnIndex(name);
     listing.ifPresent(indexListing -> files.addAll(indexListing.files()));
     return files.isEmpty() && listing.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            new IndexProjectListing(
+            new IndexProjectPage(
                 name,
-                listing.map(IndexProjectListing::location).orElseGet(this::describeLocations),
+                listing.map(IndexProjectPage::location).orElseGet(this::describeLocations),
                 files,
-                listing.flatMap(IndexProjectListing::status)));
+                listing.flatMap(IndexProjectPage::status)));
   }
 
   /// Returns the files that [#findProject] finds, or an empty list for an unknown project.
   public List<DistributionFile> listFiles(ProjectName name) {
-    return findProject(name).map(IndexProjectListing::files).orElse(List.of());
+    return findProject(name).map(IndexProjectPage::files).orElse(List.of());
   }
 
-  /// Like [#findProject], but fetches the page again, as a long-running server must. If the request
-  /// fails, this throws and leaves the cached listing in place.
-  public Optional<IndexProjectListing> refreshProject(ProjectName name) {
+  /// Like [#findProject], but bypasses the in-memory cache, so that a long-running server sees new
+  /// releases. If the request fails, this throws and keeps the cached page.
+  public Optional<IndexProjectPage> refreshProject(ProjectName name) {
     flatIndexReaders.clear();
-    Lazy<Optional<IndexProjectListing>> freshListing = new Lazy<>(() -> fetchListing(name));
+    Lazy<Optional<IndexProjectPage>> freshListing = new Lazy<>(() -> fetchListing(name));
     if (!noIndex) {
       try {
-        Optional<IndexProjectListing> _ = freshListing.get();
+        Optional<IndexProjectPage> _ = freshListing.get();
       } catch (SetupException e) {
-        // Throw a non-fatal error, so that expired credentials do not stop a server.
+        // A SetupException, such as for expired credentials, would stop a long-running asaman
+        // server. Throw an ordinary error, which fails only this request.
         throw e.error();
       }
       listingCache.put(name, freshListing);
@@ -195,33 +195,36 @@ public final class IndexClient {
   /// Throws if the index has quarantined the project as unsafe (PEP 792).
   public void requireNotQuarantined(ProjectName name) {
     findProjectOnIndex(name)
-        .flatMap(IndexProjectListing::status)
+        .flatMap(IndexProjectPage::status)
         .filter(status -> status.marker().equals("quarantined"))
         .ifPresent(status -> {
           throw new AsamanException(new Problem.Quarantined(name.value(), status.reason()));
         });
   }
 
-  /// Removes the project's [#filterToReleases] filter, and returns its files from all indexes.
+  /// Returns the files of every release of a project, from all indexes. This undoes
+  /// [#filterToReleases] for that project.
   public List<DistributionFile> listFilesUnfiltered(ProjectName name) {
-    if (releaseFilters.remove(name) != null) {
+    if (versionFilters.remove(name) != null) {
       listingCache.remove(name);
       laterIndexFiles.remove(name);
     }
     return listFilesFromAllIndexes(name);
   }
 
-  /// Returns headers such as `If-None-Match`, with which a later run can check whether a project's
-  /// page has changed. Returns an empty map unless a single index supplies all of the project's
-  /// files.
+  /// Returns headers such as `If-None-Match` for a project's index page. A later run can send them
+  /// to check whether the page has changed. The map is empty if the project's files come from more
+  /// than one place.
   public Map<String, String> conditionalHeaders(ProjectName name) {
     return findSoleIndex(name)
         .map(_ -> conditionalHeaders.getOrDefault(name, Map.of()))
         .orElse(Map.of());
   }
 
-  /// Sends a conditional request with the [#conditionalHeaders] of an earlier run, and returns true
-  /// if the page is unchanged. A changed page is cached for this run.
+  /// Returns true if a project's index page has not changed since an earlier run (HTTP 304). If it
+  /// has changed, the new page is cached in memory.
+  ///
+  /// @param previousHeaders headers such as `If-None-Match`, saved from [#conditionalHeaders]
   public boolean isPageUnchanged(ProjectName name, Map<String, String> previousHeaders) {
     Optional<IndexUrl> soleIndex =
         findSoleIndex(name)
@@ -229,16 +232,17 @@ public final class IndexClient {
     if (soleIndex.isEmpty()) {
       return false;
     }
-    Optional<SimpleApiReader.Listing> page = fetchPage(soleIndex.get(), name, previousHeaders);
-    if (page.filter(SimpleApiReader.Listing::notModified).isPresent()) {
+    Optional<IndexPageReader.Listing> page = fetchPage(soleIndex.get(), name, previousHeaders);
+    if (page.filter(IndexPageReader.Listing::notModified).isPresent()) {
       return true;
     }
     listingCache.putIfAbsent(
-        name, new Lazy<>(() -> page.map(listing -> recordListing(soleIndex.get(), name, listing))));
+        name, new Lazy<>(() -> page.map(listing -> saveHeadersAndCreateListing(soleIndex.get(), name, listing))));
     return false;
   }
 
-  /// Returns true if all files of a project come from indexes on other machines.
+  /// Returns true if a project is served only by remote indexes, and not by `--find-links`, a local
+  /// folder or localhost.
   public boolean isRemote(ProjectName name) {
     return !noIndex
         && listFindLinksFiles(name).isEmpty()
@@ -254,13 +258,14 @@ public final class IndexClient {
         .findFirst();
   }
 
-  /// Allows later listings of these projects to omit the files of all other releases.
+  /// Declares that only these releases are needed. When their projects' index pages are parsed
+  /// later, files of other versions may be skipped to save time and memory.
   public void filterToReleases(List<Release> releases) {
     releases.stream()
         .collect(
             Collectors.groupingBy(
                 Release::name, Collectors.mapping(Release::version, Collectors.toList())))
-        .forEach((name, versions) -> releaseFilters.put(name, ReleaseFilter.of(versions)));
+        .forEach((name, versions) -> versionFilters.put(name, FilenameVersionFilter.of(versions)));
   }
 
   /// Discards all cached project pages.
@@ -270,11 +275,13 @@ public final class IndexClient {
     laterIndexFiles.clear();
   }
 
-  /// Downloads a file into the cache, unless it was downloaded before. Identical bytes that were
-  /// built locally are not reused, because they do not prove what the index serves.
+  /// Downloads a file into the cache, unless it was downloaded before. Throws unless the file
+  /// matches the size and hashes that the index lists.
   ///
-  /// The file is cached only if it matches one of `expectedHashes` (if there are any), and the
-  /// hashes and size that the index lists.
+  /// A locally built file with the same hash is never used instead, because it would not prove what
+  /// the index serves.
+  ///
+  /// @param expectedHashes if not empty, the file must also match one of these
   public Digest download(DistributionFile file, List<Hash> expectedHashes, CacheStore store) {
     Optional<Digest> cachedDigest =
         file.hashes().stream().flatMap(hash -> store.findBySha256(hash.hex()).stream()).findFirst();
@@ -298,20 +305,20 @@ public final class IndexClient {
     }
     try (ResumableDownload download =
         new ResumableDownload(file, expectedHashes, target, downloadListener)) {
-      transport.get().get(file.url(), download);
+      httpClient.get().get(file.url(), download);
       return download.digest();
     }
   }
 
-  /// Returns the entry names of a wheel, or empty if they cannot be read. The names may come from a
-  /// partial download, so no hash verifies them.
+  /// Returns the names of the files inside a wheel, or empty if they cannot be read. The result is
+  /// unverified: usually only the end of the wheel is downloaded, so its hash cannot be checked.
   public Optional<List<String>> listWheelEntries(DistributionFile wheel, CacheStore store) {
     Optional<Digest> cachedDigest = wheel.sha256().flatMap(store::findBySha256);
     if (cachedDigest.isPresent()) {
       return ZipArchive.listFileNames(store.verifiedPath(cachedDigest.get()));
     }
     try (ScratchFolder folder = store.createScratchFolder("listing")) {
-      return RemoteZipListing.fetchEntryNames(wheel, transport.get(), folder.resolve("wheel"))
+      return RemoteZipEntryLister.fetchEntryNames(wheel, httpClient.get(), folder.resolve("wheel"))
           .or(() ->
               wheel.size().isPresent()
                   ? Optional.empty()
@@ -320,19 +327,19 @@ public final class IndexClient {
     }
   }
 
-  /// Runs `fetch` under a per-project lock, so that concurrent threads download a file with a known
-  /// hash only once.
+  /// Runs `fetch` while holding a per-project mutex, so that concurrent threads do not download the
+  /// same file twice.
   public <T> T withFetchLock(ProjectName project, Supplier<T> fetch) {
     return ParallelTasks.withLock(fetchLocks.forKey(project), fetch);
   }
 
   /// Returns true if this client queries no index, as with `--no-index`.
-  public boolean isOffline() {
+  public boolean isIndexDisabled() {
     return noIndex;
   }
 
-  /// Downloads a file whose hashes are already known, as from a lock. If its URL fails, looks for
-  /// the file in `--find-links` and on the index. All hashes must match.
+  /// Downloads a file that a lock file pins by URL and hash. If the URL fails, looks for the same
+  /// file in `--find-links` and on the index. All pinned hashes must match.
   public Digest downloadPinned(ProjectName project, DistributionFile file, CacheStore store) {
     try {
       return download(file, file.hashes(), store);
@@ -359,10 +366,11 @@ public final class IndexClient {
         : cause;
   }
 
-  /// Looks for a pinned file in `--find-links`, and then on the index. Returns empty if neither
-  /// lists it, or if the lookup fails.
+  /// Finds the current URL of a file pinned in a lock file. Searches `--find-links` first, then the
+  /// index. Returns empty if the file is not found or the search fails.
   public Optional<DistributionFile> locateFile(ProjectName project, DistributionFile pinnedFile) {
-    // Ignore errors here, so that the user sees why the file's original URL failed.
+    // This search is a fallback after a failed download. Ignore its errors, so that the user sees
+    // the download's error instead.
     return ExceptionTranslator.tryFind(() ->
         findMatchingFile(listFindLinksFiles(project), pinnedFile)
             .or(() ->
@@ -370,8 +378,8 @@ public final class IndexClient {
                     .flatMap(listing -> findMatchingFile(listing.files(), pinnedFile))));
   }
 
-  /// Returns the file that shares a hash with `pinnedFile`, or else a file with the same name that
-  /// is listed without hashes.
+  /// Finds `pinnedFile` among `files` by hash. Falls back to comparing names, but only for files
+  /// that are listed without a hash.
   private static Optional<DistributionFile> findMatchingFile(
       List<DistributionFile> files, DistributionFile pinnedFile) {
     return files.stream()
@@ -387,7 +395,7 @@ public final class IndexClient {
   /// Returns the publisher in a file's attestation, such as `GitHub psf/requests`.
   public Optional<String> fetchPublisher(DistributionFile file) {
     return ExceptionTranslator.tryFind(
-        () -> fetchAttestation(file, _ -> {}).map(Attestation::publisher));
+        () -> fetchAttestation(file, _ -> {}).map(PublisherAttestation::publisher));
   }
 
   /// Downloads and parses a file's attestation. Returns empty if the index has none, or if it
@@ -395,38 +403,40 @@ public final class IndexClient {
   ///
   /// @param onInvalid receives the reason why a listed attestation cannot be used
   /// @throws AsamanException if the server keeps failing
-  public Optional<Attestation> fetchAttestation(DistributionFile file, Consumer<String> onInvalid) {
+  public Optional<PublisherAttestation> fetchAttestation(DistributionFile file, Consumer<String> onInvalid) {
     try {
       return file.provenance()
           .map(url ->
-              Attestation.parse(
+              PublisherAttestation.parse(
                   fetchBytes(url, MAX_PROVENANCE_BYTES)
                       .orElseThrow(() ->
                           AsamanException.badFile(Urls.redact(url), "is missing or forbidden", "")),
                   file));
     } catch (AsamanException e) {
       if (e.getCause() instanceof NetworkErrors.ServerBusyException) {
-        throw e; // A transient error must not change the result of a verification.
+        // Do not treat a busy server as "no attestation", which could change the result of asaman
+        // verify.
+        throw e;
       }
       onInvalid.accept(ProblemFormatter.oneLine(e.problem()));
       return Optional.empty();
     }
   }
 
-  /// Streams a file to `receiver` while downloading it, and caches it if it matches the hashes on
-  /// the index. The receiver gets unverified bytes, and must check them itself.
+  /// Downloads a file and streams it to `receiver` at the same time. Afterwards, verifies its
+  /// hashes and caches it. The receiver gets the bytes before they are verified.
   ///
-  /// @param receiver called when the first bytes arrive. Its stream is closed only if the download
-  ///   completes
+  /// @param receiver opens the destination stream when the first bytes arrive. That stream is
+  ///   closed only if the download completes
   public void streamAndCache(
       DistributionFile file, Supplier<OutputStream> receiver, CacheStore store) {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path target = folder.resolve("file");
-      transport
+      httpClient
           .get()
           .get(
               file.url(),
-              new IndexTransport.Exchange<Void>() {
+              new IndexHttpClient.Request<Void>() {
                 @Override
                 public Map<String, String> requestHeaders() {
                   return Map.of("Accept-Encoding", "identity");
@@ -452,8 +462,10 @@ public final class IndexClient {
     }
   }
 
-  /// Copies `in` to both `receiver` and `target`. Only the first read throws a retryable
-  /// `IOException`. Later errors are unchecked, because the receiver may already have some bytes.
+  /// Copies a download to both `receiver` and the file `target`.
+  ///
+  /// The caller retries after an `IOException`. Once bytes have been sent, a retry would duplicate
+  /// them, so later errors are thrown as `UncheckedIOException`.
   private static void tee(
       InputStream in, long maxBytes, Supplier<OutputStream> receiver, Path target)
       throws IOException {
@@ -476,17 +488,16 @@ public final class IndexClient {
     }
   }
 
-  /// Returns the content at a URL, or empty if it is missing or forbidden.
-  ///
-  /// @param maxBytes longer content is truncated to `maxBytes + 1` bytes, so that the caller can
-  ///   detect it
+  /// Returns the content at a URL, or empty if it is missing or forbidden. Reads at most `maxBytes
+  /// + 1` bytes; the extra byte tells the caller that the content is too long.
   public Optional<byte[]> fetchBytes(URI url, int maxBytes) {
-    return transport
+    return httpClient
         .get()
         .get(
             url,
-            new IndexTransport.Exchange<>() {
-              // Storage buckets respond with 403 for a missing file.
+            new IndexHttpClient.Request<>() {
+              // Treat 403 as "not found", because storage services such as S3 send it for a missing
+              // file.
               @Override
               public boolean handlesStatus(int status) {
                 return status == 403;
@@ -507,21 +518,23 @@ public final class IndexClient {
     return Urls.isFile(url) ? Optional.empty() : Optional.of(URI.create(Urls.redact(url)));
   }
 
-  /// Returns a URL from someone else's build record or recipe only if it uses HTTPS and names a
-  /// remote host. Otherwise returns a nonexistent placeholder, so that [#downloadPinned] looks for
-  /// the file by hash in the configured locations.
+  /// Keeps a download URL from an untrusted file from pointing at this machine. Only HTTPS URLs of
+  /// remote hosts are returned unchanged.
+  ///
+  /// Any other URL is replaced with one that does not exist. [#downloadPinned] then falls back to
+  /// searching the index by hash.
   public static URI sanitizeUntrustedUrl(Optional<URI> url) {
     return url.filter(Urls::isRemoteHttps).orElse(PLACEHOLDER_URL);
   }
 
-  /// Returns the form of a URL to write to a lock: without credentials and query, or a plain
-  /// `file:` URL for a local file.
+  /// Returns a URL that is safe to write to a lock file, with any credentials and query string
+  /// removed.
   public static URI urlForLock(URI url) {
     return Urls.isFile(url) ? Urls.toPath(url).toUri() : URI.create(Urls.redact(url));
   }
 
-  /// Returns true if `url`, given without credentials, is one of the indexes configured for the
-  /// project.
+  /// Returns true if `url` is one of the indexes configured for a project. `url` must not contain
+  /// credentials.
   public boolean hasIndexAt(ProjectName name, String url) {
     String urlWithSlash = url.endsWith("/") ? url : url + "/";
     return !noIndex
@@ -538,19 +551,19 @@ public final class IndexClient {
   }
 
   /// Like [#findProject], but ignores `--find-links`.
-  public Optional<IndexProjectListing> findProjectOnIndex(ProjectName name) {
+  public Optional<IndexProjectPage> findProjectOnIndex(ProjectName name) {
     return noIndex
         ? Optional.empty()
         : listingCache.computeIfAbsent(name, key -> new Lazy<>(() -> fetchListing(key))).get();
   }
 
-  /// Returns a phrase such as `in A, B` that names all searched locations without credentials, for
-  /// messages and cache keys.
+  /// Lists the indexes and `--find-links` locations as a phrase such as `in URL1, URL2`, without
+  /// credentials. The phrase is used in "not found" messages and in cache keys.
   public String describeLocations() {
     List<String> locations = new ArrayList<>(findLinks.displayLocations());
     if (!noIndex) {
       configuration.get().indexes().forEach(index -> locations.add(index.toString()));
-      locations.addAll(configuration.get().router().describeRules());
+      locations.addAll(configuration.get().indexSelector().describeRules());
     }
     return offlineLocation.orElse(
         locations.isEmpty()
@@ -558,8 +571,8 @@ public final class IndexClient {
             : "in " + String.join(", ", locations));
   }
 
-  /// Returns a project's files from `--find-links` and every index. pip chooses among all of these,
-  /// and does not stop at the first index.
+  /// Returns every file that pip could choose for a project: those from `--find-links` and from all
+  /// indexes. In contrast, [#listFiles] stops at the first index that has the project.
   public List<DistributionFile> listFilesFromAllIndexes(ProjectName name) {
     List<DistributionFile> files = new ArrayList<>(listFiles(name));
     findProjectOnIndex(name)
@@ -572,7 +585,7 @@ public final class IndexClient {
     return files;
   }
 
-  private List<DistributionFile> fetchFromLaterIndexes(IndexProjectListing firstListing) {
+  private List<DistributionFile> fetchFromLaterIndexes(IndexProjectPage firstListing) {
     return indexesFor(firstListing.name()).stream()
         .dropWhile(index -> !firstListing.location().equals("in " + index))
         .skip(1)
@@ -581,72 +594,75 @@ public final class IndexClient {
         .toList();
   }
 
-  /// Fetches a project's listing from the first index that has it. If the project is pinned to
-  /// several indexes, merges their listings.
-  private Optional<IndexProjectListing> fetchListing(ProjectName name) {
-    List<IndexUrl> pinnedIndexes = configuration.get().router().pinnedIndexes(name);
+  /// Fetches a project's file list from the first index that has the project. If the settings
+  /// assign the project to several indexes, merges the lists from all of them.
+  private Optional<IndexProjectPage> fetchListing(ProjectName name) {
+    List<IndexUrl> pinnedIndexes = configuration.get().indexSelector().pinnedIndexes(name);
     return pinnedIndexes.size() < 2
         ? fetchFirstListing(name, indexesFor(name))
         : pinnedIndexes.stream()
             .flatMap(index -> fetchFirstListing(name, List.of(index)).stream())
             .reduce((first, next) ->
-                new IndexProjectListing(
+                new IndexProjectPage(
                     name,
                     first.location() + " and " + next.location(),
                     Stream.concat(first.files().stream(), next.files().stream()).toList(),
                     first.status().or(next::status)));
   }
 
-  private Optional<IndexProjectListing> fetchFirstListing(
+  private Optional<IndexProjectPage> fetchFirstListing(
       ProjectName name, List<IndexUrl> indexes) {
     for (IndexUrl index : indexes) {
       if (index.flat()) {
         List<DistributionFile> files =
             flatIndexReaders
-                .computeIfAbsent(index, _ -> new FindLinksReader(List.of(index.url()), transport))
+                .computeIfAbsent(index, _ -> new FindLinksReader(List.of(index.url()), httpClient))
                 .findFiles(name);
         if (files.isEmpty()) {
           continue;
         }
-        return Optional.of(new IndexProjectListing(name, "in " + index, files, Optional.empty()));
+        return Optional.of(new IndexProjectPage(name, "in " + index, files, Optional.empty()));
       }
-      Optional<SimpleApiReader.Listing> page = fetchPage(index, name, Map.of());
+      Optional<IndexPageReader.Listing> page = fetchPage(index, name, Map.of());
       if (page.isPresent()) {
-        return Optional.of(recordListing(index, name, page.get()));
+        return Optional.of(saveHeadersAndCreateListing(index, name, page.get()));
       }
     }
     return Optional.empty();
   }
 
-  private Optional<SimpleApiReader.Listing> fetchPage(
+  private Optional<IndexPageReader.Listing> fetchPage(
       IndexUrl index, ProjectName name, Map<String, String> requestHeaders) {
     URI pageUrl = Urls.withPath(index.url(), index.url().getRawPath() + name.value() + "/");
-    return transport
+    return httpClient
         .get()
         .fetchPage(
             pageUrl,
-            new SimpleApiReader(
-                releaseFilters.getOrDefault(name, ReleaseFilter.ALL), requestHeaders),
+            new IndexPageReader(
+                versionFilters.getOrDefault(name, FilenameVersionFilter.ALL), requestHeaders),
             () -> uses403ForMissingProjects(index, name));
   }
 
-  private IndexProjectListing recordListing(
-      IndexUrl index, ProjectName name, SimpleApiReader.Listing listing) {
+  private IndexProjectPage saveHeadersAndCreateListing(
+      IndexUrl index, ProjectName name, IndexPageReader.Listing listing) {
     conditionalHeaders.put(name, listing.revalidationHeaders());
-    return new IndexProjectListing(name, "in " + index, listing.files(), listing.status());
+    return new IndexProjectPage(name, "in " + index, listing.files(), listing.status());
   }
 
   private List<IndexUrl> indexesFor(ProjectName name) {
-    return configuration.get().router().selectIndexes(name, configuration.get().indexes());
+    return configuration.get().indexSelector().selectIndexes(name, configuration.get().indexes());
   }
 
-  /// Returns true if status 403 from this index means "no such project", as it does for storage
-  /// buckets. To rule out rejected credentials, the index must have a readable root page, or be one
-  /// of several and be used without credentials.
+  /// Returns true if a 403 from this index means "no such project" rather than "bad credentials".
+  /// Indexes hosted on storage services such as S3 behave that way.
+  ///
+  /// This is assumed if the index's root page is readable. It is also assumed if no credentials
+  /// were sent and other indexes are configured.
   private boolean uses403ForMissingProjects(IndexUrl index, ProjectName name) {
-    // Ignore errors from this probe, so that the user sees the original 403.
+    // If the request for the index's root page fails too, ignore that error. The user should see
+    // the 403 for the project's page.
     return ExceptionTranslator.tryGet(() ->
-            (indexesFor(name).size() > 1 && transport.get().authorizationFor(index.url()).isEmpty())
+            (indexesFor(name).size() > 1 && httpClient.get().authorizationFor(index.url()).isEmpty())
                 || fetchBytes(index.url(), 0).isPresent())
         .orElse(false);
   }

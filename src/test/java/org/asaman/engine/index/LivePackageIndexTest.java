@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests against the index that this machine's pip is configured to use. The test is skipped if the
 /// index is unreachable, except in CI.
-class RealIndexTest {
+class LivePackageIndexTest {
   private static final Hash SIX_SDIST_HASH =
       Hash.parse("sha256:1e61c37477a1626458e36f7b1d82aa5c9b094fa4802892072e49de9c60c4c926");
 
@@ -28,8 +28,8 @@ class RealIndexTest {
   @Test
   void downloadsSdistFromConfiguredIndex() {
     Map<String, String> environment = System.getenv();
-    IndexClient index =
-        new IndexClient(IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment);
+    PackageIndexClient index =
+        new PackageIndexClient(IndexOptionsFixture.DEFAULT, () -> Needed.configuredIndex(), environment);
     SdistFinder finder = new SdistFinder(index);
 
     SdistFinder.FetchedSdist six = fetchOrSkip(finder);

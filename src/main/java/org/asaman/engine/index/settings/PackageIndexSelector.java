@@ -13,11 +13,13 @@ import org.asaman.formats.requirements.ProjectName;
 
 /// Decides which indexes to query for a package.
 ///
-/// @param configuredIndexes the indexes with their package rules. Each must have a URL
-public record IndexRouter(List<ConfiguredIndex> configuredIndexes) {
-  public static final IndexRouter NONE = new IndexRouter(List.of());
+/// @param configuredIndexes the indexes from the settings of uv, Poetry, PDM or Pipenv. Each must
+///   have a URL
+public record PackageIndexSelector(List<ConfiguredPackageIndex> configuredIndexes) {
+  public static final PackageIndexSelector NONE = new PackageIndexSelector(List.of());
 
-  /// Returns the indexes that a package is pinned to, if any.
+  /// Returns the indexes that the settings explicitly assign a package to, as in
+  /// `[tool.uv.sources]`.
   public List<IndexUrl> pinnedIndexes(ProjectName name) {
     return indexesMatching(source -> source.pins(name));
   }
@@ -30,7 +32,7 @@ public record IndexRouter(List<ConfiguredIndex> configuredIndexes) {
         : pinnedIndexes;
   }
 
-  public List<IndexUrl> indexesMatching(Predicate<ConfiguredIndex> filter) {
+  public List<IndexUrl> indexesMatching(Predicate<ConfiguredPackageIndex> filter) {
     return configuredIndexes.stream()
         .filter(filter)
         .flatMap(source -> source.index().stream())
@@ -38,22 +40,26 @@ public record IndexRouter(List<ConfiguredIndex> configuredIndexes) {
         .toList();
   }
 
-  /// Returns the policy of the index whose root is the longest prefix of `url`. The root omits a
-  /// trailing `simple/`, because an index may serve its files from a sibling path.
+  /// Returns the authentication settings of the index that `url` belongs to. If several indexes
+  /// match, the one with the longest path wins.
+  ///
+  /// An index at `/repo/simple/` covers all of `/repo/`, because its files may be in a sibling
+  /// folder such as `/repo/files/`.
   public IndexAuthPolicy authPolicyFor(URI url) {
     return configuredIndexes.stream()
         .filter(source -> Urls.isBelow(url, rootUrl(source)))
         .max(Comparator.comparingInt(source -> rootUrl(source).getRawPath().length()))
-        .map(ConfiguredIndex::authPolicy)
+        .map(ConfiguredPackageIndex::authPolicy)
         .orElse(IndexAuthPolicy.DEFAULT);
   }
 
-  private static URI rootUrl(ConfiguredIndex source) {
+  private static URI rootUrl(ConfiguredPackageIndex source) {
     URI index = source.index().orElseThrow().url();
     return index.getRawPath().matches(".*/\\+?simple/") ? index.resolve("..") : index;
   }
 
-  /// Adds the credentials of the configured index with the same URL, unless `index` has its own.
+  /// Returns `index` with the user name and password that the settings give for the same URL. A URL
+  /// that already has credentials is returned unchanged.
   public IndexUrl addCredentials(IndexUrl index) {
     return index.url().getRawUserInfo() != null
         ? index
@@ -63,10 +69,11 @@ public record IndexRouter(List<ConfiguredIndex> configuredIndexes) {
             .orElse(index);
   }
 
-  /// Describes every pin and exclusion without credentials, for messages and cache keys.
+  /// Describes which packages must or must not come from each index, such as `URL for torch`. The
+  /// text has no credentials, and is used in messages and cache keys.
   public List<String> describeRules() {
     List<String> rules = new ArrayList<>();
-    for (ConfiguredIndex source : configuredIndexes) {
+    for (ConfiguredPackageIndex source : configuredIndexes) {
       if (!source.pinnedPackages().isEmpty()) {
         rules.add(
             source.index().orElseThrow() + " for " + describePackages(source.pinnedPackages()));

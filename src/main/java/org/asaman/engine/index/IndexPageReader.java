@@ -38,24 +38,24 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Requests and parses a page of the Simple Repository API, in JSON (PEP 691, 592, 700, 740 and
-/// 792) or HTML (PEP 503, 592 and 629). Any other page of links to archives is parsed as HTML too.
-/// The result is empty if the page does not exist.
+/// Requests and parses a project's page on a package index (the Simple Repository API). Supports
+/// JSON (PEP 691, with PEP 592, 700, 740 and 792), HTML (PEP 503 and 629), and plain `--find-links`
+/// pages. The result is empty if the page does not exist.
 ///
 /// Unknown fields are ignored, and entries without a file name or URL are skipped.
-record SimpleApiReader(
-    ReleaseFilter releaseFilter, Map<String, String> conditionalHeaders, int maxBytes)
-    implements IndexTransport.Exchange<Optional<SimpleApiReader.Listing>> {
+record IndexPageReader(
+    FilenameVersionFilter versionFilter, Map<String, String> conditionalHeaders, int maxBytes)
+    implements IndexHttpClient.Request<Optional<IndexPageReader.Listing>> {
   /// The files and project status on one index page.
   ///
   /// @param revalidationHeaders headers such as `If-None-Match`, for a later conditional request
   /// @param notModified true if the server responded with 304, in which case `files` is empty
   record Listing(
       List<DistributionFile> files,
-      Optional<IndexProjectListing.Status> status,
+      Optional<IndexProjectPage.Status> status,
       Map<String, String> revalidationHeaders,
       boolean notModified) {
-    Listing(List<DistributionFile> files, Optional<IndexProjectListing.Status> status) {
+    Listing(List<DistributionFile> files, Optional<IndexProjectPage.Status> status) {
       this(files, status, Map.of(), /* notModified= */ false);
     }
   }
@@ -73,8 +73,8 @@ record SimpleApiReader(
   private static final ObjectReader SUBTREE_READER =
       JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  SimpleApiReader(ReleaseFilter releaseFilter, Map<String, String> conditionalHeaders) {
-    this(releaseFilter, conditionalHeaders, MAX_PAGE_BYTES);
+  IndexPageReader(FilenameVersionFilter versionFilter, Map<String, String> conditionalHeaders) {
+    this(versionFilter, conditionalHeaders, MAX_PAGE_BYTES);
   }
 
   @Override
@@ -125,12 +125,12 @@ record SimpleApiReader(
       } else if (!mediaType.equals("text/html")) {
         throw new IllegalArgumentException("its content type is '" + mediaType + "'");
       }
-      Listing listing = parsePage(response.url(), body, mediaType, contentType, releaseFilter);
+      Listing listing = parsePage(response.url(), body, mediaType, contentType, versionFilter);
       return Optional.of(
           withRevalidationHeaders(
-              releaseFilter.matchesAny(listing.files())
+              versionFilter.matchesAny(listing.files())
                   ? listing
-                  : parsePage(response.url(), body, mediaType, contentType, ReleaseFilter.ALL),
+                  : parsePage(response.url(), body, mediaType, contentType, FilenameVersionFilter.ALL),
               response));
     } catch (IllegalArgumentException | JacksonException e) {
       String reason = e instanceof JacksonException ? "not JSON" : e.getMessage();
@@ -140,11 +140,11 @@ record SimpleApiReader(
   }
 
   private static Listing parsePage(
-      URI pageUrl, byte[] body, String mediaType, String contentType, ReleaseFilter releaseFilter)
+      URI pageUrl, byte[] body, String mediaType, String contentType, FilenameVersionFilter versionFilter)
       throws IOException {
     return mediaType.endsWith("json")
-        ? parseJson(pageUrl, body, releaseFilter)
-        : parseHtml(pageUrl, body, parseCharset(contentType), releaseFilter);
+        ? parseJson(pageUrl, body, versionFilter)
+        : parseHtml(pageUrl, body, parseCharset(contentType), versionFilter);
   }
 
   private static InputStream decompressBody(HttpResponse response) throws IOException {
@@ -169,7 +169,7 @@ record SimpleApiReader(
   }
 
   private static Listing parseHtml(
-      URI pageUrl, byte[] body, @Nullable String charset, ReleaseFilter releaseFilter)
+      URI pageUrl, byte[] body, @Nullable String charset, FilenameVersionFilter versionFilter)
       throws IOException {
     Document document = Jsoup.parse(new ByteArrayInputStream(body), charset, "");
     Element version = document.selectFirst("meta[name=pypi:repository-version]");
@@ -182,8 +182,8 @@ record SimpleApiReader(
     return new Listing(
         document.select("a[href]").stream()
             .filter(link ->
-                !releaseFilter.skips(
-                    ReleaseFilter.filenameFromUrl(link.attr("href")), link.attr("href")))
+                !versionFilter.skips(
+                    FilenameVersionFilter.filenameFromUrl(link.attr("href")), link.attr("href")))
             .flatMap(link -> parseHtmlLink(baseUrl, link))
             .toList(),
         parseStatus(
@@ -210,7 +210,7 @@ record SimpleApiReader(
                 file.filename(),
                 file.url(),
                 file.hashes(),
-                attribute(link, "data-upload-time").flatMap(SimpleApiReader::parseInstant),
+                attribute(link, "data-upload-time").flatMap(IndexPageReader::parseInstant),
                 file.size(),
                 attribute(link, "data-requires-python").filter(text -> !text.isBlank()),
                 attribute(link, "data-yanked"),
@@ -231,8 +231,8 @@ record SimpleApiReader(
     return url;
   }
 
-  /// Throws if an invalid link points to a wheel. A wheel must never be skipped silently, because
-  /// installers follow more kinds of links than asaman does.
+  /// Throws if a link that could not be parsed appears to point to a wheel. pip or uv might still
+  /// accept the link, so skipping it could hide a wheel that users install.
   private static void throwIfWheel(String href) {
     String path = href.strip().split("[?#]", 2)[0].replaceAll("[\t\r\n]", "");
     if (WHEEL_PATH_PATTERN
@@ -246,9 +246,9 @@ record SimpleApiReader(
     return link.hasAttr(name) ? Optional.of(link.attr(name)) : Optional.empty();
   }
 
-  /// Parses a JSON page one file entry at a time, so that filtered-out entries do not accumulate in
-  /// memory.
-  private static JsonNode readFilteredTree(byte[] body, ReleaseFilter releaseFilter) {
+  /// Parses a JSON index page, dropping the files of unneeded versions while reading. This keeps
+  /// memory use low for projects with thousands of files.
+  private static JsonNode readFilteredTree(byte[] body, FilenameVersionFilter versionFilter) {
     ObjectNode page = JsonMapper.shared().createObjectNode();
     try (JsonParser parser = SUBTREE_READER.createParser(body)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -262,7 +262,7 @@ record SimpleApiReader(
         ArrayNode files = page.putArray(name);
         while (parser.nextToken() != JsonToken.END_ARRAY) {
           JsonNode entry = SUBTREE_READER.readTree(parser);
-          if (!releaseFilter.skips(
+          if (!versionFilter.skips(
               stringField(entry, "filename").orElse(""), stringField(entry, "url").orElse(""))) {
             files.add(entry);
           }
@@ -275,8 +275,8 @@ record SimpleApiReader(
     return page;
   }
 
-  private static Listing parseJson(URI pageUrl, byte[] body, ReleaseFilter releaseFilter) {
-    JsonNode json = readFilteredTree(body, releaseFilter);
+  private static Listing parseJson(URI pageUrl, byte[] body, FilenameVersionFilter versionFilter) {
+    JsonNode json = readFilteredTree(body, versionFilter);
     requireSupportedVersion(json.path("meta").path("api-version").asString("1.0"));
     if (!json.path("files").isArray()) {
       throw new IllegalArgumentException("it lists no files");
@@ -288,10 +288,10 @@ record SimpleApiReader(
             json.at("/project-status/reason").asString("")));
   }
 
-  private static Optional<IndexProjectListing.Status> parseStatus(String marker, String reason) {
+  private static Optional<IndexProjectPage.Status> parseStatus(String marker, String reason) {
     return marker.isEmpty()
         ? Optional.empty()
-        : Optional.of(new IndexProjectListing.Status(marker, reason));
+        : Optional.of(new IndexProjectPage.Status(marker, reason));
   }
 
   private static Stream<DistributionFile> parseJsonEntry(URI pageUrl, JsonNode entry) {
@@ -306,7 +306,8 @@ record SimpleApiReader(
       return Stream.empty();
     }
     if (!Urls.fileName(url.get()).equals(name.get())) {
-      // The entry is ambiguous: pip takes the file name from `url`, and uv from `filename`.
+      // Reject an entry whose "filename" differs from the name in its "url". pip would use the
+      // URL's name and uv the other, so they would disagree.
       throw new IllegalArgumentException(
           "it lists " + name.get() + " at " + Urls.redact(url.get()));
     }
@@ -315,7 +316,7 @@ record SimpleApiReader(
             name.get(),
             Urls.withoutFragment(url.get()),
             parseHashes(entry.path("hashes")),
-            stringField(entry, "upload-time").flatMap(SimpleApiReader::parseInstant),
+            stringField(entry, "upload-time").flatMap(IndexPageReader::parseInstant),
             parseSize(entry.path("size")),
             stringField(entry, "requires-python"),
             parseYanked(entry.path("yanked")),

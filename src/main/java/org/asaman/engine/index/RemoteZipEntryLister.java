@@ -21,17 +21,17 @@ import org.asaman.formats.archive.ZipArchive;
 ///
 /// @param sparseCopy a local file that receives the downloaded bytes at their original offset
 /// @param tailBytes how many bytes to request from the end of the archive
-record RemoteZipListing(DistributionFile file, Path sparseCopy, long tailBytes)
-    implements IndexTransport.Exchange<Boolean> {
+record RemoteZipEntryLister(DistributionFile file, Path sparseCopy, long tailBytes)
+    implements IndexHttpClient.Request<Boolean> {
   private static final long MAX_DOWNLOAD_BYTES = 256L << 20;
   private static final Pattern CONTENT_RANGE_PATTERN = Pattern.compile("bytes (\\d{1,10})-.*");
 
   /// Returns the entry names, or empty if the archive is missing, corrupt or too large.
   static Optional<List<String>> fetchEntryNames(
-      DistributionFile file, IndexTransport transport, Path sparseCopy) {
+      DistributionFile file, IndexHttpClient httpClient, Path sparseCopy) {
     for (long tailBytes = 64 << 10; tailBytes < MAX_DOWNLOAD_BYTES; tailBytes *= 16) {
       boolean isPartial =
-          transport.get(file.url(), new RemoteZipListing(file, sparseCopy, tailBytes));
+          httpClient.get(file.url(), new RemoteZipEntryLister(file, sparseCopy, tailBytes));
       Optional<List<String>> names = ZipArchive.listFileNames(sparseCopy);
       if (names.isPresent() || !isPartial) {
         return names;
@@ -61,8 +61,8 @@ record RemoteZipListing(DistributionFile file, Path sparseCopy, long tailBytes)
     return status == 400 || status == 501;
   }
 
-  /// Writes the response to the sparse copy. Returns true if the response covers only the end of
-  /// the archive.
+  /// Writes the downloaded part of the ZIP archive to a local sparse file, at its original offset.
+  /// Returns true if the server sent only the end of the archive.
   @Override
   public Boolean read(HttpResponse response) throws IOException {
     Matcher range = CONTENT_RANGE_PATTERN.matcher(response.header("Content-Range").orElse(""));

@@ -13,22 +13,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The MessagePack file that lists a conda channel's repodata shards (CEP 16), parsed just enough
-/// to replace its `shards_base_url`.
+/// The MessagePack file in which a conda channel lists its per-package metadata files, called
+/// shards (CEP 16). It is parsed just enough to replace the field `shards_base_url`.
 ///
 /// @param content the decompressed file, with one character per byte
 /// @param urlStart the offset of the encoded URL in `content`, including its length prefix
 /// @param urlEnd the offset just after the URL
-record CondaShardIndex(String content, int urlStart, int urlEnd, String shardsBaseUrl) {
+record CondaShardedRepodata(String content, int urlStart, int urlEnd, String shardsBaseUrl) {
   static final String FILE_NAME = "repodata_shards.msgpack.zst";
 
   private static final int MAX_FILE_BYTES = 32 << 20;
   private static final int MSGPACK_FIXSTR = 0xa0;
   private static final String ENCODED_URL_KEY = (char) (MSGPACK_FIXSTR + 15) + "shards_base_url";
 
-  /// Reads a shard index. Returns empty if it has no `shards_base_url` or cannot be parsed, which
-  /// leaves it to the solver to report any error.
-  static Optional<CondaShardIndex> read(Path file) {
+  /// Reads a `repodata_shards.msgpack.zst` file. Returns empty if it is malformed or has no
+  /// `shards_base_url`. The conda solver then gets the file unchanged, and reports any error.
+  static Optional<CondaShardedRepodata> read(Path file) {
     try (InputStream in = new ZstdInputStream(Files.newInputStream(file))) {
       byte[] bytes = in.readNBytes(MAX_FILE_BYTES);
       String latin1Content = new String(bytes, ISO_8859_1);
@@ -47,7 +47,7 @@ record CondaShardIndex(String content, int urlStart, int urlEnd, String shardsBa
               }];
       buffer.get(urlBytes);
       return Optional.of(
-          new CondaShardIndex(
+          new CondaShardedRepodata(
               latin1Content,
               keyOffset + ENCODED_URL_KEY.length(),
               buffer.position(),
@@ -57,9 +57,9 @@ record CondaShardIndex(String content, int urlStart, int urlEnd, String shardsBa
     }
   }
 
-  /// Writes the compressed index with another `shards_base_url`.
+  /// Writes this file, compressed with zstd, with its `shards_base_url` replaced by `baseUrl`.
   ///
-  /// @param baseUrl must have fewer than 32 characters, to fit a MessagePack fixstr
+  /// @param baseUrl must have fewer than 32 characters, to fit MessagePack's short string encoding
   void writeWithBaseUrl(String baseUrl, OutputStream target) throws IOException {
     try (OutputStream out = new ZstdOutputStream(target)) {
       out.write(content.substring(0, urlStart).getBytes(ISO_8859_1));

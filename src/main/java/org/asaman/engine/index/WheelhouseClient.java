@@ -27,40 +27,43 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 
-/// Downloads wheels from a team's own index, folder or static file server. A wheelhouse is
-/// untrusted, so each wheel must match a hash that is known in advance.
-public final class Wheelhouse {
+/// Downloads prebuilt wheels from a wheelhouse: an index, folder or static file server where a team
+/// shares its wheels. The wheelhouse is untrusted, so each wheel must match a hash that is known in
+/// advance.
+public final class WheelhouseClient {
   /// The download limit for a wheel of unknown size.
   public static final long MAX_WHEEL_BYTES = 1L << 30;
 
-  /// The size limit for a project page. It is low because many pages are read concurrently.
+  /// The size limit for one project's index page. It is low because many pages are in memory at the
+  /// same time.
   private static final int MAX_PROJECT_PAGE_BYTES = 4 << 20;
 
-  /// Limits how many of a release's listed files are tried for one wheel.
+  /// The maximum number of files to try when searching for the wheel with a given hash.
   private static final int MAX_CANDIDATES = 10;
 
   private final URI baseUrl;
-  private final Lazy<IndexTransport> transport;
+  private final Lazy<IndexHttpClient> httpClient;
   private final CacheStore store;
   private final ProgressListener listener;
   private final ComputeOnceMap<ProjectName, List<DistributionFile>> projectPages = new ComputeOnceMap<>();
   private final Lazy<List<DistributionFile>> rootListing = new Lazy<>(this::listRoot);
 
-  /// Set when the wheelhouse as a whole has failed, so that later requests fail without waiting for
-  /// it.
+  /// Holds the error once the server has turned out to be unreachable or to reject the credentials.
+  /// Later requests fail immediately with the same error.
   private volatile Optional<Miss> fatalMiss = Optional.empty();
 
-  /// Set once a wheel was found directly at `baseUrl/FILENAME`. The wheelhouse is then not an
-  /// index, so project pages are no longer requested.
+  /// True once a wheel has been found directly at `baseUrl/FILENAME`. That shows that the server is
+  /// not a package index, so later lookups skip the request for `baseUrl/PROJECT/`.
   private volatile boolean isFileServer;
 
-  /// Set once the server has sent a page or a file, which proves that it does not hide its content
-  /// from this user.
+  /// True once the server has sent any page or file. From then on, a 404 means that a file is
+  /// missing, rather than that the user lacks permission.
   private volatile boolean hasReadAccess;
 
-  /// A request for a wheel with a known hash.
+  /// Identifies a wheel to download by its project, version and hash.
   ///
-  /// @param fileName if empty, the wheel can only be found through a page or folder listing
+  /// @param fileName the wheel's file name, if known. Without it, the server must offer a list of
+  ///   its files
   public record WheelRequest(
       Release release, Hash hash, Optional<String> fileName, long maxBytes) {}
 
@@ -87,11 +90,11 @@ public final class Wheelhouse {
     REQUEST_FAILED
   }
 
-  /// @param baseUrl may have an access token in its query, which is then added to every request
-  ///   under this URL
+  /// @param baseUrl the URL of the wheelhouse. A query such as `?token=...` is also added to
+  ///   requests for the files under it
   /// @param networkSettings supplies the user's credentials, proxy, certificates, timeout and
   ///   retries
-  public Wheelhouse(
+  public WheelhouseClient(
       URI baseUrl,
       Supplier<IndexConfiguration> networkSettings,
       Map<String, String> environment,
@@ -100,11 +103,11 @@ public final class Wheelhouse {
     this.baseUrl = baseUrl;
     this.store = store;
     this.listener = listener;
-    this.transport =
+    this.httpClient =
         new Lazy<>(() -> {
           IndexConfiguration configuration = networkSettings.get();
           // Do not send stored credentials over an insecure connection.
-          return new IndexTransport(
+          return new IndexHttpClient(
               configuration.isSecure(baseUrl)
                   ? configuration.withAdditionalIndex(baseUrl)
                   : configuration,
@@ -135,8 +138,9 @@ public final class Wheelhouse {
     }
   }
 
-  /// Turns `ABSENT` into `ABSENT_OR_HIDDEN` if the server has never sent any content, since
-  /// credentials may be missing. Call this after the last [#fetch].
+  /// Changes a "not found" result to "not found or private" if no request to the server has
+  /// succeeded. Some hosts answer 404 when credentials are missing. Call this after the last
+  /// [#fetch].
   public Miss refineMiss(Miss miss) {
     return miss.equals(Miss.ABSENT) && Urls.isValidHttpUrl(baseUrl) && !hasReadAccess
         ? new Miss(MissReason.ABSENT_OR_HIDDEN, "")
@@ -224,19 +228,20 @@ public final class Wheelhouse {
     }
     return folder
         .map(FindLinksReader::listFolder)
-        .orElseGet(() -> fetchPage(baseUrl, SimpleApiReader.MAX_PAGE_BYTES));
+        .orElseGet(() -> fetchPage(baseUrl, IndexPageReader.MAX_PAGE_BYTES));
   }
 
-  /// Returns the files that a page lists. An unusable response counts as an empty page, because a
-  /// static file server may respond with anything for a folder. Network errors are thrown.
+  /// Returns the files that a page links to. Returns an empty list if the response is not a valid
+  /// page, because static file servers answer folder URLs in many ways. Network errors are still
+  /// thrown.
   private List<DistributionFile> fetchPage(URI url, int maxBytes) {
     if (IndexOptions.localPath(url).filter(path -> !Files.exists(path)).isPresent()) {
       return List.of();
     }
     try {
-      Optional<SimpleApiReader.Listing> page = transport.get().fetchUntrustedPage(url, maxBytes);
+      Optional<IndexPageReader.Listing> page = httpClient.get().fetchUntrustedPage(url, maxBytes);
       page.ifPresent(_ -> hasReadAccess = true);
-      return page.map(SimpleApiReader.Listing::files).orElse(List.of());
+      return page.map(IndexPageReader.Listing::files).orElse(List.of());
     } catch (AsamanException e) {
       if (e.getCause() instanceof IOException) {
         throw e;
@@ -245,8 +250,8 @@ public final class Wheelhouse {
     }
   }
 
-  /// Downloads a wheel into the cache. Checks it against the request only, and ignores the size and
-  /// hashes that the untrusted wheelhouse lists.
+  /// Downloads a wheel into the cache and verifies it against the hash in `request`. The size and
+  /// hashes that the server lists are untrusted, and are ignored.
   private FetchResult download(DistributionFile listedFile, WheelRequest request) {
     Path folder = store.createTempFolder("download");
     Path target = folder.resolve("file");
@@ -272,7 +277,7 @@ public final class Wheelhouse {
 
   private Optional<Miss> tryDownload(URI url, ResumableDownload download, Path target) {
     try {
-      transport.get().get(url, download);
+      httpClient.get().get(url, download);
       return Optional.empty();
     } catch (AsamanException e) {
       return Optional.of(
@@ -283,7 +288,8 @@ public final class Wheelhouse {
                     MissReason.HASH_MISMATCH,
                     GitLfsPointerDetector.isPointer(target) ? "it has a pointer of Git LFS" : "");
             case Problem.IndexFailed _ when download.isTooLarge() -> Miss.HASH_MISMATCH;
-            // Storage buckets respond with 403 for a missing file.
+            // Treat 403 as "not found", because storage services such as S3 send it for a missing
+            // file.
             case Problem.IndexFailed _ when download.lastStatus() == 403 ->
                 new Miss(MissReason.ABSENT, "status 403, so the file is missing, or no login");
             case Problem.IndexFailed _ when download.lastStatus() == 401 ->

@@ -20,7 +20,7 @@ import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.http.HttpResponse;
 import org.asaman.engine.index.http.ResponseBodyStream;
 import org.asaman.engine.index.settings.IndexOptions;
-import org.asaman.engine.index.settings.IndexRouter;
+import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -36,12 +36,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests retries, timeouts, redirects, credentials and proxies over real HTTP connections.
-class IndexTransportTest {
+class IndexHttpClientTest {
   private static final ProjectName FOO = ProjectName.of("foo");
   private static final String PAGE_PATH = "/simple/foo/";
   private static final Backoff FAST_BACKOFF =
       new Backoff(Duration.ofMillis(1), Duration.ofMillis(2));
-  private static final String BASIC_AUTH_HEADER = "Basic bWU6c2VjcmV0"; // me:secret
+  // Base64 of "me:secret"
+  private static final String BASIC_AUTH_HEADER = "Basic bWU6c2VjcmV0";
 
   @TempDir Path folder;
   private final FakeIndex server = new FakeIndex().add("foo", "foo-1.tar.gz", new byte[] {1});
@@ -53,13 +54,13 @@ class IndexTransportTest {
     otherServer.close();
   }
 
-  private static IndexClient createClient(URI url, Map<String, String> environment) {
+  private static PackageIndexClient createClient(URI url, Map<String, String> environment) {
     return createClient(IndexConfiguration.of(new IndexUrl(url)), environment);
   }
 
-  private static IndexClient createClient(
+  private static PackageIndexClient createClient(
       IndexConfiguration configuration, Map<String, String> environment) {
-    return new IndexClient(
+    return new PackageIndexClient(
         IndexOptionsFixture.DEFAULT,
         () -> configuration,
         environment,
@@ -90,7 +91,7 @@ class IndexTransportTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"file:///dev/zero", "file:///dev/null"})
-  void rejectsFileUrlOfDevice(String url) {
+  void refusesToDownloadDeviceFileLikeDevZero(String url) {
     assertThatThrownBy(() ->
             createClient(server.url("/simple/"), Map.of())
                 .download(DistributionFile.of(URI.create(url)), List.of(), folder.resolve("file")))
@@ -105,8 +106,8 @@ class IndexTransportTest {
     assertThat(server.requestsFor(PAGE_PATH)).isGreaterThanOrEqualTo(4);
   }
 
-  /// An exchange with a negative time limit, so that every response counts as too slow.
-  private record ExpiredExchange() implements IndexTransport.Exchange<byte[]> {
+  /// A request with a negative time limit, so that every response counts as too slow.
+  private record ExpiredRequest() implements IndexHttpClient.Request<byte[]> {
     @Override
     public ResponseBodyStream.TimeLimit timeLimit() {
       return new ResponseBodyStream.TimeLimit(Duration.ofMinutes(-1), Long.MAX_VALUE);
@@ -120,10 +121,10 @@ class IndexTransportTest {
 
   @Test
   void abortsSlowResponseWithoutRetry() {
-    IndexTransport transport =
-        new IndexTransport(IndexConfiguration.of(), Map.of(), FAST_BACKOFF, Map.of());
+    IndexHttpClient httpClient =
+        new IndexHttpClient(IndexConfiguration.of(), Map.of(), FAST_BACKOFF, Map.of());
 
-    assertThatThrownBy(() -> transport.get(server.url(PAGE_PATH), new ExpiredExchange()))
+    assertThatThrownBy(() -> httpClient.get(server.url(PAGE_PATH), new ExpiredRequest()))
         .isInstanceOf(AsamanException.class)
         .hasMessageContaining("sends too slowly");
     assertThat(server.requestsFor(PAGE_PATH)).as("one try").isOne();
@@ -145,7 +146,7 @@ class IndexTransportTest {
   }
 
   @Test
-  void capsRetryAfterAtMaximumBackoff() {
+  void limitsWaitRequestedByRetryAfterHeader() {
     server.failing(PAGE_PATH, new Fault.Status(429, Map.of("Retry-After", "86400")));
 
     assertThat(canFindProject())
@@ -188,7 +189,7 @@ class IndexTransportTest {
         /* noIndex= */ false,
         List.of(),
         List.of(),
-        IndexRouter.NONE,
+        PackageIndexSelector.NONE,
         Keyring.NONE);
   }
 
@@ -216,9 +217,9 @@ class IndexTransportTest {
   }
 
   @Test
-  void sendsUrlCredentialsButHidesThemInMessages() {
+  void hidesIndexUrlPasswordInErrorMessages() {
     server.requiring(BASIC_AUTH_HEADER);
-    IndexClient index = createClient(withCredentials(server.url("/simple/")), Map.of());
+    PackageIndexClient index = createClient(withCredentials(server.url("/simple/")), Map.of());
 
     DistributionFile file = index.findProject(FOO).orElseThrow().files().getFirst();
     index.download(file, List.of(), folder.resolve("file"));
@@ -267,7 +268,7 @@ class IndexTransportTest {
         "foo-1.tar.gz",
         new byte[] {1},
         Map.of("url", otherServer.url("/f/foo-1.tar.gz").toString()));
-    IndexClient index = createClient(withCredentials(server.url("/simple/")), Map.of());
+    PackageIndexClient index = createClient(withCredentials(server.url("/simple/")), Map.of());
 
     DistributionFile file =
         index.findProject(ProjectName.of("bar")).orElseThrow().files().getFirst();
@@ -276,8 +277,8 @@ class IndexTransportTest {
     assertThat(otherServer.requests().getFirst().header("authorization")).isEmpty();
   }
 
-  /// An index page can link to any host, so a link must not decide who receives the user's
-  /// credentials.
+  /// An index page can link to files on any server. Downloading them must not leak the user's netrc
+  /// credentials to that server.
   @ParameterizedTest
   @ValueSource(strings = {"default", "machine 127.0.0.1"})
   void sendsNetrcCredentialsOnlyToIndexOrigin(String entry) throws IOException {
@@ -289,7 +290,7 @@ class IndexTransportTest {
             "foo-1.tar.gz",
             new byte[] {1},
             Map.of("url", otherServer.url("/f/foo-1.tar.gz").toString()));
-    IndexClient index = createClient(server.url("/simple/"), Map.of("NETRC", netrc.toString()));
+    PackageIndexClient index = createClient(server.url("/simple/"), Map.of("NETRC", netrc.toString()));
 
     for (String project : List.of("foo", "bar")) {
       DistributionFile file =
@@ -347,7 +348,7 @@ class IndexTransportTest {
                     /* noIndex= */ false,
                     List.of(),
                     List.of()));
-    IndexClient index = createClient(configuration, Map.of("http_proxy", proxy));
+    PackageIndexClient index = createClient(configuration, Map.of("http_proxy", proxy));
 
     assertThat(index.findProject(FOO)).isPresent();
     assertThat(server.requests().getFirst().header("proxy-authorization"))

@@ -15,54 +15,55 @@ import org.asaman.formats.requirements.ProjectName;
 /// @param pinnedPackages names or glob patterns of the packages that must come from this index
 /// @param excludedPackages names or glob patterns of the packages that must not come from this
 ///   index
-public record ConfiguredIndex(
+public record ConfiguredPackageIndex(
     String name,
     Optional<IndexUrl> index,
     Role role,
     Set<String> pinnedPackages,
     Set<String> excludedPackages,
     IndexAuthPolicy authPolicy) {
-  public static final ConfiguredIndex FALLBACK =
-      new ConfiguredIndex("pypi", Optional.empty(), Role.MAIN);
+  public static final ConfiguredPackageIndex FALLBACK =
+      new ConfiguredPackageIndex("pypi", Optional.empty(), Role.MAIN);
 
   public enum Role {
-    /// The index replaces the public index.
+    /// The index replaces PyPI as the default index.
     MAIN,
     /// The index may serve any package, in addition to the main index.
     EXTRA,
-    /// The index serves only the packages that are pinned to it.
+    /// The index serves only the packages that are assigned to it, as with uv's `explicit = true`.
     EXPLICIT
   }
 
-  public ConfiguredIndex(String name, Optional<IndexUrl> index, Role role) {
+  public ConfiguredPackageIndex(String name, Optional<IndexUrl> index, Role role) {
     this(name, index, role, Set.of(), Set.of(), IndexAuthPolicy.DEFAULT);
   }
 
-  public ConfiguredIndex withAuthPolicy(IndexAuthPolicy policy) {
-    return new ConfiguredIndex(name, index, role, pinnedPackages, excludedPackages, policy);
+  public ConfiguredPackageIndex withAuthPolicy(IndexAuthPolicy policy) {
+    return new ConfiguredPackageIndex(name, index, role, pinnedPackages, excludedPackages, policy);
   }
 
-  public ConfiguredIndex withUrl(IndexUrl url) {
-    return new ConfiguredIndex(
+  public ConfiguredPackageIndex withUrl(IndexUrl url) {
+    return new ConfiguredPackageIndex(
         name, Optional.of(url), role, pinnedPackages, excludedPackages, authPolicy);
   }
 
-  /// Returns a copy with `packages` added to the pinned packages.
-  public ConfiguredIndex withPinnedPackages(Collection<String> packages) {
+  /// Returns a copy in which `packages` must also come from this index.
+  public ConfiguredPackageIndex withPinnedPackages(Collection<String> packages) {
     Set<String> mergedPackages = new HashSet<>(pinnedPackages);
     mergedPackages.addAll(packages);
-    return new ConfiguredIndex(name, index, role, mergedPackages, excludedPackages, authPolicy);
+    return new ConfiguredPackageIndex(name, index, role, mergedPackages, excludedPackages, authPolicy);
   }
 
-  /// Returns a copy whose packages come from the index in pip's configuration.
-  public ConfiguredIndex withoutUrl() {
-    return new ConfiguredIndex(
+  /// Returns a copy without a URL, which means "use the index in pip's configuration".
+  public ConfiguredPackageIndex withoutUrl() {
+    return new ConfiguredPackageIndex(
         name, Optional.empty(), role, pinnedPackages, excludedPackages, authPolicy);
   }
 
-  /// Returns a copy that serves no packages, and only supplies the credentials for its URL.
-  public ConfiguredIndex credentialsOnly() {
-    return new ConfiguredIndex(name, index, Role.EXPLICIT).withAuthPolicy(authPolicy);
+  /// Returns a copy of this index that is never searched for packages. It is kept only so that
+  /// requests to its URL still get its credentials.
+  public ConfiguredPackageIndex credentialsOnly() {
+    return new ConfiguredPackageIndex(name, index, Role.EXPLICIT).withAuthPolicy(authPolicy);
   }
 
   boolean pins(ProjectName project) {

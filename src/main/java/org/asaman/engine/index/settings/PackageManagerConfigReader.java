@@ -23,17 +23,17 @@ import org.asaman.formats.toml.TomlTableReader;
 /// Reads the configuration files and environment variables of a project's package manager, such as
 /// uv or Poetry.
 ///
-/// @param markerEnvironment the values of the environment markers, which decide whether a package's
-///   index pin applies
-public record ManagerSettingsReader(
+/// @param markerEnvironment the values of PEP 508 markers such as `sys_platform`. Settings can use
+///   markers to choose a package's index
+public record PackageManagerConfigReader(
     Path folder, Map<String, String> environment, Map<String, String> markerEnvironment) {
   private static final long MAX_FILE_BYTES = 8 << 20;
   private static final Pattern VARIABLE_PATTERN = Pattern.compile("\\$\\{(\\w+)}|\\$(\\w+)");
 
-  public static ManagerSettingsReader forInputFile(
+  public static PackageManagerConfigReader forInputFile(
       Path input, Map<String, String> environment, Map<String, String> markerEnvironment) {
     Path file = input.toAbsolutePath().normalize();
-    return new ManagerSettingsReader(
+    return new PackageManagerConfigReader(
         Objects.requireNonNullElse(file.getParent(), file), environment, markerEnvironment);
   }
 
@@ -51,16 +51,18 @@ public record ManagerSettingsReader(
         .tableOrEmpty(name);
   }
 
-  /// Returns the table or array of tables that declares the dependency `key`. Returns an empty list
-  /// for a plain version string.
+  /// Returns the TOML tables that declare the dependency `key`. For example, `foo = { version = "1"
+  /// }` has one table, an array can have several, and `foo = "1"` has none.
   public static List<TomlTableReader> dependencyTables(TomlTableReader table, String key) {
     return table.isTable(key)
         ? List.of(table.table(key))
         : table.isArrayOfTables(key) ? table.tables(key) : List.of();
   }
 
-  /// Returns the normalized names of the dependencies whose field `key` names the index, as in `foo
-  /// = { source = "internal" }`.
+  /// Returns the normalized names of the dependencies that are assigned to the index `indexName`.
+  /// For example, `foo = { source = "internal" }` assigns foo to the index `internal`.
+  ///
+  /// @param key the TOML key that holds the index name, such as `source`
   public List<String> findPinnedPackages(
       List<TomlTableReader> groups, String key, String indexName) {
     return findPinnedPackages(groups, key, indexName, _ -> true);
@@ -87,8 +89,9 @@ public record ManagerSettingsReader(
         .toList();
   }
 
-  /// Returns true if an index pin has no marker, or its marker matches. A marker on extras cannot
-  /// be evaluated here, and counts as a match.
+  /// Returns true if a dependency's TOML entry has no environment marker, or one that matches. A
+  /// marker that mentions `extra` counts as a match, because the selected extras are not known
+  /// here.
   public boolean matchesMarkers(TomlTableReader pin) {
     return Stream.of("marker", "markers")
         .allMatch(key ->
@@ -126,8 +129,8 @@ public record ManagerSettingsReader(
         .map(home -> home.resolve(tool));
   }
 
-  /// Expands `$NAME` and `${NAME}` in a URL. Values in the user name or password are
-  /// percent-encoded.
+  /// Expands the environment variables `$NAME` and `${NAME}` in a URL. A value that lands in the
+  /// URL's user name or password is percent-encoded.
   public String expandVariables(String url) {
     return VARIABLE_PATTERN
         .matcher(url)

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class IndexClientTest {
+class PackageIndexClientTest {
   private static final String JSON_MEDIA_TYPE = "application/vnd.pypi.simple.v1+json";
   private static final ProjectName FOO = ProjectName.of("Foo");
   private static final byte[] CONTENT = {1, 2, 3};
@@ -37,8 +37,8 @@ class IndexClientTest {
     server.close();
   }
 
-  private IndexClient createClient(IndexUrl... indexes) {
-    return new IndexClient(
+  private PackageIndexClient createClient(IndexUrl... indexes) {
+    return new PackageIndexClient(
         IndexOptionsFixture.DEFAULT, () -> IndexConfiguration.of(indexes), Map.of());
   }
 
@@ -68,8 +68,8 @@ class IndexClientTest {
     assertThat(file.requiresPython()).contains(">=3.6,<4");
   }
 
-  /// pip would take the file name from `url` and uv from `filename`, so they would install the file
-  /// differently.
+  /// The index entry has an sdist's `filename` but a wheel's `url`. pip goes by the URL and uv by
+  /// the file name, so they would install it differently.
   @Test
   void rejectsFilenameThatDiffersFromUrl() {
     server.add(
@@ -79,9 +79,10 @@ class IndexClientTest {
         .hasMessageContaining("it lists foo-1.0.tar.gz at ");
   }
 
-  /// Resolving a link with very many path segments can take extremely long.
+  /// A link with thousands of path segments must be skipped, because resolving it could take
+  /// extremely long.
   @Test
-  void ignoresOverlongLink() {
+  void ignoresExtremelyLongLinkOnIndexPage() {
     server.page(
         "/simple/foo/",
         "text/html",
@@ -136,7 +137,7 @@ class IndexClientTest {
     Path projectFolder = Files.createDirectories(folder.resolve("simple/foo"));
     Files.write(projectFolder.resolve("foo-1.0.tar.gz"), CONTENT);
     Files.writeString(projectFolder.resolve("index.html"), "<a href='foo-1.0.tar.gz'>x</a>");
-    IndexClient index = createClient(IndexUrl.of(folder.resolve("simple").toString()));
+    PackageIndexClient index = createClient(IndexUrl.of(folder.resolve("simple").toString()));
 
     DistributionFile file = index.findProject(FOO).orElseThrow().files().getFirst();
     index.download(file, List.of(), folder.resolve("target"));
@@ -146,10 +147,10 @@ class IndexClientTest {
   }
 
   @Test
-  void doesNotLoadConfigurationForLocalFindLinks() {
+  void readsFindLinksFolderWithoutLoadingPipConfig() {
     IndexOptions options = IndexOptionsFixture.onlyFindLinks(folder.toUri());
-    IndexClient index =
-        new IndexClient(
+    PackageIndexClient index =
+        new PackageIndexClient(
             options,
             () -> {
               throw new AssertionError("asked for the configuration");
@@ -187,7 +188,7 @@ class IndexClientTest {
   }
 
   @Test
-  void acceptsPagesAndSingleFilesAsFindLinks() throws IOException {
+  void findLinksAcceptsHtmlPageOrSingleArchive() throws IOException {
     Files.write(folder.resolve("foo-1.tar.gz"), CONTENT);
     Path page = Files.writeString(folder.resolve("page.html"), "<a href='foo-1.tar.gz'>x</a>");
     server.page("/links", "text/html", "<a href='foo-2.tar.gz'>x</a><a href='bar-2.tar.gz'>y</a>");
@@ -213,7 +214,7 @@ class IndexClientTest {
 
   private List<DistributionFile> listFindLinksFiles(String location) {
     IndexOptions options = IndexOptionsFixture.onlyFindLinks(IndexOptions.parseLocation(location));
-    return new IndexClient(options, () -> IndexConfiguration.of().withOptions(options), Map.of())
+    return new PackageIndexClient(options, () -> IndexConfiguration.of().withOptions(options), Map.of())
         .findProject(FOO)
         .orElseThrow()
         .files();

@@ -11,13 +11,15 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Pins each package to the configured index that the application's lock records for it. A lock
-/// cannot add an index, or override a pin in the settings.
-public final class LockedIndexPins {
-  private LockedIndexPins() {}
+/// Makes each package come from the index that a lock file such as `uv.lock` records for it.
+///
+/// The project's settings take precedence. The lock file cannot add an index, or move a package
+/// that the settings assign to another one.
+public final class LockfileIndexAssigner {
+  private LockfileIndexAssigner() {}
 
-  public static List<ConfiguredIndex> apply(
-      List<ConfiguredIndex> configuredIndexes, List<RequirementLine> lines) {
+  public static List<ConfiguredPackageIndex> apply(
+      List<ConfiguredPackageIndex> configuredIndexes, List<RequirementLine> lines) {
     Map<String, Set<LockedIndex>> indexesByPackage = new HashMap<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
@@ -41,35 +43,36 @@ public final class LockedIndexPins {
         .toList();
   }
 
-  /// Returns true if a package should be pinned to the index `source`.
+  /// Returns true if a package must be downloaded from the index `source`.
   ///
-  /// @param lockedIndexes the indexes that the lock records for the package. There can be several
-  ///   if extras conflict
+  /// @param lockedIndexes the indexes that the lock file records for the package. There can be
+  ///   several, as for CPU and GPU builds of torch in conflicting extras
   private static boolean shouldPin(
       Set<LockedIndex> lockedIndexes,
-      ConfiguredIndex source,
-      List<ConfiguredIndex> configuredIndexes) {
+      ConfiguredPackageIndex source,
+      List<ConfiguredPackageIndex> configuredIndexes) {
     boolean isInLock = lockedIndexes.stream().anyMatch(index -> refersTo(index, source));
-    if (source.role() != ConfiguredIndex.Role.MAIN) {
+    if (source.role() != ConfiguredPackageIndex.Role.MAIN) {
       return isInLock;
     }
     if (lockedIndexes.size() > 1) {
-      // The main index may be a mirror of a locked index that is not configured.
+      // The lock file may name an index that is not in the settings. Assume that the main index is
+      // a mirror of it.
       return isInLock
           || lockedIndexes.stream()
               .anyMatch(
                   index -> configuredIndexes.stream().noneMatch(other -> refersTo(index, other)));
     }
-    // Do not pin to the main index if all others are explicit. Such pins are redundant, and would
-    // change cache keys whenever the lock changes.
+    // If the main index is the only one searched by default, packages come from it anyway.
+    // Assigning them to it would only change cache keys whenever the lock file changes.
     return isInLock
         && configuredIndexes.stream()
-                .filter(other -> other.role() != ConfiguredIndex.Role.EXPLICIT)
+                .filter(other -> other.role() != ConfiguredPackageIndex.Role.EXPLICIT)
                 .count()
             > 1;
   }
 
-  private static boolean refersTo(LockedIndex lockedIndex, ConfiguredIndex source) {
+  private static boolean refersTo(LockedIndex lockedIndex, ConfiguredPackageIndex source) {
     return source
         .index()
         .filter(index ->

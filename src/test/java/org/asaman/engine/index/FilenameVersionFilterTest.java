@@ -7,7 +7,7 @@ import org.asaman.formats.requirements.Version;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ReleaseFilterTest {
+final class FilenameVersionFilterTest {
   @ParameterizedTest
   @CsvSource({
     "1.0, a-1.1-py3-none-any.whl, true",
@@ -30,9 +30,9 @@ final class ReleaseFilterTest {
     "1.0, a-2-1.0-py3-none-any.whl, false",
     "1.0, a-2-1.0.tar.gz, false"
   })
-  void skipsOnlyUnambiguousFilenamesOfOtherReleases(
+  void skipsFileOnlyIfItClearlyHasAnotherVersion(
       String version, String filename, boolean expectSkipped) {
-    ReleaseFilter filter = ReleaseFilter.of(List.of(Version.parse(version)));
+    FilenameVersionFilter filter = FilenameVersionFilter.of(List.of(Version.parse(version)));
     assertThat(filter.skips(filename, "/files/" + filename + "#sha256=0")).isEqualTo(expectSkipped);
     assertThat(filter.skips(filename, "/a-1.0-py3-none-any.whl#/" + filename)).isFalse();
     assertThat(filter.skips(filename, "/a-1.0-py3-none-any.whl?/" + filename)).isFalse();

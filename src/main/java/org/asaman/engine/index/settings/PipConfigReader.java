@@ -25,7 +25,7 @@ import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
 /// Reads pip's configuration files and `PIP_*` environment variables, with pip's order of
 /// precedence. pip need not be installed.
-public final class PipSettings {
+public final class PipConfigReader {
   private static final long MAX_FILE_BYTES = 1 << 20;
   private static final String ENVIRONMENT_SECTION = ":env:";
   private static final Pattern SECTION_PATTERN = Pattern.compile("\\[(.+)].*");
@@ -44,7 +44,7 @@ public final class PipSettings {
   private final Map<String, String> environment;
 
   /// @param prefix the interpreter's `sys.prefix`, which may contain its own `pip.conf`
-  public PipSettings(Optional<Path> prefix, Map<String, String> environment) {
+  public PipConfigReader(Optional<Path> prefix, Map<String, String> environment) {
     this.environment = environment;
     configFiles(prefix).stream()
         .map(FileAccessTracker::track)
@@ -60,7 +60,8 @@ public final class PipSettings {
     return OperatingSystem.current() == OperatingSystem.WINDOWS ? "pip.ini" : "pip.conf";
   }
 
-  /// Returns the value that `pip download` would use, or else the value for `pip install`.
+  /// Returns a pip setting as `pip download` would see it. If it is unset there, falls back to the
+  /// `[install]` section.
   public Optional<String> value(String name) {
     return firstValue(name, ENVIRONMENT_SECTION, "download", "global", "install");
   }
@@ -201,7 +202,7 @@ public final class PipSettings {
         valueIndent = indent;
         fileValues.put(new Key(sections.getLast(), setting.group(1).strip()), value);
       } else {
-        // The line may hold a password, so the message does not repeat it.
+        // The invalid line may contain a password, so leave its text out of the error message.
         throw new AsamanException(
             new Problem.InvalidInput(
                 file.toString(),
@@ -226,7 +227,7 @@ public final class PipSettings {
       }
       return new String(Files.readAllBytes(file), UTF_8)
           .replaceFirst("^\uFEFF", "")
-          // Python treats no-break spaces as whitespace.
+          // Replace non-breaking spaces, which pip's parser treats as whitespace but Java does not.
           .replaceAll("[\u00A0\u2007\u202F]", " ")
           .lines()
           .toList();

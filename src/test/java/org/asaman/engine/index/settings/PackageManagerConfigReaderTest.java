@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.index.IndexClient;
+import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.formats.problem.SetupException;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ManagerSettingsReaderTest {
+class PackageManagerConfigReaderTest {
   private static final ProjectName FOO = ProjectName.of("foo");
   private static final ProjectName BAR = ProjectName.of("bar");
   @TempDir Path folder;
@@ -48,7 +48,7 @@ class ManagerSettingsReaderTest {
     privateIndex.close();
   }
 
-  private IndexClient createClient(String lockName) {
+  private PackageIndexClient createClient(String lockName) {
     IndexOptions options =
         new IndexOptions(
             Optional.empty(),
@@ -58,7 +58,7 @@ class ManagerSettingsReaderTest {
             List.of(),
             PackageManagerSettings.readIndexes(
                 folder.resolve(lockName), environment, Map.of(), publicIndex::index));
-    return new IndexClient(
+    return new PackageIndexClient(
         options,
         () ->
             PipConfiguration.of(Optional.empty(), environment, HostFileCache.disabled())
@@ -77,7 +77,7 @@ class ManagerSettingsReaderTest {
           pdm.lock | pyproject.toml | [[tool.pdm.source]];name = 'own';url = 'http://me:${TOKEN}@OWN';include_packages = ['f*']
           Pipfile.lock | Pipfile | source = [{url = 'OPEN'}, {name = 'own', url = 'http://me:$TOKEN@OWN'}];packages.foo = {index = 'own'}
           """)
-  void fetchesPinnedPackageOnlyFromItsIndex(String lockName, String settingsFile, String settings)
+  void fetchesPackageOnlyFromItsAssignedIndex(String lockName, String settingsFile, String settings)
       throws IOException {
     Files.writeString(
         folder.resolve(settingsFile),
@@ -90,7 +90,7 @@ class ManagerSettingsReaderTest {
       environment.put(prefix + "_MY_OWN_USERNAME", "me");
       environment.put(prefix + "_MY_OWN_PASSWORD", "secret");
     }
-    IndexClient index = createClient(lockName);
+    PackageIndexClient index = createClient(lockName);
 
     assertThat(index.listFilesFromAllIndexes(FOO))
         .extracting(DistributionFile::filename)
@@ -115,7 +115,7 @@ class ManagerSettingsReaderTest {
   }
 
   @Test
-  void triesNextIndexAfter403FromStorageBucket() {
+  void triesNextIndexIfAnonymousRequestGets403() {
     try (FakeIndex bucket =
         new FakeIndex().failing("/simple/bar/", new FakeIndex.Fault.Status(403, Map.of()))) {
       environment.put("UV_INDEX", bucket.index().toString());
@@ -124,7 +124,7 @@ class ManagerSettingsReaderTest {
   }
 
   @Test
-  void readsPasswordFromKeyringOutsideActiveVenv() throws Exception {
+  void usesKeyringToolOnlyIfInstalledOutsideActiveVenv() throws Exception {
     Path tools = folder.resolve("tools");
     Map<String, String> installEnvironment = new HashMap<>(System.getenv());
     installEnvironment.put(

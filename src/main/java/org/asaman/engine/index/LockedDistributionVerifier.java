@@ -21,41 +21,44 @@ import org.asaman.formats.requirements.ArchiveExtensions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Checks that the user's index lists a pinned file under its release, since a URL and a hash alone
-/// could point to any file.
+/// Checks that a wheel or sdist pinned in a lock file is really published on the user's index,
+/// under the same project and version. A tampered lock could otherwise pin the URL and hash of any
+/// file.
 ///
-/// Builds reuse cached confirmations. A verification always queries the index again, because the
-/// file may have been deleted since.
-public final class PinnedFileCheck {
+/// Builds reuse the cached results of earlier checks. `asaman verify` always queries the index,
+/// because the file may have been deleted since.
+public final class LockedDistributionVerifier {
   private static final String INDEX_HINT =
       "name the index or folder that has it with --index-url or --find-links";
 
-  /// Replaces the index locations in a cache key, so that an offline run can reuse the latest
-  /// confirmation from any index.
+  /// A wildcard that takes the place of the index URLs in a cache key. A run with `--no-index` uses
+  /// it to find out whether any index has confirmed a file before.
   private static final String ANY_INDEX = "";
 
   private static final String NO_UPLOAD_TIME = "none";
 
   private final CacheStore store;
-  private final IndexClient index;
+  private final PackageIndexClient index;
   private final ProgressListener listener;
   private final ComputeOnceMap<Pin, Pin> checkedPins = new ComputeOnceMap<>();
 
-  /// Set after the first failed request, so that a build does not wait for the index again for each
-  /// remaining file.
+  /// Set after the first failed request to the index. A build then skips the remaining checks
+  /// instead of waiting for each to time out.
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
 
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  public PinnedFileCheck(CacheStore store, IndexClient index, ProgressListener listener) {
+  public LockedDistributionVerifier(CacheStore store, PackageIndexClient index, ProgressListener listener) {
     this.store = store;
     this.index = index;
     this.listener = listener;
   }
 
-  /// A cached file, with the release and name that a lock, build record or recipe claims for it.
+  /// A downloaded wheel or sdist to check against the index.
   ///
-  /// @param url the download URL in the lock, if any
+  /// @param pinFile the lock file or similar file that pins it
+  /// @param release the project and version that `pinFile` claims for it
+  /// @param url the download URL in `pinFile`, if any
   public record Pin(
       PinFile pinFile, Release release, String filename, Digest digest, Optional<URI> url) {
     boolean isWheel() {
@@ -70,8 +73,11 @@ public final class PinnedFileCheck {
     }
   }
 
-  /// Throws if the index contradicts the pin, and warns if the index cannot confirm it. Skips the
-  /// files of a bundle, which `asaman bundle` has already checked.
+  /// Checks that the index lists a pinned wheel or sdist. Throws if the index has different files
+  /// for that release. If the index is unreachable or lacks the release, a build normally gets only
+  /// a warning.
+  ///
+  /// Files in an offline bundle are skipped, because `asaman bundle` has already checked them.
   public void requireListed(Pin pin) {
     if (pin.pinFile().kind() != PinFile.Kind.BUNDLE) {
       Pin _ =
@@ -89,7 +95,7 @@ public final class PinnedFileCheck {
         store
             .findDigest(cacheKey(pin, index.describeLocations()))
             .or(() ->
-                index.isOffline() ? store.findDigest(cacheKey(pin, ANY_INDEX)) : Optional.empty())
+                index.isIndexDisabled() ? store.findDigest(cacheKey(pin, ANY_INDEX)) : Optional.empty())
             .filter(_ -> !pin.pinFile().strict());
     if (confirmedDigest.equals(Optional.of(pin.digest()))) {
       return;
@@ -104,7 +110,7 @@ public final class PinnedFileCheck {
         indexFiles =
             isInFindLinks
                 ? List.of()
-                : index.findProjectOnIndex(name).map(IndexProjectListing::files).orElse(List.of());
+                : index.findProjectOnIndex(name).map(IndexProjectPage::files).orElse(List.of());
         if (isInFindLinks || isListedIn(pin, indexFiles)) {
           store.putValue(cacheKey(pin, index.describeLocations()), pin.digest());
           if (!isInFindLinks) {
@@ -136,11 +142,11 @@ public final class PinnedFileCheck {
     warnUnconfirmed(pin);
   }
 
-  /// Returns a pinned file's upload time according to the index, since the time in a lock is only a
-  /// claim.
+  /// Looks up a wheel's or sdist's upload time on the index. The time in the lock file is not used,
+  /// because it could be forged.
   ///
   /// @param filename empty to get the earliest upload time of the release
-  /// @return empty if the index provides no time, or if the file comes from a bundle or
+  /// @return empty if the index provides no time, or if the file comes from an offline bundle or
   ///   `--find-links`
   public Optional<Instant> findUploadTime(
       PinFile pinFile, Release release, Optional<String> filename) {
@@ -187,8 +193,9 @@ public final class PinnedFileCheck {
     return Digest.ofLines("listed file 1", locations, pin.release().toString(), pin.filename());
   }
 
-  /// Matches a wheel by its exact name, but an sdist only by its release, because a lock may spell
-  /// an sdist's name differently from the index.
+  /// Returns true if a file on the index corresponds to `filename` from a lock file. A wheel must
+  /// have exactly that name. For an sdist the same project and version suffice, because the lock
+  /// may spell its name differently.
   private static boolean matchesName(DistributionFile file, Release release, String filename) {
     return file.belongsTo(release)
         && (ArchiveExtensions.isWheel(filename)
@@ -202,8 +209,8 @@ public final class PinnedFileCheck {
             matchesName(file, pin.release(), pin.filename()) && matchesDigest(file, pin.digest()));
   }
 
-  /// Returns true if a listed file has this digest. Downloads the file if the index lists no hash
-  /// for it.
+  /// Returns true if a file on the index has the given digest. If the index lists no hash,
+  /// downloads the file to compute one.
   private boolean matchesDigest(DistributionFile file, Digest digest) {
     return file.hashes().isEmpty()
         ? index.download(file, List.of(), store).equals(digest)
@@ -214,11 +221,13 @@ public final class PinnedFileCheck {
                     FileHasher.hashFile(store.verifiedPath(digest), FileHasher.ALGORITHMS)));
   }
 
-  /// Throws unless an unlisted file has the same origin as the project's other files, because a
-  /// forged lock could pass off any file as a deleted release. A verification also downloads the
-  /// file from there.
+  /// Checks a pinned file whose release is not on the index. The release may have been deleted, or
+  /// a tampered lock may have invented it.
+  ///
+  /// Throws unless the pinned URL is on the same server as the project's other files. `asaman
+  /// verify` also downloads the file to check that it is still there.
   private void requireSameOriginAsIndex(Pin pin, List<DistributionFile> indexFiles) {
-    URI url = IndexClient.urlForLock(pin.url().orElseThrow());
+    URI url = PackageIndexClient.urlForLock(pin.url().orElseThrow());
     boolean hasSameOrigin =
         indexFiles.stream().anyMatch(file -> origin(file.url()).equals(origin(url)));
     if (pin.pinFile().strict()
@@ -247,7 +256,7 @@ public final class PinnedFileCheck {
 
   private void warnUnconfirmed(Pin pin) {
     listener.onEvent(new ProgressEvent.UncacheableRun());
-    if (!indexUnreachable.get() && !index.isOffline()) {
+    if (!indexUnreachable.get() && !index.isIndexDisabled()) {
       listener.warn(
           "%s: the index does not list %s, so only the lock vouches for %s; if it was deleted, find out why, then run asaman lock --upgrade %s"
               .formatted(

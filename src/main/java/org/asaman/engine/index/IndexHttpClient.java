@@ -29,15 +29,15 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// Fetches HTTP, HTTPS and `file:` URLs, and retries after transient errors. It follows redirects
-/// itself, and sends credentials only to the origin that they belong to.
-public final class IndexTransport {
+/// Fetches HTTP, HTTPS and `file:` URLs, and retries after transient errors. Redirects are followed
+/// manually, so that credentials are never sent to another origin.
+public final class IndexHttpClient {
   private static final int MAX_REDIRECTS = 10;
 
-  /// Describes a GET request and reads its response. Retries reuse the same instance, which must
-  /// restart or resume on each attempt.
+  /// Describes a GET request and reads its response. Retries call the same instance again, so it
+  /// must cope with state left over from a failed attempt.
   @FunctionalInterface
-  public interface Exchange<T> {
+  public interface Request<T> {
     default Map<String, String> requestHeaders() {
       return Map.of();
     }
@@ -46,14 +46,15 @@ public final class IndexTransport {
       return ResponseBodyStream.TimeLimit.INDEX_PAGE;
     }
 
-    /// Returns true if [#read] should receive a response with this status, even though the
-    /// transport would normally treat it as an error.
+    /// Returns true if [#read] handles this HTTP status. Otherwise a status such as 403 fails the
+    /// request.
     default boolean handlesStatus(int status) {
       return false;
     }
 
-    /// Returns true if the request is for an index page. Only then can status 403 indicate bad
-    /// credentials, since an index may forbid a single file to everyone.
+    /// Returns true if this request is for an index page rather than a file. A 403 for a page may
+    /// mean bad credentials. A 403 for a file does not, because an index may block single files for
+    /// everyone.
     default boolean isIndexPage() {
       return false;
     }
@@ -71,8 +72,8 @@ public final class IndexTransport {
   private final UnaryOperator<URI> addToken;
   private final Lazy<HttpConnectionPool> connections;
 
-  /// @param defaultHeaders sent with every request, in addition to [Exchange#requestHeaders]
-  public IndexTransport(
+  /// @param defaultHeaders HTTP headers to send with every request
+  public IndexHttpClient(
       IndexConfiguration configuration,
       Map<String, String> environment,
       Backoff backoff,
@@ -80,9 +81,9 @@ public final class IndexTransport {
     this(configuration, environment, backoff, defaultHeaders, url -> url);
   }
 
-  /// @param addToken rewrites each URL before it is requested, including redirect targets, to add
-  ///   an access token
-  IndexTransport(
+  /// @param addToken adds an access token to a URL. It is applied before each request, including
+  ///   after a redirect
+  IndexHttpClient(
       IndexConfiguration configuration,
       Map<String, String> environment,
       Backoff backoff,
@@ -97,28 +98,29 @@ public final class IndexTransport {
   }
 
   /// Fetches a URL with the credentials that the user has configured for it.
-  public <T> T get(URI url, Exchange<T> exchange) {
-    return getWithRetries(url, exchange, requestUrl -> credentials.authorization(requestUrl, url));
+  public <T> T get(URI url, Request<T> request) {
+    return getWithRetries(url, request, requestUrl -> credentials.authorization(requestUrl, url));
   }
 
   /// Fetches a URL with the given `Authorization` header, if any. The header is not sent to other
   /// origins after a redirect.
-  public <T> T get(URI url, Exchange<T> exchange, Optional<String> authorization) {
+  public <T> T get(URI url, Request<T> request, Optional<String> authorization) {
     return getWithRetries(
         url,
-        exchange,
+        request,
         requestUrl -> authorization.filter(_ -> Urls.origin(requestUrl).equals(Urls.origin(url))));
   }
 
-  /// @param authorizer returns the `Authorization` header for the URL and for each redirect target
+  /// @param authorizer returns the `Authorization` header to send to a given URL. It is called
+  ///   again after each redirect
   private <T> T getWithRetries(
-      URI url, Exchange<T> exchange, Function<URI, Optional<String>> authorizer) {
+      URI url, Request<T> request, Function<URI, Optional<String>> authorizer) {
     if (!Urls.isFile(url) && !Urls.isValidHttpUrl(url)) {
       throw NetworkErrors.requestError(url, "is not an http, https or file address", "");
     }
     for (int retries = 0; ; retries++) {
       try {
-        return Urls.isFile(url) ? readFile(url, exchange) : send(url, exchange, authorizer);
+        return Urls.isFile(url) ? readFile(url, request) : send(url, request, authorizer);
       } catch (IOException e) {
         if (Thread.currentThread().isInterrupted()) {
           throw new CancellationException("interrupted while asking " + Urls.redact(url));
@@ -138,15 +140,15 @@ public final class IndexTransport {
     }
   }
 
-  /// Fetches a page whose links and hashes will be trusted. As in pip, the URL must be secure or
-  /// belong to a `--trusted-host`.
-  Optional<SimpleApiReader.Listing> fetchPage(URI url) {
-    return fetchPage(url, new SimpleApiReader(ReleaseFilter.ALL, Map.of()), () -> false);
+  /// Fetches an index page or a `--find-links` page. Its links and hashes will be trusted, so plain
+  /// HTTP is rejected as in pip, except for localhost or a `--trusted-host`.
+  Optional<IndexPageReader.Listing> fetchPage(URI url) {
+    return fetchPage(url, new IndexPageReader(FilenameVersionFilter.ALL, Map.of()), () -> false);
   }
 
   /// @param forbiddenIsMissing returns true if status 403 should be treated as "page not found"
-  Optional<SimpleApiReader.Listing> fetchPage(
-      URI url, SimpleApiReader reader, BooleanSupplier forbiddenIsMissing) {
+  Optional<IndexPageReader.Listing> fetchPage(
+      URI url, IndexPageReader reader, BooleanSupplier forbiddenIsMissing) {
     if (!configuration.isSecure(url)) {
       throw NetworkErrors.requestError(
           url,
@@ -156,18 +158,18 @@ public final class IndexTransport {
     return requestPage(url, reader, forbiddenIsMissing);
   }
 
-  /// Fetches a page and allows plain HTTP. The caller must verify the listed files against hashes
-  /// from another source.
-  Optional<SimpleApiReader.Listing> fetchUntrustedPage(URI url, int maxBytes) {
-    return requestPage(url, new SimpleApiReader(ReleaseFilter.ALL, Map.of(), maxBytes), () -> true);
+  /// Fetches a page of download links, even over plain HTTP. The page may have been tampered with,
+  /// so the caller must check downloads against hashes that it already knows.
+  Optional<IndexPageReader.Listing> fetchUntrustedPage(URI url, int maxBytes) {
+    return requestPage(url, new IndexPageReader(FilenameVersionFilter.ALL, Map.of(), maxBytes), () -> true);
   }
 
-  private Optional<SimpleApiReader.Listing> requestPage(
-      URI url, SimpleApiReader reader, BooleanSupplier forbiddenIsMissing) {
-    Set<Integer> ignoredStatuses = configuration.router().authPolicyFor(url).ignoredStatuses();
+  private Optional<IndexPageReader.Listing> requestPage(
+      URI url, IndexPageReader reader, BooleanSupplier forbiddenIsMissing) {
+    Set<Integer> ignoredStatuses = configuration.indexSelector().authPolicyFor(url).ignoredStatuses();
     return get(
         url,
-        new Exchange<>() {
+        new Request<>() {
           @Override
           public Map<String, String> requestHeaders() {
             return reader.requestHeaders();
@@ -186,7 +188,7 @@ public final class IndexTransport {
           }
 
           @Override
-          public Optional<SimpleApiReader.Listing> read(HttpResponse response) throws IOException {
+          public Optional<IndexPageReader.Listing> read(HttpResponse response) throws IOException {
             return response.status() == 403 || ignoredStatuses.contains(response.status())
                 ? Optional.empty()
                 : reader.read(response);
@@ -203,21 +205,21 @@ public final class IndexTransport {
     return credentials.authorization(url, url);
   }
 
-  private static <T> T readFile(URI url, Exchange<T> exchange) throws IOException {
+  private static <T> T readFile(URI url, Request<T> request) throws IOException {
     Path path = Urls.toPath(url);
     Path file = Files.isDirectory(path) ? path.resolve("index.html") : path;
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw NetworkErrors.requestError(url, "is not a regular file", "");
     }
     try (InputStream body = Files.newInputStream(FileAccessTracker.track(file))) {
-      return exchange.read(new HttpResponse(url, 200, Map.of(), body));
+      return request.read(new HttpResponse(url, 200, Map.of(), body));
     } catch (NoSuchFileException _) {
-      return exchange.read(new HttpResponse(url, 404, Map.of(), InputStream.nullInputStream()));
+      return request.read(new HttpResponse(url, 404, Map.of(), InputStream.nullInputStream()));
     }
   }
 
   private <T> T send(
-      URI originalUrl, Exchange<T> exchange, Function<URI, Optional<String>> authorizer)
+      URI originalUrl, Request<T> request, Function<URI, Optional<String>> authorizer)
       throws IOException {
     URI url = originalUrl;
     Optional<String> originalAuthorization = Optional.empty();
@@ -225,10 +227,10 @@ public final class IndexTransport {
       Optional<String> sentAuthorization = authorizer.apply(url);
       originalAuthorization = url.equals(originalUrl) ? sentAuthorization : originalAuthorization;
       Map<String, String> requestHeaders = new HashMap<>(defaultHeaders);
-      requestHeaders.putAll(exchange.requestHeaders());
+      requestHeaders.putAll(request.requestHeaders());
       sentAuthorization.ifPresent(value -> requestHeaders.put("Authorization", value));
       HttpResponse response =
-          connections.get().get(addToken.apply(url), requestHeaders, exchange.timeLimit());
+          connections.get().get(addToken.apply(url), requestHeaders, request.timeLimit());
       try (InputStream _ = response.body()) {
         int status = response.status();
         Optional<String> location = response.header("Location");
@@ -254,11 +256,11 @@ public final class IndexTransport {
           throw CredentialProvider.authenticationError(
               originalUrl, "leads to a sign-in page, so the login failed");
         }
-        if (!exchange.handlesStatus(status)) {
+        if (!request.handlesStatus(status)) {
           if (isConfiguredIndex
               && (status == 401
                   || (status == 403
-                      && exchange.isIndexPage()
+                      && request.isIndexPage()
                       && isWholeIndexForbidden(originalUrl)))) {
             throw CredentialProvider.authenticationError(
                 url,
@@ -269,15 +271,16 @@ public final class IndexTransport {
           }
           checkStatus(response);
         }
-        return exchange.read(response);
+        return request.read(response);
       }
     }
     throw NetworkErrors.requestError(
         originalUrl, "redirects more than " + MAX_REDIRECTS + " times", "");
   }
 
-  /// Probes the index's root page after a 403, to tell an authentication failure (true) from a
-  /// single blocked project (false). Credentials count as valid only if the root page is readable.
+  /// Returns true if a 403 for a project page means that authentication failed, and false if only
+  /// that project is blocked. Decides by requesting the index's root page. If credentials were
+  /// sent, only a 200 from that page shows that they work.
   private boolean isWholeIndexForbidden(URI pageUrl) {
     URI rootUrl = credentials.indexUrlFor(pageUrl);
     try {
@@ -330,14 +333,15 @@ public final class IndexTransport {
     return to;
   }
 
-  /// Throws for an error status. A transient status throws an `IOException`, so that the request is
-  /// retried.
+  /// Throws if the response has an HTTP error status. A temporary error such as 503 is thrown as an
+  /// `IOException`, which makes the caller retry.
   private static void checkStatus(HttpResponse response) throws IOException {
     URI url = response.url();
     int status = response.status();
     switch (status) {
       case 200, 206, 404, 410, 416 -> {
-        // The exchange handles these statuses.
+        // Success, "not found" and "range not satisfiable" are left to the code that reads the
+        // response.
       }
       case 401, 403 ->
           throw NetworkErrors.requestError(
