@@ -16,7 +16,7 @@ import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -33,8 +33,9 @@ public record LockEntryFactory(
     BuildToolWheelProvider wheelProvider,
     BuildDependencyBuilder sourceToolBuilder,
     Interpreter interpreter) {
-  /// Returns the lock entry for an sdist. Its location is a public URL or a local path. It is
-  /// hashed with SHA-256 and with every algorithm that the requirement's own hashes use.
+  /// Describes an sdist for the build lock: its URL or local path, size and hashes. SHA-256 is
+  /// always included. If the requirement uses another algorithm, as in `--hash=sha512:...`, that
+  /// hash is included too.
   DistributionFile sdistEntry(SourcePackage source, Optional<RequirementLine> requirement) {
     SourcePackage.SdistFile file = source.sdist();
     URI url =
@@ -55,12 +56,15 @@ public record LockEntryFactory(
         OptionalLong.of(file.digest().size()));
   }
 
-  /// Returns the lock entry for a build tool of `dependent`. A tool built from source lists only
-  /// its sdist. Any other tool lists the index files that the build constraints allow.
-  LockedRequirement toolEntry(SourcePackage dependent, PinnedBuildRequirement pin) {
+  /// Returns the lock entry for a build tool, such as setuptools, that `dependent` needs.
+  ///
+  /// If asaman built the tool from source, the entry lists only the tool's sdist. Otherwise it
+  /// lists the tool's files on the package index, except those that the user's build constraints
+  /// exclude.
+  LockedBuildRequirement toolEntry(SourcePackage dependent, PinnedBuildRequirement pin) {
     List<InstallerBuildSettings.Constraint> constraints =
         dependent.installer().constraints(interpreter.markers());
-    return new LockedRequirement(
+    return new LockedBuildRequirement(
         pin.release(),
         sourceToolBuilder
             .find(pin)
@@ -77,8 +81,8 @@ public record LockEntryFactory(
         Optional.empty());
   }
 
-  /// Returns the pinned version's files that have a known hash. The installed wheel is included
-  /// even if the index gives no hash for it.
+  /// Lists the files that the package index has for a pinned build tool. Files without a hash are
+  /// skipped. The exception is `installedWheel`, whose hash was computed locally.
   private static List<DistributionFile> listIndexFiles(
       PackageIndexClient index, PinnedBuildRequirement pin, BuildToolWheel installedWheel) {
     return index.listFiles(pin.name()).stream()

@@ -18,7 +18,7 @@ import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.ProjectPlan;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -32,16 +32,20 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 
-/// Pins one set of build tools for building both the sdist and the wheel of a local project. The
-/// lock refers to neither artifact, so it stays valid for later commits.
+/// Creates `pyproject.build.toml`, which pins the tools for building a local project's sdist and
+/// wheel. The lock has no hash of the project's source, so it stays valid for later commits.
 public record ProjectLocker(
     TargetSystem target,
     ProjectSdistBuilder sdistBuilder,
     BuildFrontend frontend,
     LockEntryFactory entryFactory,
     ProgressListener listener) {
-  /// The project as a folder and as an sdist, with the dynamic build requirements that its backend
-  /// reported for the sdist build and the wheel build.
+  /// The result of asking a local project's build backend for its requirements.
+  ///
+  /// @param folder the project's source folder
+  /// @param sdist the sdist built from that folder
+  /// @param dynamicRequires the combined results of `get_requires_for_build_sdist` and
+  ///   `get_requires_for_build_wheel`
   private record BackendRequirements(
       SourcePackage folder, SourcePackage sdist, List<String> dynamicRequires) {}
 
@@ -71,9 +75,9 @@ public record ProjectLocker(
                 new BuildDependencyBuilder.ResolveOptions(
                     () -> List.of(cutoff), plan.installer(), OnMissingWheel.BUILD));
     tools.cutoffWarnings(entryFactory.sourceFetcher().index()).forEach(listener::warn);
-    SortedMap<Release, LockedRequirement> lockedTools = new TreeMap<>();
+    SortedMap<Release, LockedBuildRequirement> lockedTools = new TreeMap<>();
     for (PinnedBuildRequirement pin : tools.pins()) {
-      LockedRequirement newTool = entryFactory.toolEntry(requirements.sdist(), pin);
+      LockedBuildRequirement newTool = entryFactory.toolEntry(requirements.sdist(), pin);
       lockedTools.put(
           pin.release(),
           oldLock
@@ -107,7 +111,7 @@ public record ProjectLocker(
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
     // A change of compilers alone does not invalidate the pinned build tools.
-    if (!lock.isValidWith(target.toolchain())
+    if (!lock.isValidWithToolchain(target.toolchain())
         || LockStatus.of(plan, target.python(), sdistBuilder.settings()).differences().stream()
             .anyMatch(difference -> difference.reason() != LockStatus.Reason.TOOLCHAIN)) {
       return false;

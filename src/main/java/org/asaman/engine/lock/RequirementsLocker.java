@@ -21,7 +21,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
@@ -32,37 +32,40 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// Creates the build lock for a requirements file by querying each package's backend. Build tools
-/// that must be built from source, as with `--build-deps=source`, are pinned recursively.
+/// Creates the build lock for a requirements file, by asking each package's build backend which
+/// tools it needs.
+///
+/// A tool may have to be built from source too, as with `--build-deps=source`. That tool's build
+/// requirements are then pinned as well, recursively.
 public final class RequirementsLocker {
   private final SortedMap<Release, LockedPackage> packages = new TreeMap<>();
   private final LockPlan plan;
-  private final PackagePinner pinner;
+  private final BuildRequirementPinner pinner;
   private final PublishedWheelDownloader wheelDownloader;
 
   public RequirementsLocker(
-      LockPlan plan, PackagePinner pinner, PublishedWheelDownloader wheelDownloader) {
+      LockPlan plan, BuildRequirementPinner pinner, PublishedWheelDownloader wheelDownloader) {
     this.plan = plan;
     this.pinner = pinner;
     this.wheelDownloader = wheelDownloader;
   }
 
-  /// Pins the packages, and builds the requested wheels in the same pass.
-  public TargetBuildResult run(PackagePinner.RequestedBuilds builds, int jobs)
+  /// Creates the build lock. The wheels that `builds` requests are built in the same pass.
+  public LockAndBuildResult run(BuildRequirementPinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
     for (PackagePlan packagePlan : plan.lockedPackages()) {
       LockedPackage entry = packagePlan.lockedPins().orElseThrow().entry();
       packages.put(entry.release(), entry.withRequested(true));
     }
     List<PackagePlan> packagePlans = new ArrayList<>(plan.unlockedPlan().packages());
-    // An upgrade may still change the pins of an already locked package. In that case its wheel is
-    // built only after the lock is complete.
+    // Build the already locked packages now, unless --upgrade may still change their compilers or
+    // libraries. In that case they are built after the lock is complete.
     if (plan.upgradeScope().isEmpty()) {
       plan.lockedPackages().stream().filter(builds::includes).forEach(packagePlans::add);
     }
     List<PublishedWheelPlan> publishedPlans = plan.unlockedPlan().publishedWheels();
     List<ValueOrProblem<DistributionFile>> downloads = new ArrayList<>();
-    List<PackagePinner.Result> results = new ArrayList<>();
+    List<BuildRequirementPinner.Result> results = new ArrayList<>();
     ParallelTasks.runAll(
         () -> downloads.addAll(wheelDownloader.fetchEach(publishedPlans)),
         () -> results.addAll(pin(packagePlans, builds, jobs)));
@@ -90,15 +93,15 @@ public final class RequirementsLocker {
     }
     List<DistributionFile> files =
         downloads.stream().flatMap(result -> result.value().stream()).toList();
-    return new TargetBuildResult(
+    return new LockAndBuildResult(
         areAllPinned(results) && files.size() == publishedPlans.size()
             ? Optional.of(assembleLock(files))
             : Optional.empty(),
         builds.output().finish(pendingOutcomes, downloadedWheels, jobs));
   }
 
-  /// Upgrades the libraries and compilers that `--upgrade` names in the entries reused from the old
-  /// lock. Their other pins do not change, so no backend has to run.
+  /// Applies `--upgrade` to the conda packages (compilers and libraries) of the entries copied from
+  /// the old lock. Their Python build requirements stay the same, so no build backend has to run.
   private void upgradeReusedEntries() throws InterruptedException {
     List<LockedPackage> entries =
         packages.values().stream()
@@ -117,14 +120,14 @@ public final class RequirementsLocker {
     }
   }
 
-  private static boolean areAllPinned(List<PackagePinner.Result> results) {
+  private static boolean areAllPinned(List<BuildRequirementPinner.Result> results) {
     return results.stream().allMatch(result -> result.entry().isPresent());
   }
 
-  private List<PackagePinner.Result> pin(
-      List<PackagePlan> packagePlans, PackagePinner.RequestedBuilds builds, int jobs)
+  private List<BuildRequirementPinner.Result> pin(
+      List<PackagePlan> packagePlans, BuildRequirementPinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
-    List<PackagePinner.Result> results =
+    List<BuildRequirementPinner.Result> results =
         pinner.pin(
             packagePlans,
             builds,
@@ -141,11 +144,11 @@ public final class RequirementsLocker {
   }
 
   private BuildLock assembleLock(List<DistributionFile> publishedWheels) {
-    SortedMap<Release, LockedRequirement> requirements = new TreeMap<>(plan.oldBuildRequirements());
+    SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>(plan.oldBuildRequirements());
     pinner
         .requirements()
         .forEach((release, requirement) ->
-            requirements.merge(release, requirement, LockedRequirement::merge));
+            requirements.merge(release, requirement, LockedBuildRequirement::merge));
     return BuildLockAssembler.assemble(
             plan.unlockedPlan().python(),
             plan.fromSource(),
@@ -157,8 +160,9 @@ public final class RequirementsLocker {
         .withPublishedWheels(publishedWheels);
   }
 
-  /// Returns plans for the build tools that still need a package entry. If the old lock has a valid
-  /// entry for a tool, adds that to `packages` instead.
+  /// Finds the build tools that must be built from source but are not in `packages` yet. If the old
+  /// lock has a valid entry for such a tool, copies the entry into `packages`. Returns build plans
+  /// for the other tools.
   private List<PackagePlan> planUnpinnedTools() {
     Map<Release, PackagePlan> unpinnedTools = new LinkedHashMap<>();
     Deque<LockedPackage> queue = new ArrayDeque<>(packages.values());
@@ -190,8 +194,9 @@ public final class RequirementsLocker {
     return List.copyOf(unpinnedTools.values());
   }
 
-  /// Returns true if a build tool is built from source and so needs its own package entry. A tool
-  /// in a folder of the project gets none, because it changes with every commit.
+  /// Returns true if the lock must also pin how to build this tool, because the tool is built from
+  /// its sdist. Returns false for a tool in a folder of the user's project, since that source
+  /// changes with every commit.
   private boolean needsPackageEntry(Release tool) {
     if (!requirement(tool).isSourceOnly()) {
       return plan.fromSource() && !plan.config().allowBinary().contains(tool.name());
@@ -204,7 +209,7 @@ public final class RequirementsLocker {
     return !isFromProject;
   }
 
-  private LockedRequirement requirement(Release release) {
+  private LockedBuildRequirement requirement(Release release) {
     return Objects.requireNonNull(
         pinner.requirements().getOrDefault(release, plan.oldBuildRequirements().get(release)));
   }
@@ -217,7 +222,7 @@ public final class RequirementsLocker {
   }
 
   private PackagePlan planToolBuild(Release release) {
-    LockedRequirement requirement = requirement(release);
+    LockedBuildRequirement requirement = requirement(release);
     return new PackagePlan(
         new SdistRequest.BuildTool(
             release,

@@ -1,5 +1,5 @@
-/// Creates build locks by asking each package's backend for its build requirements and pinning
-/// them. Also downloads the files of an offline bundle.
+/// Creates build locks (`*.build.toml`) by asking each package's build backend which tools it
+/// needs, and pinning those tools. Also downloads the pinned files for offline builds.
 ///
 /// Start at [RequirementsLocker], or at [ProjectLocker] for a local project.
 package org.asaman.engine.lock;

@@ -74,8 +74,8 @@ public record BuildPlan(
     String minor = python().name().minor();
     return request
         .packages()
-        .stated()
-        .map(PackageSelection.Stated::kind)
+        .syncSettings()
+        .map(PackageSelection.SyncSettings::lockOptions)
         .filter(LockOptions::hermetic)
         .stream()
         .flatMap(lockOptions ->

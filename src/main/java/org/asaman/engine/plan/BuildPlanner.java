@@ -20,7 +20,7 @@ import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
@@ -299,7 +299,7 @@ public record BuildPlanner(
 
   /// Warns about package settings and `--upgrade` arguments that have no effect on the new lock.
   public void warnAboutUnusedNames(
-      BuildRequest request, LockUpdateOptions updateOptions, MultiTargetLock lock) {
+      BuildRequest request, LockUpdateOptions updateOptions, MultiTargetBuildLock lock) {
     warnAboutUnusedSettings(request, lock);
     updateOptions
         .unusedUpgradeWarnings(lock, inputFiles.locks(request).getFirst().file().path())
@@ -308,7 +308,7 @@ public record BuildPlanner(
 
   /// Warns about package settings that match no locked release, such as a patch for a version that
   /// has since been upgraded.
-  public void warnAboutUnusedSettings(BuildRequest request, MultiTargetLock lock) {
+  public void warnAboutUnusedSettings(BuildRequest request, MultiTargetBuildLock lock) {
     for (Path file : request.requirements()) {
       ProjectConfig config = inputFiles.readConfig(file);
       Set<Release> lockedReleases = new HashSet<>();
@@ -478,7 +478,7 @@ public record BuildPlanner(
                 requirementsFiles, ProjectIndexCollector.collect(request, lines, context, markers));
     return request
         .packages()
-        .stated()
+        .syncSettings()
         .map(syncSettings ->
             new OutputFolderGuard(syncSettings.output(), lines).restrict(indexOptions))
         .orElse(indexOptions);

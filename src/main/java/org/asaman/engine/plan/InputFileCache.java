@@ -18,7 +18,7 @@ import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockHeader;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
@@ -62,8 +62,8 @@ public final class InputFileCache {
   public record LazyLock(
       PinFile file,
       Supplier<LockHeader> header,
-      Supplier<Optional<MultiTargetLock>> content,
-      Supplier<Optional<MultiTargetLock>> contentForUpdate) {
+      Supplier<Optional<MultiTargetBuildLock>> content,
+      Supplier<Optional<MultiTargetBuildLock>> contentForUpdate) {
     /// Returns the lock's toolchains, or an empty list if the lock is not hermetic.
     public List<ToolchainSpec> hermeticToolchains() {
       return header.get().hermeticSpecs();
@@ -71,7 +71,7 @@ public final class InputFileCache {
 
     /// Returns the content, or empty if the file is missing or corrupt. A lock that is about to be
     /// replaced need not be valid.
-    public Optional<MultiTargetLock> tryRead() {
+    public Optional<MultiTargetBuildLock> tryRead() {
       return ExceptionTranslator.tryFind(contentForUpdate);
     }
 
@@ -95,7 +95,7 @@ public final class InputFileCache {
     return locks.computeIfAbsent(
         pinFile.path(),
         file -> {
-          Lazy<Optional<MultiTargetLock>> content =
+          Lazy<Optional<MultiTargetBuildLock>> content =
               new Lazy<>(() -> BuildLockFile.read(file, input));
           return new LazyLock(
               pinFile,
@@ -110,7 +110,7 @@ public final class InputFileCache {
   /// Writes a build lock and evicts it from this cache, so that later plans see the new content.
   ///
   /// @return true if the file changed
-  public boolean writeLock(MultiTargetLock lock, PackageSelection packageSelection, Path file) {
+  public boolean writeLock(MultiTargetBuildLock lock, PackageSelection packageSelection, Path file) {
     locks.remove(file);
     return BuildLockFile.write(lock, packageSelection, file);
   }

@@ -14,8 +14,8 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedRequirement;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.LockUpdateOptions;
@@ -45,7 +45,7 @@ public record LockPlan(
     ProjectConfig config,
     List<PackagePlan> lockedPackages,
     SortedMap<Release, LockedPackage> retainedEntries,
-    SortedMap<Release, LockedRequirement> oldBuildRequirements,
+    SortedMap<Release, LockedBuildRequirement> oldBuildRequirements,
     CachePolicy cachePolicy,
     Optional<CondaUpgradeScope> upgradeScope) {
   /// Returns a plan for the requirements that match the filter and can be built while locking is
@@ -114,7 +114,7 @@ public record LockPlan(
     RequirementsInput input = plan.inputs().getFirst();
     Optional<LockStatus> status =
         (updateOptions.upgradeAll()
-                ? Optional.<MultiTargetLock>empty()
+                ? Optional.<MultiTargetBuildLock>empty()
                 : lockFile.contentForUpdate().get())
             .map(lock ->
                 LockStatus.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
@@ -122,7 +122,7 @@ public record LockPlan(
     Optional<LockStatus> reusableStatus =
         status.filter(lockStatus ->
             !lockStatus.has(LockStatus.Reason.PYTHON)
-                && lockStatus.lock().isValidWith(plan.system().toolchain()));
+                && lockStatus.lock().isValidWithToolchain(plan.system().toolchain()));
     ProjectConfig config =
         oldLock
             .map(input::configWithBinariesOf)

@@ -18,9 +18,9 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedRequirement;
-import org.asaman.engine.lock.file.LockedSettingsCheck;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
+import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildRequest;
@@ -93,7 +93,7 @@ public record LockStatus(
 
   /// Compares the build lock of a requirements file with the requirements that apply to `python`.
   public static LockStatus of(
-      MultiTargetLock multiTargetLock,
+      MultiTargetBuildLock multiTargetLock,
       LockedInterpreter python,
       RequirementsInput input,
       BuildRequest request) {
@@ -103,8 +103,8 @@ public record LockStatus(
     LockOptions lockOptions = LockOptions.of(multiTargetLock);
     request
         .packages()
-        .stated()
-        .map(PackageSelection.Stated::kind)
+        .syncSettings()
+        .map(PackageSelection.SyncSettings::lockOptions)
         .filter(configuredOptions ->
             request.bundle().isEmpty()
                 && !(configuredOptions
@@ -276,7 +276,7 @@ public record LockStatus(
           entry,
           release.displayName()
               + " has different settings: "
-              + LockedSettingsCheck.describeChanges(entry.settings(), currentSettings));
+              + InstallerSettingsTamperCheck.describeChanges(entry.settings(), currentSettings));
     }
     compareBuildTools(
         entry, input.installer(), input.installer().forPackage(release.name()), settings);
@@ -288,7 +288,7 @@ public record LockStatus(
 
   /// Adds a difference unless the settings allow the published wheel of this build tool. With
   /// `build-deps = "source"`, the lock alone cannot allow it.
-  private void checkBinaryAllowed(LockedPackage entry, LockedRequirement tool, ProjectConfig config) {
+  private void checkBinaryAllowed(LockedPackage entry, LockedBuildRequirement tool, ProjectConfig config) {
     boolean isSeed = tool.binaryOrigin().equals(Optional.of(BuildToolWheel.Origin.SEED));
     if (!(isSeed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
       addDifference(
@@ -309,7 +309,7 @@ public record LockStatus(
           Reason.INSTALLER_SETTINGS,
           entry,
           "the settings of your installer changed ("
-              + LockedSettingsCheck.describeChanges(
+              + InstallerSettingsTamperCheck.describeChanges(
                   entry.installer().lockLines(), currentSettings.lockLines())
               + ")");
     }
@@ -343,7 +343,7 @@ public record LockStatus(
   /// Returns true if a locked build tool does not come from the location that the project now
   /// configures. Wheels from the index may replace a configured archive only if the index has that
   /// archive too, which is the case if it has an upload time.
-  private boolean hasSourceChanged(LockedRequirement tool, InstallerConfig installer) {
+  private boolean hasSourceChanged(LockedBuildRequirement tool, InstallerConfig installer) {
     ProjectName name = tool.release().name();
     InstallerConfig.NonIndexSource location = installer.nonIndexSources().get(name);
     if (location == null || location.folder().isPresent()) {

@@ -16,7 +16,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockWriter;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
@@ -57,7 +57,7 @@ record PackagePlanner(
     }
     // Without a `[tool.asaman.sync]` table, the lock may select published wheels too.
     PackageSelection selection =
-        request.packages().stated().isPresent()
+        request.packages().syncSettings().isPresent()
             ? request.packages()
             : request.packages().withOnlyBinaryFrom(lock.stream().toList(), input.lines());
     List<RequirementLine> linesToBuild = new ArrayList<>();
@@ -102,7 +102,7 @@ record PackagePlanner(
     LockStatus status =
         LockStatus.of(
             bundleLock
-                .map(buildLock -> new MultiTargetLock(List.of(buildLock)))
+                .map(buildLock -> new MultiTargetBuildLock(List.of(buildLock)))
                 .or(lockFile.content())
                 .orElseThrow(),
             LockedInterpreter.of(interpreter),

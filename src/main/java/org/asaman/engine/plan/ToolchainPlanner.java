@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
@@ -65,7 +65,7 @@ record ToolchainPlanner(
                 hermeticLocks.stream()
                     .findFirst()
                     .flatMap(lock -> lock.content().get())
-                    .map(MultiTargetLock::locks))
+                    .map(MultiTargetBuildLock::locks))
             .orElse(List.of())
             .stream()
             .flatMap(lock -> lock.hermeticToolchain().stream())
@@ -181,7 +181,7 @@ record ToolchainPlanner(
   List<ToolchainRequest> selectForLock(LockUpdateOptions updateOptions) {
     ToolchainOptions options = request.settings().toolchain();
     InputFileCache.LazyLock lockFile = locks.getFirst();
-    Optional<MultiTargetLock> oldLock = lockFile.tryRead();
+    Optional<MultiTargetBuildLock> oldLock = lockFile.tryRead();
     LockOptions lockOptions = resolveLockOptions(updateOptions);
     if (!lockOptions.hermetic()) {
       return oldLock
@@ -207,8 +207,8 @@ record ToolchainPlanner(
             + lockFile.file().inputPath()
             + " --upgrade first, which changes your wheels");
     throwUsageIf(
-        pythons.size() > MultiTargetLock.MAX_PYTHONS,
-        "a lock holds at most " + MultiTargetLock.MAX_PYTHONS + " Pythons",
+        pythons.size() > MultiTargetBuildLock.MAX_PYTHONS,
+        "a lock holds at most " + MultiTargetBuildLock.MAX_PYTHONS + " Pythons",
         "name fewer");
     return lockOptions.targets().stream()
         .map(target -> {
@@ -234,8 +234,8 @@ record ToolchainPlanner(
     LockOptions baseOptions =
         request
             .packages()
-            .stated()
-            .map(PackageSelection.Stated::kind)
+            .syncSettings()
+            .map(PackageSelection.SyncSettings::lockOptions)
             .or(() -> locks.getFirst().header().get().options())
             .orElse(LockOptions.DEFAULT);
     boolean hermetic = baseOptions.hermetic() || request.settings().toolchain().hermetic();

@@ -19,9 +19,9 @@ import org.asaman.engine.build.loadtest.LoadTestActionFactory;
 import org.asaman.engine.build.loadtest.WheelLoadTester;
 import org.asaman.engine.build.output.IncompleteWheelCheck;
 import org.asaman.engine.build.output.OutputFolder;
-import org.asaman.engine.build.output.ReusableWheels;
+import org.asaman.engine.build.output.ReusableWheelTracker;
 import org.asaman.engine.build.output.WheelOutputHandler;
-import org.asaman.engine.build.output.WheelWarnings;
+import org.asaman.engine.build.output.WheelWarningReporter;
 import org.asaman.engine.build.output.YankedReleaseCheck;
 import org.asaman.engine.build.project.ReproducibleSdistBuilder;
 import org.asaman.engine.build.project.ProjectSdist;
@@ -55,12 +55,12 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.index.LockedDistributionVerifier;
-import org.asaman.engine.lock.BundleCreator;
+import org.asaman.engine.lock.OfflineBundleDownloader;
 import org.asaman.engine.lock.LockEntryFactory;
-import org.asaman.engine.lock.PackagePinner;
+import org.asaman.engine.lock.BuildRequirementPinner;
 import org.asaman.engine.lock.ProjectLocker;
 import org.asaman.engine.lock.RequirementsLocker;
-import org.asaman.engine.lock.TargetBuildResult;
+import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.IndexClients;
 import org.asaman.engine.plan.LockPlan;
@@ -319,12 +319,12 @@ final class BuildComponentFactory {
 
   /// Builds the wheels for one Python version and platform, and delivers them to
   /// `target.destination()`. Also creates a build lock if `target.lock()` is present.
-  TargetBuildResult build(TargetBuildPlan target, int jobs) throws InterruptedException {
+  LockAndBuildResult build(TargetBuildPlan target, int jobs) throws InterruptedException {
     List<ProjectSdist> projects = List.of();
     WheelOutputHandler outputHandler;
     switch (target.destination()) {
       case TargetBuildPlan.ToVerifier verifier -> {
-        return new TargetBuildResult(
+        return new LockAndBuildResult(
             Optional.empty(),
             buildAll(
                 projects,
@@ -338,7 +338,7 @@ final class BuildComponentFactory {
       case TargetBuildPlan.ToCache cache ->
           outputHandler = newCacheOutputHandler(cache.existingWheels());
       case TargetBuildPlan.ToLoadTest loadTest -> {
-        return new TargetBuildResult(
+        return new LockAndBuildResult(
             Optional.empty(),
             newCacheOutputHandler(loadTest.existingWheels())
                 .loadTestShared(loadTest.sharedWheels()));
@@ -347,9 +347,9 @@ final class BuildComponentFactory {
     return target.lock().isPresent()
         ? lockAndBuild(
             target.lock().get(),
-            new PackagePinner.RequestedBuilds(target.buildPlan(), outputHandler),
+            new BuildRequirementPinner.RequestedBuilds(target.buildPlan(), outputHandler),
             jobs)
-        : new TargetBuildResult(
+        : new LockAndBuildResult(
             Optional.empty(),
             outputHandler.finish(
                 buildAll(projects, jobs, outputHandler), plan.publishedWheels(), jobs));
@@ -358,18 +358,18 @@ final class BuildComponentFactory {
   private WheelOutputHandler newCacheOutputHandler(Map<Release, Path> existingWheels) {
     WheelOutputHandler outputHandler =
         newOutputHandler(
-            store.createTempFolder("wheels"), new ReusableWheels(), /* locked= */ true);
+            store.createTempFolder("wheels"), new ReusableWheelTracker(), /* locked= */ true);
     existingWheels.forEach((release, wheel) ->
         outputHandler.completedWheels().add(release, HostFileCache.put(RealPath.of(wheel), store)));
     return outputHandler;
   }
 
-  WheelOutputHandler newOutputHandler(ReusableWheels reusableWheels) {
+  WheelOutputHandler newOutputHandler(ReusableWheelTracker reusableWheels) {
     return newOutputHandler(settings.output(), reusableWheels, plan.isLocked());
   }
 
   private WheelOutputHandler newOutputHandler(
-      Path folder, ReusableWheels reusableWheels, boolean locked) {
+      Path folder, ReusableWheelTracker reusableWheels, boolean locked) {
     return new WheelOutputHandler(
         store,
         new OutputFolder(folder, settings.layout(), store),
@@ -377,7 +377,7 @@ final class BuildComponentFactory {
         wheelBuilder,
         new IncompleteWheelCheck(store, indexes.sdistIndex(), system, listener),
         wheelDownloader,
-        new WheelWarnings(indexes.sdistIndex(), system.rules(), locked, listener),
+        new WheelWarningReporter(indexes.sdistIndex(), system.rules(), locked, listener),
         new YankedReleaseCheck(indexes.sdistIndex(), listener),
         new WheelLoadTester(
             store,
@@ -427,18 +427,18 @@ final class BuildComponentFactory {
                 .newRecipeRebuilder(systemFactory));
   }
 
-  private TargetBuildResult lockAndBuild(
-      LockPlan lockPlan, PackagePinner.RequestedBuilds builds, int jobs)
+  private LockAndBuildResult lockAndBuild(
+      LockPlan lockPlan, BuildRequirementPinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
     if (!plan.projects().isEmpty()) {
       ProjectLocker locker =
           new ProjectLocker(
               system, newProjectSdistBuilder(), frontend, newLockEntryFactory(lockPlan), listener);
-      return new TargetBuildResult(Optional.of(locker.lock(plan.projects().getFirst())), List.of());
+      return new LockAndBuildResult(Optional.of(locker.lock(plan.projects().getFirst())), List.of());
     }
     try (BuildToolPrefetcher prefetcher = newPrefetcher(jobs)) {
-      PackagePinner pinner =
-          new PackagePinner(
+      BuildRequirementPinner pinner =
+          new BuildRequirementPinner(
               wheelBuilder, prefetcher, newLockEntryFactory(lockPlan), lockPlan, listener);
       return new RequirementsLocker(lockPlan, pinner, wheelDownloader).run(builds, jobs);
     }
@@ -454,8 +454,8 @@ final class BuildComponentFactory {
         system.toolPython());
   }
 
-  BundleCreator newBundleCreator() {
-    return new BundleCreator(
+  OfflineBundleDownloader newBundleCreator() {
+    return new OfflineBundleDownloader(
         plan,
         sourcePreparer,
         toolSelector,

@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.asaman.engine.build.output.BuildResult;
-import org.asaman.engine.build.output.LastBuildCache;
+import org.asaman.engine.build.output.LastBuildResultCache;
 import org.asaman.engine.build.output.LastRunCache;
 import org.asaman.engine.build.output.MissingDependencyCheck;
-import org.asaman.engine.build.output.ReusableWheels;
+import org.asaman.engine.build.output.ReusableWheelTracker;
 import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
@@ -29,12 +29,12 @@ import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.lock.TargetBuildResult;
+import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.lock.bundle.OfflineBundle;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockDiff;
-import org.asaman.engine.lock.file.LockedSettingsCheck;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.IndexClients;
@@ -113,7 +113,7 @@ public final class BuildService implements AutoCloseable {
   /// Builds the planned packages for one Python version and platform. Also locks their build tools
   /// if `target` asks for it. The commands `sync`, `lock`, `build` and `verify wheels` all use this
   /// method.
-  public TargetBuildResult build(TargetBuildPlan target, BuildPlanner planner)
+  public LockAndBuildResult build(TargetBuildPlan target, BuildPlanner planner)
       throws InterruptedException {
     ProgressListener listener = planner.listener();
     BuildPlan plan = target.lock().map(LockPlan::unlockedPlan).orElse(target.buildPlan());
@@ -133,7 +133,7 @@ public final class BuildService implements AutoCloseable {
     CachePolicy cachePolicy = target.lock().map(LockPlan::cachePolicy).orElse(CachePolicy.USE);
     try (BuildServerConnections connections =
         BuildServerConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
-      TargetBuildResult result =
+      LockAndBuildResult result =
           new BuildComponentFactory(
                   context,
                   plan,
@@ -145,7 +145,7 @@ public final class BuildService implements AutoCloseable {
       result
           .lock()
           .ifPresent(lock ->
-              new LockedSettingsCheck(store(), target.lock().orElseThrow().file())
+              new InstallerSettingsTamperCheck(store(), target.lock().orElseThrow().file())
                   .markTrusted(lock));
       return result;
     }
@@ -167,15 +167,15 @@ public final class BuildService implements AutoCloseable {
             .toList();
     List<RequirementsInput> inputs =
         draftPlans.stream().flatMap(plan -> plan.inputs().stream()).toList();
-    Optional<LastBuildCache> lastBuildCache =
+    Optional<LastBuildResultCache> lastBuildCache =
         draftPlans.size() == 1 && selectServer(draftPlans.getFirst()).isEmpty()
-            ? LastBuildCache.of(
+            ? LastBuildResultCache.of(
                 draftPlans.getFirst(),
                 () -> newLocalComponents(draftPlans.getFirst(), _ -> {}).environmentFingerprint(),
                 context,
                 planner.listener())
             : Optional.empty();
-    Optional<List<PackageOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildCache::restore);
+    Optional<List<PackageOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildResultCache::restore);
     if (cachedOutcomes.isPresent()) {
       return new BuildResult(
           List.of(
@@ -186,7 +186,7 @@ public final class BuildService implements AutoCloseable {
     // Record all further notes and warnings. A later run that reuses this run's result prints them
     // again.
     ProgressListener listener =
-        lastBuildCache.<ProgressListener>map(LastBuildCache::runCache).orElse(planner.listener());
+        lastBuildCache.<ProgressListener>map(LastBuildResultCache::runCache).orElse(planner.listener());
     BuildPlanner recordingPlanner =
         new BuildPlanner(context, planner.inputFiles(), planner.systemFactory(), listener);
     BuildResult result =
@@ -217,7 +217,7 @@ public final class BuildService implements AutoCloseable {
       sdists.add(buildSdists(plan, reuseSdists ? sdists.getFirst() : List.of(), listener));
     }
     List<BuildResult.InterpreterResult> results = new ArrayList<>();
-    ReusableWheels reusableWheels = new ReusableWheels();
+    ReusableWheelTracker reusableWheels = new ReusableWheelTracker();
     for (BuildPlan plan : plans) {
       if (plans.size() > 1) {
         listener.note("for " + plan.pythonDisplayName() + ":");
@@ -294,7 +294,7 @@ public final class BuildService implements AutoCloseable {
       if (!writeOutput) {
         return components.buildAll(sdists, jobs, handler);
       }
-      WheelOutputHandler outputHandler = components.newOutputHandler(new ReusableWheels());
+      WheelOutputHandler outputHandler = components.newOutputHandler(new ReusableWheelTracker());
       List<WheelOutputHandler.PendingOutcome> pendingWheels = new CopyOnWriteArrayList<>();
       List<T> results =
           new ArrayList<>(
@@ -339,7 +339,7 @@ public final class BuildService implements AutoCloseable {
   }
 
   /// The result of `asaman lock`: the new build lock, and how it differs from the previous one.
-  public record LockResult(MultiTargetLock lock, BuildLockDiff changes, boolean fileChanged) {}
+  public record LockResult(MultiTargetBuildLock lock, BuildLockDiff changes, boolean fileChanged) {}
 
   /// Implements `asaman lock`: pins the build tools of a requirements file or a project, and writes
   /// the build lock.
@@ -357,7 +357,7 @@ public final class BuildService implements AutoCloseable {
     for (LockPlan plan : planner.planLock(request, updateOptions)) {
       targets.add(build(TargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
-    MultiTargetLock lock = new MultiTargetLock(targets);
+    MultiTargetBuildLock lock = new MultiTargetBuildLock(targets);
     planner.warnAboutUnusedNames(request, updateOptions, lock);
     return new LockResult(
         lock,

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.asaman.engine.build.output.ReusableWheels;
+import org.asaman.engine.build.output.ReusableWheelTracker;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
 import org.asaman.engine.build.scheduler.PackageOutcome;
@@ -29,7 +29,7 @@ public record TargetBuildPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Dest
   /// Sends the built wheels to the output folder, and tests that they can be imported.
   ///
   /// @param projects the sdists already built from local project folders
-  record ToOutput(List<ProjectSdist> projects, ReusableWheels reusableWheels)
+  record ToOutput(List<ProjectSdist> projects, ReusableWheelTracker reusableWheels)
       implements Destination {}
 
   /// Leaves the built wheels in the cache, and tests that they can be imported.

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.lock.TargetBuildResult;
+import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.PackagePlan;
@@ -76,7 +76,7 @@ public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose 
             target.lock(),
             List.copyOf(packages.values()),
             published);
-    TargetBuildResult result =
+    LockAndBuildResult result =
         engine.build(
             new TargetBuildPlan(
                 wheels, Optional.empty(), purpose.destination(plan, target, wheels.python())),

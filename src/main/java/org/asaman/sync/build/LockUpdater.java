@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.lock.TargetBuildResult;
+import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.service.BuildService;
@@ -70,7 +70,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
     for (LockPlan plan : plans) {
       LockedInterpreter python = LockedInterpreter.of(plan.unlockedPlan().python());
       log.onEvent(new ProgressEvent.Stage("building for Python " + python.target()));
-      TargetBuildResult result =
+      LockAndBuildResult result =
           engine.build(
               buildsWheels
                   ? target(plan, python, results)
@@ -82,7 +82,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
     if (locks.size() < plans.size()) {
       return results;
     }
-    MultiTargetLock lock = new MultiTargetLock(locks);
+    MultiTargetBuildLock lock = new MultiTargetBuildLock(locks);
     planner.warnAboutUnusedNames(request.build(), upgrade, lock);
     SyncProject relocked =
         ProjectReader.withLock(project, new PythonFinder(request, planner), lock);

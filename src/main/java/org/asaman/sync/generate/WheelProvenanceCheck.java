@@ -13,7 +13,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
@@ -33,7 +33,7 @@ import org.asaman.sync.verified.VerifiedFile;
 /// trusted builders have signed.
 public final class WheelProvenanceCheck {
   private final RequirementsFile input;
-  private final Lazy<Optional<MultiTargetLock>> lock;
+  private final Lazy<Optional<MultiTargetBuildLock>> lock;
   private final Lazy<InstallerConfig> installer;
   private final ProgressListener listener;
 

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -82,7 +82,7 @@ public final class InstallStep {
     this.wanted =
         WheelsToInstall.of(
             target.select(input.lines()),
-            new MultiTargetLock(project.targets().stream().map(SyncTarget::lock).toList())
+            new MultiTargetBuildLock(project.targets().stream().map(SyncTarget::lock).toList())
                 .bestMatch(python.target()),
             planned,
             python,

@@ -9,7 +9,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedSettingsCheck;
+import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.PublishedWheelCheck;
@@ -145,7 +145,7 @@ public record PlannedWheel(
         .flatMap(entry -> lock.sourceBuildClosure(entry.release()).stream())
         .flatMap(release -> Stream.ofNullable(lock.packages().get(release)))
         .allMatch(entry ->
-            LockedSettingsCheck.findMismatch(
+            InstallerSettingsTamperCheck.findMismatch(
                     lockFile(false),
                     entry,
                     target.input().installer().forPackage(entry.release().name()))

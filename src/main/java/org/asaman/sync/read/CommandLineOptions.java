@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.toolchain.python.PythonRequest;
@@ -102,7 +102,7 @@ public record CommandLineOptions(
             && kind.equals(stored)
             && layout.storedChoice().options().equals(request.build().packages().options());
     SyncRequest resolved = request.with(kind, onlyBinary(), !staysInLock);
-    Optional<MultiTargetLock> lock = planner.inputFiles().lockOf(request.input()).tryRead();
+    Optional<MultiTargetBuildLock> lock = planner.inputFiles().lockOf(request.input()).tryRead();
     return layout.hasTable() || lock.isEmpty()
         ? resolved
         : pythons().selector().withFullVersions(resolved, lock.get());
@@ -119,7 +119,7 @@ public record CommandLineOptions(
             .options()
             .orElse(LockOptions.newHermetic(List.of(), List.of()));
     return switch (request.layout().source()) {
-      case TABLE -> request.build().packages().stated().orElseThrow().kind();
+      case TABLE -> request.build().packages().syncSettings().orElseThrow().lockOptions();
       case DELETED_TABLE -> locked.withPythons(List.of());
       case LOCK, NONE -> locked;
     };

@@ -48,7 +48,7 @@ public record ProjectLayout(Path input, ProjectConfig settings, ProjectConfig ro
 
   /// Creates the layout from parsed settings, which need not be saved on disk.
   public static ProjectLayout of(Path input, ProjectConfig parsed) {
-    ProjectConfig root = LockOptions.withLockedOrder(parsed, input);
+    ProjectConfig root = LockOptions.withLockedPythonOrder(parsed, input);
     ChoiceSource source =
         root.findSyncConfig(input).isPresent() ? ChoiceSource.TABLE : sourceWithoutTable(input);
     boolean besideInput =
@@ -63,7 +63,7 @@ public record ProjectLayout(Path input, ProjectConfig settings, ProjectConfig ro
   }
 
   private static ChoiceSource sourceWithoutTable(Path input) {
-    return switch (BuildLockFile.readSelection(BuildLockFile.pathFor(input)).author()) {
+    return switch (BuildLockFile.readSelection(BuildLockFile.pathFor(input)).createdBy()) {
       case SYNC -> ChoiceSource.DELETED_TABLE;
       case EARLIER_SYNC -> ChoiceSource.LOCK;
       // Older syncs left no trace in asaman's lock, so look for their comments in the verified

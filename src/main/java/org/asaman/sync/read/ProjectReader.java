@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InputFileCache;
@@ -97,9 +97,9 @@ public final class ProjectReader {
 
   /// Returns a copy of the project that uses an updated lock, which is not written to disk yet.
   public static SyncProject withLock(
-      SyncProject project, PythonFinder pythons, MultiTargetLock lock) {
+      SyncProject project, PythonFinder pythons, MultiTargetBuildLock lock) {
     SyncRequest request = pythons.request();
-    Optional<MultiTargetLock> newLock =
+    Optional<MultiTargetBuildLock> newLock =
         Optional.of(BuildLockFile.roundTrip(lock, request.build().packages(), request.lockFile()));
     List<SyncTarget> targets =
         new RequirementSelector(project.files(), lock.first()::interpreter, pythons::defaultPython)
@@ -119,7 +119,7 @@ public final class ProjectReader {
 
   /// Returns the edits that save the options of `asaman lock` in the settings, for later syncs.
   public static SettingsUpdate settingsFor(
-      BuildRequest options, MultiTargetLock lock, BuildPlanner planner) {
+      BuildRequest options, MultiTargetBuildLock lock, BuildPlanner planner) {
     ProjectLayout layout = ProjectLayout.of(options.requirements().getFirst());
     planner.inputFiles().preload(layout.input(), layout.root(), layout.settings());
     BuildSettings settings =
@@ -129,7 +129,7 @@ public final class ProjectReader {
             .withOutput(layout.output())
             .withEpoch(options.settings().epoch());
     LockOptions kind = LockOptions.of(lock);
-    LockOptions stated = options.packages().stated().orElseThrow().kind();
+    LockOptions stated = options.packages().syncSettings().orElseThrow().lockOptions();
     BuildRequest build = options.withRequirementsAndSettings(options.requirements(), settings);
     SyncRequest request =
         SyncRequest.of(layout, build, SyncRequest.Mode.DEFAULT)

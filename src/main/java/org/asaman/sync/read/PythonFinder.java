@@ -9,7 +9,7 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.VerificationInterpreters;
@@ -29,7 +29,7 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 /// Finds the Pythons of this machine that a project can use. It downloads none.
 public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   RequirementSelector selector() {
-    Optional<MultiTargetLock> lock = planner.inputFiles().lockOf(request.input()).tryRead();
+    Optional<MultiTargetBuildLock> lock = planner.inputFiles().lockOf(request.input()).tryRead();
     return new RequirementSelector(
         planner.inputFiles(),
         new Lazy<>(() ->

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.LockStatus;
 import org.asaman.engine.plan.OutputFolderGuard;
@@ -30,7 +30,7 @@ record RequirementSelector(
     InputFileCache files, Supplier<LockedInterpreter> machine, Supplier<Interpreter> host) {
   private static final int NEWEST_PATCH = 99;
 
-  List<SyncTarget> select(SyncRequest request, Optional<MultiTargetLock> lock) {
+  List<SyncTarget> select(SyncRequest request, Optional<MultiTargetBuildLock> lock) {
     List<SyncTarget> targets = new ArrayList<>();
     for (LinuxTargetPlatform platform : request.kind().platforms()) {
       for (String version : request.kind().pythons()) {
@@ -75,7 +75,7 @@ record RequirementSelector(
                     .toList()));
   }
 
-  SyncRequest withFullVersions(SyncRequest request, MultiTargetLock lock) {
+  SyncRequest withFullVersions(SyncRequest request, MultiTargetBuildLock lock) {
     return withFullVersions(request, lock.locks().stream().map(BuildLock::interpreter).toList());
   }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -47,11 +47,11 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
 
   @Override
   public BuildMatrix resolve() throws InterruptedException {
-    MultiTargetLock lock =
+    MultiTargetBuildLock lock =
         files.lockOf(request.input()).content().get().orElseThrow(() -> unusableLock("is missing"));
     PackageSelection choice = request.build().packages();
     LockOptions kind =
-        choice.stated().map(PackageSelection.Stated::kind).orElseGet(() -> LockOptions.of(lock));
+        choice.syncSettings().map(PackageSelection.SyncSettings::lockOptions).orElseGet(() -> LockOptions.of(lock));
     ProjectLayout layout = request.layout();
     if (layout.source() == ProjectLayout.ChoiceSource.DELETED_TABLE
         || kind.pythons().isEmpty()

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
@@ -48,7 +48,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
         .filter(update -> request.usesTable() && !request.locked() && !update.edits().isEmpty());
   }
 
-  static SettingsUpdate of(SyncRequest request, Optional<MultiTargetLock> lock) {
+  static SettingsUpdate of(SyncRequest request, Optional<MultiTargetBuildLock> lock) {
     ProjectConfig root = request.layout().rootSettings();
     Path file = Path.of(root.orNewFile().file());
     Optional<SyncCommandConfig> stored = root.findSyncConfig(request.input());
@@ -75,7 +75,7 @@ public record SettingsUpdate(Path file, TomlEdit table, TomlEdit topLevel) {
   }
 
   private void addTools(
-      String key, Set<ProjectName> stated, MultiTargetLock lock, BuildToolWheel.Origin origin) {
+      String key, Set<ProjectName> stated, MultiTargetBuildLock lock, BuildToolWheel.Origin origin) {
     Set<ProjectName> names = new HashSet<>(stated);
     lock.locks().forEach(target -> names.addAll(target.binaryTools(origin)));
     if (!names.equals(stated)) {

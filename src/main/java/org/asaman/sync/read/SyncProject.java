@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.IndexClients;
@@ -27,8 +27,8 @@ public record SyncProject(
     SyncRequest request,
     InputFileCache files,
     List<SyncTarget> targets,
-    Optional<MultiTargetLock> committedLock,
-    Optional<MultiTargetLock> newLock,
+    Optional<MultiTargetBuildLock> committedLock,
+    Optional<MultiTargetBuildLock> newLock,
     List<LockStatus.Difference> outdated,
     VerifiedFileIndex listed,
     Map<Release, List<WheelFile>> wheels) {

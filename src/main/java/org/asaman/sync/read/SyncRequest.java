@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.LockAuthor;
+import org.asaman.engine.lock.file.LockCreatedByField;
 import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.request.BuildDepsMode;
@@ -70,9 +70,9 @@ public record SyncRequest(
         new PackageSelection(
             build.packages().selection(),
             onlyBinary,
-            inSettings ? LockAuthor.SYNC : LockAuthor.EARLIER_SYNC,
+            inSettings ? LockCreatedByField.SYNC : LockCreatedByField.EARLIER_SYNC,
             inSettings
-                ? Optional.of(new PackageSelection.Stated(newKind, output()))
+                ? Optional.of(new PackageSelection.SyncSettings(newKind, output()))
                 : Optional.empty());
     BuildDepsMode tools = newKind.fromSource() ? BuildDepsMode.SOURCE : BuildDepsMode.BINARY;
     return new SyncRequest(
@@ -127,7 +127,7 @@ public record SyncRequest(
 
   /// Whether the settings have a `[tool.asaman.sync]` table, or will get one in this sync.
   boolean usesTable() {
-    return build.packages().stated().isPresent();
+    return build.packages().syncSettings().isPresent();
   }
 
   public boolean locked() {

@@ -15,7 +15,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.LockOptions;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -43,7 +43,7 @@ import org.asaman.sync.verified.WheelNote;
 /// @param lock asaman's lock at that revision; empty if all wheels must be rebuilt
 record TrustedRevision(
     SyncProject project,
-    Optional<MultiTargetLock> lock,
+    Optional<MultiTargetBuildLock> lock,
     VerifiedFileIndex listed,
     List<RequirementLine> lines) {
 
@@ -94,7 +94,7 @@ record TrustedRevision(
       DependencyFileReader reader =
           new DependencyFileReader(Map.of(), Map::of, GroupAndExtraSelection.BUILD_DEFAULTS);
       copy.completeIncludes(reader);
-      MultiTargetLock lock =
+      MultiTargetBuildLock lock =
           BuildLockReader.read(
               "",
               TomlTableReader.readText(

@@ -15,7 +15,7 @@ import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.ToolchainPlanner.ToolchainRequest;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
@@ -113,7 +113,7 @@ final class BuildPlannerTest {
 
   private static PinnedToolchain lockedToolchain(Path requirements) {
     return BuildLockFile.read(requirements)
-        .map(MultiTargetLock::first)
+        .map(MultiTargetBuildLock::first)
         .flatMap(BuildLock::toolchain)
         .orElseThrow();
   }

@@ -11,7 +11,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.DependencyGraphFormat;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildRequest;
@@ -137,7 +137,7 @@ public final class LockCommand extends ProgramCommand {
             (service, progress) -> {
               BuildService.LockResult made =
                   service.lock(withStatedPython(request), choice, progress);
-              if (request.packages().stated().isPresent()) {
+              if (request.packages().syncSettings().isPresent()) {
                 SettingsUpdate update =
                     ProjectReader.settingsFor(
                         request, made.lock(), service.newPlanner(request, _ -> {}));
@@ -165,13 +165,13 @@ public final class LockCommand extends ProgramCommand {
     return request.pythons().isEmpty() && request.rootfs().isEmpty()
         ? request
             .packages()
-            .stated()
-            .map(stated -> request.withPythons(stated.kind().minorVersions()))
+            .syncSettings()
+            .map(stated -> request.withPythons(stated.lockOptions().minorVersions()))
             .orElse(request)
         : request;
   }
 
-  private void report(MultiTargetLock lock, String start) {
+  private void report(MultiTargetBuildLock lock, String start) {
     console.line(
         start
             + lock.locks().stream()

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.lock.file.BundledLibraries;
+import org.asaman.engine.lock.file.BundledLibraryFinder;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.LockUpdateOptions;
 import picocli.CommandLine.Option;
@@ -53,6 +53,6 @@ final class UpgradeOption {
         CommonOptions.projects(binaries),
         all,
         all ? Set.of() : CommonOptions.projects(names),
-        BundledLibraries.UNKNOWN);
+        BundledLibraryFinder.UNKNOWN);
   }
 }

@@ -5,14 +5,16 @@ import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.plan.RequirementsInput;
 import org.asaman.engine.toolchain.python.Interpreter;
 
-/// The results of a build run, for each interpreter that had something to build.
+/// The results of `asaman build`, grouped by Python interpreter. An interpreter that had nothing to
+/// build is omitted.
 public record BuildResult(
     List<InterpreterResult> interpreterResults, List<RequirementsInput> inputs) {
   public BuildResult {
     interpreterResults = List.copyOf(interpreterResults);
   }
 
-  /// The outcomes of all packages for one interpreter, in the order of the request.
+  /// Each package's wheel or error for one Python interpreter, in the order in which the packages
+  /// were requested.
   public record InterpreterResult(Interpreter interpreter, List<PackageOutcome> outcomes) {
     public InterpreterResult {
       outcomes = List.copyOf(outcomes);

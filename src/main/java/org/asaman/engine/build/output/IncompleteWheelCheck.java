@@ -32,16 +32,16 @@ import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.PublishedWheelPaths;
 import org.asaman.formats.wheel.WheelContents;
 
-/// Detects incomplete wheels by comparing their file names with those of the published wheel for
-/// the same platform. Many builds silently omit modules that they cannot compile.
+/// Detects files that are missing from a built wheel, by comparing its file list with that of the
+/// wheel on the package index. Many builds silently omit modules that they cannot compile.
 public final class IncompleteWheelCheck {
   private static final int MAX_LISTED_FILES = 8;
 
   private final BestWheelSelector wheelSelector;
   private final ComputeOnceMap<Digest, List<String>> pathsBySdist = new ComputeOnceMap<>();
 
-  /// Set after the first failed index request, so that other packages do not wait for the index
-  /// again.
+  /// True once a request to the package index has failed. Later packages then skip the request
+  /// instead of waiting for it to fail again.
   private final AtomicBoolean indexUnreachable = new AtomicBoolean();
 
   private final AtomicBoolean skipReported = new AtomicBoolean();
@@ -60,7 +60,8 @@ public final class IncompleteWheelCheck {
     this.wheelSelector = new BestWheelSelector(system.python()::tags);
   }
 
-  /// Reports and returns the files and libraries that only the published wheel contains.
+  /// Finds the files and shared libraries that the wheel on the package index has, but the built
+  /// wheel lacks. Tells the user about them, and returns them.
   ///
   /// @throws AsamanException if the built wheel is empty and the published wheel is not
   WheelCheckResults check(BuiltWheel wheel) {
@@ -111,9 +112,12 @@ public final class IncompleteWheelCheck {
         Optional.of(missingFiles), missingLibraries, wheel.prebuiltBinaries(), Optional.empty());
   }
 
-  /// Returns the hint for a library that only the published wheel bundles. Suggests the `libraries`
-  /// setting only where it can help: if the package would link the library itself, and the build
-  /// did not have it.
+  /// Returns advice for the user when the published wheel contains a shared library that the built
+  /// wheel lacks.
+  ///
+  /// The usual advice is to add the library to the `libraries` setting. That cannot help if the
+  /// build already had the library, or if only a prebuilt dependency would link it. The advice is
+  /// then to use the published wheel.
   private String missingLibraryHint(
       BuiltWheel wheel,
       List<String> paths,
@@ -163,8 +167,9 @@ public final class IncompleteWheelCheck {
             : List.of());
   }
 
-  /// Returns the paths in the published wheel, from the cache or the index. The absence of a wheel
-  /// is cached only for the day, because one may still be uploaded.
+  /// Lists the files inside the package's published wheel, and caches the list. If the index has no
+  /// wheel, that answer is cached only until the end of the day, because a wheel may be uploaded
+  /// later.
   private List<String> loadPublishedPaths(SourcePackage source) {
     String cacheKey =
         String.join(
@@ -208,8 +213,10 @@ public final class IncompleteWheelCheck {
     }
   }
 
-  /// Returns the best wheel published alongside this sdist. `--find-links` folders may hold the
-  /// user's own wheels, so they are searched only if no index is used.
+  /// Returns the published wheel of this release that best matches the current Python and platform.
+  ///
+  /// A `--find-links` folder may hold wheels that the user built, which are no reference for
+  /// comparison. Such folders are therefore searched only if no package index is used.
   private Optional<DistributionFile> findPublishedWheel(SourcePackage source) {
     PackageIndexClient index = sdistIndex.isIndexDisabled() ? sdistIndex : sdistIndex.withoutFindLinks();
     List<Hash> sdistHashes = List.of(Hash.sha256(source.sdist().digest().hash()));

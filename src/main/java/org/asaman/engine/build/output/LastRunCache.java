@@ -27,10 +27,12 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.snapshot.FileSystemQuery;
 import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 
-/// Caches the result of a whole run, so that the next run can finish at once if nothing changed.
-/// The result is valid while the request and everything the run read stay the same: files,
-/// [FileSystemQuery] results and environment variables. The run's notes and warnings are replayed
-/// on a cache hit.
+/// Caches the result of a whole command, so that repeating the command finishes at once if nothing
+/// changed.
+///
+/// The result is reused if the options are the same, and so is every file, directory listing and
+/// environment variable that the command read. On a cache hit, the original notes and warnings are
+/// printed again.
 public final class LastRunCache implements ProgressListener {
   private static final String FIELD_SEPARATOR = "\0";
 
@@ -42,14 +44,13 @@ public final class LastRunCache implements ProgressListener {
   private final Map<String, SortedMap<Path, String>> queryResults = new LinkedHashMap<>();
   private final List<String> messages = new CopyOnWriteArrayList<>();
   private String variablePattern = "";
-  private volatile boolean provisional;
+  private volatile boolean uncacheable;
 
-  /// A cached run.
+  /// The cached result of a command, with the inputs to check before reusing it.
   ///
-  /// @param inputsHash one hash of everything the run read, so that no environment variable's value
-  ///   is stored
-  /// @param variablePattern a regular expression that matches the names of the environment
-  ///   variables read
+  /// @param inputsHash a hash of all files and environment variables that the command read.
+  ///   Variables may hold secrets, so their values are not stored
+  /// @param variablePattern a regular expression that matches the names of those variables
   private record Entry(
       String inputsHash,
       String result,
@@ -93,8 +94,10 @@ public final class LastRunCache implements ProgressListener {
     }
   }
 
-  /// @param request the values that determine the result, apart from the watched files and
-  ///   environment variables
+  /// Creates the cache for one command.
+  ///
+  /// @param request the values for the cache key, such as the command's options. Files and
+  ///   environment variables are tracked separately
   public LastRunCache(ProcessWideBuildContext context, List<?> request, ProgressListener listener) {
     this.store = context.store();
     this.environment = TrackedEnvironmentVariables.of(context.environment());
@@ -102,13 +105,14 @@ public final class LastRunCache implements ProgressListener {
     this.listener = listener;
   }
 
-  /// Adds a file or folder to the run's inputs. Call this before reading it.
+  /// Fingerprints a file or folder, so that a later change to it invalidates the cached result.
+  /// Call this before reading `path`.
   public void watch(Path path) {
     fileStates.computeIfAbsent(path.toAbsolutePath().normalize(), HostFileCache::fingerprintTree);
   }
 
-  /// Adds every file, file system query and environment variable that the command has read to the
-  /// run's inputs. Call this just before [#save].
+  /// Makes the cached result depend on every file, directory listing and environment variable that
+  /// the command has read. Call this just before [#save].
   public void watchReads() {
     List<Path> watchedPaths =
         Stream.concat(fileStates.keySet().stream(), Stream.of(store.root().toAbsolutePath()))
@@ -123,8 +127,9 @@ public final class LastRunCache implements ProgressListener {
     }
     FileAccessTracker.forEachQuery((query, firstResult) -> {
       if (!isWatched.test(query.path())) {
-        // Use the current state of watched files, which this run may have written, and the state
-        // first seen for all other files.
+        // The command may have written to the watched paths, so record their current state. For
+        // other files, record the state that the command first saw. An edit by someone else during
+        // the run then invalidates the cache.
         SortedMap<Path, String> watchedFiles = query.execute();
         watchedFiles.keySet().removeIf(isWatched.negate());
         SortedMap<Path, String> result = new TreeMap<>(firstResult);
@@ -136,7 +141,8 @@ public final class LastRunCache implements ProgressListener {
     variablePattern = environment.accessedNamesPattern();
   }
 
-  /// Updates the recorded state of a file or folder after this run has changed it.
+  /// Fingerprints `path` again after the command has written to it. Otherwise the command's own
+  /// write would invalidate the cached result.
   public void recordWrite(Path path) {
     fileStates.put(path.toAbsolutePath().normalize(), HostFileCache.fingerprintTree(path));
   }
@@ -153,13 +159,13 @@ public final class LastRunCache implements ProgressListener {
       case ProgressEvent.VerboseMessage(ProgressEvent message) -> recordEvent(message);
       case ProgressEvent.Warning(String text) -> messages.add("W" + text);
       case ProgressEvent.WarningDetail(String text) -> messages.add("D" + text);
-      case ProgressEvent.UncacheableRun _ -> provisional = true;
+      case ProgressEvent.UncacheableRun _ -> uncacheable = true;
       default -> {}
     }
   }
 
-  /// Returns the cached result if its inputs are unchanged and `parser` accepts it. On a hit,
-  /// replays the cached run's messages.
+  /// Returns the previous run's result, and prints that run's notes and warnings again. Returns
+  /// empty if an input has changed, or if `parser` cannot parse the stored result.
   public <T> Optional<T> find(Function<String, Optional<T>> parser) {
     Optional<Entry> entry = store.findText(key).flatMap(Entry::parse).filter(this::isUpToDate);
     Optional<T> result = entry.map(Entry::result).flatMap(parser);
@@ -184,9 +190,11 @@ public final class LastRunCache implements ProgressListener {
                 entry.variablePattern()));
   }
 
-  /// Caches the result, unless it is provisional or an input could change undetected.
+  /// Caches the command's result for the next run. Does nothing if the run was marked uncacheable,
+  /// for example after a network failure. Also does nothing if an input file has no reliable
+  /// fingerprint.
   public void save(String result) {
-    if (!provisional && !fileStates.containsValue(Optional.<Digest>empty())) {
+    if (!uncacheable && !fileStates.containsValue(Optional.<Digest>empty())) {
       Entry entry =
           new Entry(
               hashInputs(fileStates.values(), queryResults.values(), variablePattern),

@@ -12,8 +12,8 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.formats.wheel.WheelName;
 
-/// Finds runtime dependencies that are missing from a set of wheels, so that pip could not install
-/// from that set alone.
+/// Finds runtime dependencies (`Requires-Dist`) that are missing from a set of wheels. Installing
+/// those wheels with `pip install --no-index` would fail.
 public final class MissingDependencyCheck {
   private MissingDependencyCheck() {}
 
@@ -33,7 +33,7 @@ public final class MissingDependencyCheck {
                 + ", which you did not list: pip cannot install it");
   }
 
-  /// Returns the names of the missing dependencies, by the project that requires them.
+  /// Maps each package to its runtime dependencies that have no wheel in `wheels`.
   public static SortedMap<ProjectName, List<ProjectName>> findMissing(
       List<Path> wheels, Map<String, String> markers) {
     Map<ProjectName, Path> wheelsByProject = new TreeMap<>();

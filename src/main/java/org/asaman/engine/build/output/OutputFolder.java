@@ -27,8 +27,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Writes wheels and build records to the output folder. Writes are atomic, so a partial file is
-/// never visible.
+/// Writes wheels and their build records (`*.build.json`) to the output folder. Writes are atomic,
+/// so a partial file is never visible.
 public final class OutputFolder {
   private static final Set<PosixFilePermission> WRITABLE_BY_OTHERS =
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
@@ -59,11 +59,11 @@ public final class OutputFolder {
     }
   }
 
-  /// Writes a wheel and its build record. The record goes first, so that the wheel never exists
-  /// without one.
+  /// Writes a wheel and its build record (`*.build.json`). The record is written first, so the
+  /// wheel never exists without it.
   ///
-  /// Throws if this run already wrote a different wheel with the same name, which would otherwise
-  /// be silently overwritten.
+  /// Throws if this run already wrote a different wheel with the same name, instead of silently
+  /// overwriting that wheel.
   public Path write(String fileName, Digest wheel, Digest record) {
     Digest previousDigest = writtenWheels.putIfAbsent(fileName, wheel);
     if (previousDigest != null && !previousDigest.equals(wheel)) {
@@ -75,19 +75,21 @@ public final class OutputFolder {
     if (!recordFolder.equals(folder)) {
       deleteQuietly(
           folder.resolve(
-              // An earlier build's record must not stay among the files to upload.
+              // This folder is for files to upload, so delete any *.build.json that an earlier
+              // build left here.
               fileName + BuildRecord.SUFFIX));
     }
     try {
       return write(fileName, wheel);
     } catch (AsamanException e) {
-      deleteQuietly(recordFile); // Without the new wheel, its build record would be wrong.
+      // Writing the wheel failed, so remove the build record that describes it.
+      deleteQuietly(recordFile);
       throw e;
     }
   }
 
-  /// Writes a wheel that was built elsewhere, and deletes any stale build record for that file
-  /// name.
+  /// Writes a wheel that asaman did not build. Deletes any `*.build.json` left by an earlier build,
+  /// because it would describe a different wheel.
   public Path writeWithoutRecord(String fileName, Digest wheel) {
     Path file = write(fileName, wheel);
     deleteQuietly(folder.resolve(fileName + BuildRecord.SUFFIX));
@@ -98,12 +100,12 @@ public final class OutputFolder {
     try {
       Files.deleteIfExists(file);
     } catch (IOException _) {
-      // Best effort: do not mask the error from writing the wheel.
+      // Ignore a failed cleanup, so that it cannot hide an error from writing the wheel.
     }
   }
 
-  /// Copies a file from the cache, unless an identical file that no other user can modify is
-  /// already there.
+  /// Copies a file from the cache to the output folder. Skips the copy if an identical file is
+  /// already there and only the current user can modify it.
   public Path write(String fileName, Digest content) {
     return write(folder.resolve(fileName), content);
   }
@@ -121,7 +123,8 @@ public final class OutputFolder {
     return target;
   }
 
-  /// Returns true if [#write] would replace a different file that was there before this run.
+  /// Returns true if the output folder has a file from before this run with the same name but
+  /// different content.
   boolean wouldReplace(String fileName, Digest content) {
     Path target = folder.resolve(fileName);
     return !writtenWheels.containsKey(fileName)
@@ -129,7 +132,8 @@ public final class OutputFolder {
         && !hasContent(target, content);
   }
 
-  /// Returns the event to report if [#write] is about to replace a different file.
+  /// Returns a "wheel replaced" notice for the user if writing `content` would overwrite a
+  /// different wheel from an earlier run.
   Optional<ProgressEvent> replacementEvent(String fileName, Digest content) {
     return wouldReplace(fileName, content)
         ? Optional.of(new ProgressEvent.WheelReplaced(fileName))

@@ -28,24 +28,27 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
 
-/// A set of wheels with their hashes, taken from a folder or from the entries of a generated file.
+/// The wheels in a folder, with their hashes. Can also represent the wheels listed in a
+/// requirements file that asaman generated.
 ///
-/// @param location the folder or the generated file
+/// @param location the folder or the requirements file
 /// @param hint tells the user what to do about a missing wheel
 /// @param byRelease suppliers that open and validate each wheel on demand
 /// @param warnings a message for each ignored `.whl` file, such as one with an invalid name
-/// @param isOwnWheel recognizes the project's own wheels that have no build record
+/// @param isOwnWheel returns true for a wheel that belongs here although it has no `*.build.json`
+///   record, such as one that asaman downloaded
 public record WheelFolder(
     Path location,
     String hint,
     NavigableMap<Release, List<Supplier<CheckedWheel>>> byRelease,
     List<String> warnings,
     Predicate<Path> isOwnWheel) {
-  /// A wheel whose content matches its file name.
+  /// A validated wheel, with its size and hash.
   ///
-  /// @param foreign true if the wheel seems to be built elsewhere: unlike others in its folder, it
-  ///   has no build record
-  /// @param readable false if only the wheel's metadata is known, as from a verified file or a plan
+  /// @param foreign true if asaman probably did not build the wheel: it has no `*.build.json`
+  ///   record, but other wheels in the folder do
+  /// @param readable false if `file` cannot be opened, for example because the wheel is only listed
+  ///   in a requirements file
   public record CheckedWheel(
       Path file,
       long size,
@@ -64,10 +67,10 @@ public record WheelFolder(
     this(location, hint, new TreeMap<>(), new ArrayList<>(), _ -> false);
   }
 
-  /// Indexes the wheels in a folder by file name, without opening them yet. A missing folder counts
-  /// as empty.
+  /// Lists the wheels in a folder, without opening them yet. A missing folder counts as empty.
   ///
-  /// @param requirements the input that the wheels are for; its owner is also trusted to own them
+  /// @param requirements the user's requirements file. Wheels with the same Unix owner as this file
+  ///   pass the ownership check
   public static WheelFolder scan(Path folder, Path requirements, Predicate<Path> isOwnWheel) {
     WheelFolder wheels =
         new WheelFolder(
@@ -148,8 +151,9 @@ public record WheelFolder(
     }
   }
 
-  /// Checks that a wheel has a trusted owner, is internally consistent, and matches its file name
-  /// and its build record.
+  /// Validates a wheel and computes its hash. A trusted Unix user must own the file, so that
+  /// another user cannot plant a wheel. The wheel's metadata must match its file name. Its hash
+  /// must match its `*.build.json` record, if there is one.
   private static CheckedWheel validate(
       Path file, Path requirements, Release release, boolean foreign) {
     UnixFileOwnership.requireTrusted(file, requirements);
@@ -185,9 +189,9 @@ public record WheelFolder(
         .toList();
   }
 
-  /// Returns the wheels of exactly this release.
+  /// Opens and returns the wheels for one package version.
   ///
-  /// @throws AsamanException if one of them fails validation
+  /// @throws AsamanException if a wheel is invalid
   public List<CheckedWheel> wheelsOf(Release release) {
     return byRelease.getOrDefault(release, List.of()).stream().map(Supplier::get).toList();
   }

@@ -35,10 +35,10 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
-/// Checks each built wheel, tests that it loads, and writes it to the output folder with its build
-/// record.
+/// Checks each built wheel, tests that its native modules can be imported, and writes it to the
+/// output folder.
 ///
-/// @param supportedTags the wheel tags that the run's Python supports
+/// @param supportedTags the wheel tags that the target Python supports
 public record WheelOutputHandler(
     CacheStore store,
     OutputFolder output,
@@ -46,22 +46,22 @@ public record WheelOutputHandler(
     WheelBuilder builder,
     IncompleteWheelCheck incompleteCheck,
     PublishedWheelDownloader wheelDownloader,
-    WheelWarnings warnings,
+    WheelWarningReporter warnings,
     YankedReleaseCheck yankedCheck,
     WheelLoadTester loadTester,
     CompletedWheels completedWheels,
-    ReusableWheels reusableWheels,
+    ReusableWheelTracker reusableWheels,
     Supplier<Set<WheelTag>> supportedTags,
     ProgressListener listener)
     implements WheelHandler<WheelOutputHandler.PendingOutcome> {
-  /// A package's outcome, deferred because testing that its wheel loads may have to wait for the
-  /// wheels of its dependencies.
+  /// A package's build result, which may still need an import test. That test has to wait until the
+  /// package's runtime dependencies are built. [#finish] runs it and returns the final result.
   public interface PendingOutcome {
     PackageOutcome finish() throws InterruptedException;
   }
 
-  /// Returns a handler that passes each wheel to this handler and then to `next`. This handler's
-  /// results are added to `pendingOutcomes`.
+  /// Chains two handlers: each built wheel goes first to this handler, and then to `next`. The
+  /// chain returns the results of `next`, and collects this handler's results in `pendingOutcomes`.
   public <T> WheelHandler<T> andThen(
       WheelHandler<T> next, Collection<PendingOutcome> pendingOutcomes) {
     return new WheelHandler<>() {
@@ -78,7 +78,8 @@ public record WheelOutputHandler(
     };
   }
 
-  /// Downloads the published wheels, runs the deferred load tests, and returns all outcomes.
+  /// Completes a run after all builds have ended. Downloads the `only-binary` wheels, and runs the
+  /// import tests that were waiting for dependencies. Returns each package's wheel or error.
   public List<PackageOutcome> finish(
       List<PendingOutcome> buildOutcomes, List<PublishedWheelPlan> publishedPlans, int jobs)
       throws InterruptedException {
@@ -88,8 +89,8 @@ public record WheelOutputHandler(
     return ParallelTasks.map(jobs, outcomes, PendingOutcome::finish);
   }
 
-  /// Tests that wheels built by another Python load in this one, and returns a failure for each
-  /// that does not.
+  /// Tests that the current Python can import wheels built with another Python version, such as
+  /// `abi3` wheels. Returns the failures.
   public List<PackageOutcome> loadTestShared(List<Path> files) throws InterruptedException {
     List<PackageOutcome> failures = new ArrayList<>();
     for (Path file : files) {
@@ -137,7 +138,6 @@ public record WheelOutputHandler(
         });
   }
 
-  /// Returns the outcome for a published wheel that could not be downloaded.
   public static PackageOutcome downloadFailure(PublishedWheelPlan plan, Problem problem) {
     return new PackageOutcome.Failed(plan.subject(), plan.line().project(), problem, Duration.ZERO);
   }

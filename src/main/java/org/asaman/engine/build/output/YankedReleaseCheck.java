@@ -17,8 +17,8 @@ public final class YankedReleaseCheck {
   private final PackageIndexClient index;
   private final ProgressListener listener;
 
-  /// Set after the first failed index request, so that other packages do not wait for the index
-  /// again.
+  /// True once a request to the package index has failed. Later packages then skip this check
+  /// instead of waiting for it to fail again.
   private volatile boolean indexUnreachable;
 
   public YankedReleaseCheck(PackageIndexClient index, ProgressListener listener) {

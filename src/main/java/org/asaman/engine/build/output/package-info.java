@@ -1,5 +1,6 @@
-/// Checks built wheels, and writes them to the output folder with their build records. Also caches
-/// the result of a whole run, so that an unchanged run can be skipped.
+/// Checks built wheels, and writes them to the output folder with their build records
+/// (`*.build.json`). Also caches the result of a whole command, so that repeating it with unchanged
+/// inputs is fast.
 ///
 /// Start at [WheelOutputHandler].
 package org.asaman.engine.build.output;

@@ -29,7 +29,7 @@ import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.PublishedWheelPlan;
@@ -264,7 +264,7 @@ public final class BuildDependencyBuilder {
       LockedTool lockedTool,
       InstallerConfig installer) {
     ProjectName name = pin.name();
-    LockedRequirement lockedRequirement = lockedTool.lock().requirement(pin.release());
+    LockedBuildRequirement lockedRequirement = lockedTool.lock().requirement(pin.release());
     if (installer.nonIndexSources().containsKey(name)
         && !isCopyOfIndexSdist(name, installer, line -> isConfirmedByIndex(line, lockedTool))) {
       PinnedBuildRequirement actualPin =

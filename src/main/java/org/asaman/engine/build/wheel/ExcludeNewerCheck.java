@@ -12,7 +12,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressListener;
@@ -139,7 +139,7 @@ public record ExcludeNewerCheck(
   /// Returns true if the user's project supplies a build tool or pins its source, for example in
   /// `[tool.uv.sources]`. Such a tool is exempt from `exclude-newer`.
   private static boolean isPinnedByApplication(Release tool, BuildLock lock) {
-    LockedRequirement pin = lock.requirement(tool);
+    LockedBuildRequirement pin = lock.requirement(tool);
     return pin.isFromProject() || (pin.isSourceOnly() && lock.releases().contains(tool));
   }
 
@@ -179,7 +179,7 @@ public record ExcludeNewerCheck(
   /// command line. That option overrode the settings, so they impose no limit either.
   private DependencyCooldown configuredLimit(PinSource.Locked pins, ProjectConfig config, DependencyCooldown installerLimit) {
     if (!pins.pinFile().strict()
-        || (request.packages().stated().isEmpty() && pins.entry().explicitCutoff().isPresent())) {
+        || (request.packages().syncSettings().isEmpty() && pins.entry().explicitCutoff().isPresent())) {
       return DependencyCooldown.NONE;
     }
     return ExceptionTranslator.parse(

@@ -7,7 +7,7 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedSettingsCheck;
+import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.plan.PackagePlan;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.ProjectPlan;
@@ -130,7 +130,7 @@ public record PackageSourcePreparer(
       LockedPackage entry,
       InstallerBuildSettings currentSettings,
       SourcePackage source) {
-    new LockedSettingsCheck(sourceFetcher.store(), pinFile).requireTrusted(entry, currentSettings);
+    new InstallerSettingsTamperCheck(sourceFetcher.store(), pinFile).requireTrusted(entry, currentSettings);
     SourcePackage pinnedSource = applyAndCheckPins(pinFile, source, entry.pins());
     return pinnedSource.with(new SettingsOrderRestorer(entry.settings()).applyTo(pinnedSource.config()));
   }

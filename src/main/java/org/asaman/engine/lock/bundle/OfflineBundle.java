@@ -36,9 +36,9 @@ public final class OfflineBundle {
 
   private OfflineBundle() {}
 
-  /// Writes a bundle atomically.
+  /// Writes an offline bundle (a tar archive of `lock` and `files`) to `target`, atomically.
   ///
-  /// @param files the digests of cached files, by their path in the bundle
+  /// @param files maps each path in the archive to the digest of its content in `store`
   public static void write(
       Path target,
       BuildLock lock,

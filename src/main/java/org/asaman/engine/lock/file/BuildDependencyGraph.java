@@ -18,10 +18,12 @@ import org.asaman.formats.requirements.Release;
 
 /// The build dependencies between the packages of a lock, which determine the build order.
 ///
-/// A package depends on everything in its build environment. A tool that `--allow-binary` names has
-/// no dependencies. A seed is a tool whose published wheel breaks a bootstrap cycle: its own
-/// transitive dependencies are built with that wheel, and all other packages get the wheel built
-/// from source.
+/// A package depends on every tool in its build environment. A tool named by `--allow-binary` is
+/// downloaded, so it has no dependencies.
+///
+/// Tools can form a cycle: setuptools and wheel may need each other. `--seed wheel` breaks that
+/// cycle by using the published copy of wheel to build both tools. Packages outside the cycle use
+/// the copy built from source.
 public final class BuildDependencyGraph {
   private final BuildLock lock;
   private final Map<Release, Set<Release>> transitiveCache = new ConcurrentHashMap<>();
@@ -30,8 +32,8 @@ public final class BuildDependencyGraph {
     this.lock = lock;
   }
 
-  /// Returns the releases in a package's build environment, or an empty list if the lock does not
-  /// build the package.
+  /// Returns the build tools that a package needs, or an empty list if the package is not built
+  /// from source.
   public List<Release> dependencies(Release release) {
     return Optional.ofNullable(lock.packages().get(release))
         .map(LockedPackage::buildRequirements)
@@ -45,8 +47,9 @@ public final class BuildDependencyGraph {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Returns where the wheel of `dependency` comes from when `dependent` is built with
-  /// `--build-deps=source`.
+  /// Decides which wheel of the tool `dependency` is used to build `dependent` with
+  /// `--build-deps=source`. Normally the tool is built from source. Its published wheel is used if
+  /// `--allow-binary` names it, or if `--seed` names it to break a cycle with `dependent`.
   public BuildToolWheel.Origin origin(Release dependent, Release dependency) {
     return lock.requirement(dependency)
         .binaryOrigin()
@@ -63,8 +66,8 @@ public final class BuildDependencyGraph {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Returns a dependency cycle, in which each package depends on the next and the last on the
-  /// first, or an empty list if there is none. A package that depends on itself is a cycle of one.
+  /// Returns a dependency cycle, or an empty list if there is none. For example, `[a, b]` means
+  /// that a needs b and b needs a. `[a]` means that a needs itself.
   List<Release> findCycle() {
     Map<Release, Set<Release>> remaining = new TreeMap<>();
     Map<Release, List<Release>> dependents = new TreeMap<>();
@@ -78,7 +81,8 @@ public final class BuildDependencyGraph {
     Deque<Release> queue = new ArrayDeque<>(remaining.keySet());
     while (!queue.isEmpty()) {
       Release release = queue.remove();
-      // Remove the package only if it has no remaining dependencies.
+      // Topological sort: remove a package once all of its dependencies have been removed. Packages
+      // in a cycle are never removed.
       if (remaining.remove(release, Set.of())) {
         for (Release dependent : dependents.getOrDefault(release, List.of())) {
           remaining.getOrDefault(dependent, new TreeSet<>()).remove(release);
@@ -89,8 +93,8 @@ public final class BuildDependencyGraph {
     return remaining.isEmpty() ? List.of() : traceCycle(remaining);
   }
 
-  /// Follows dependencies until a package repeats. That always happens, because every remaining
-  /// package depends on a remaining package.
+  /// Returns a cycle by following dependencies until a package repeats. Every package in
+  /// `remaining` must have a dependency in `remaining`, so the walk cannot reach a dead end.
   private static List<Release> traceCycle(Map<Release, Set<Release>> remaining) {
     LinkedHashSet<Release> path = new LinkedHashSet<>();
     Release current = remaining.keySet().iterator().next();

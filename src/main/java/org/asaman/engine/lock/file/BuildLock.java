@@ -32,17 +32,18 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.sbom.UpstreamProject;
 import org.asaman.formats.wheel.WheelName;
 
-/// The pinned inputs of all builds of one requirements file, for one Python on one platform.
+/// Pins everything needed to build the packages of a requirements file, such as sdists and build
+/// tools. Covers one Python version on one platform.
 ///
-/// @param fromSource true if build tools are built from their sdists too, so that they have entries
-///   in `packages`
-/// @param requirements the build requirements of all packages, with their files
+/// @param fromSource true for `--build-deps=source`. Build tools are then built from their sdists,
+///   and are listed in `packages` too
+/// @param requirements the build tools of all packages, such as setuptools
 /// @param publishedWheels the wheels that are downloaded instead of built, because of `only-binary`
 public record BuildLock(
     LockedInterpreter interpreter,
     boolean fromSource,
     SortedMap<Release, LockedPackage> packages,
-    SortedMap<Release, LockedRequirement> requirements,
+    SortedMap<Release, LockedBuildRequirement> requirements,
     Optional<PinnedToolchain> toolchain,
     List<DistributionFile> publishedWheels) {
   /// Creates a lock without a pinned toolchain, whose builds use the system's compilers.
@@ -50,7 +51,7 @@ public record BuildLock(
       LockedInterpreter interpreter,
       boolean fromSource,
       SortedMap<Release, LockedPackage> packages,
-      SortedMap<Release, LockedRequirement> requirements) {
+      SortedMap<Release, LockedBuildRequirement> requirements) {
     this(interpreter, fromSource, packages, requirements, Optional.empty(), List.of());
   }
 
@@ -72,7 +73,8 @@ public record BuildLock(
             .toList());
   }
 
-  /// Returns a copy with only the given packages and the build tools that are built from source.
+  /// Returns a copy that keeps only the packages in `releases`. Build tools that must be built from
+  /// source are kept too.
   public BuildLock restrictTo(Collection<Release> releases) {
     SortedMap<Release, LockedPackage> retainedPackages = new TreeMap<>(packages);
     retainedPackages
@@ -85,7 +87,8 @@ public record BuildLock(
         interpreter, fromSource, retainedPackages, requirements, toolchain, publishedWheels);
   }
 
-  /// Returns the pinned published wheel that satisfies a requirement, if there is one.
+  /// Returns the wheel that this lock lists under `only-binary` for a requirement, if any. Such a
+  /// wheel is downloaded instead of built.
   public Optional<DistributionFile> findPublishedWheel(RequirementLine requirement) {
     return publishedWheels.stream()
         .filter(wheel ->
@@ -96,8 +99,8 @@ public record BuildLock(
                     .flatMap(wheel::version)
                     .filter(requirement.target()::allows)
                     .isPresent())
-        // Prefer a wheel without a local version: ==2 also matches 2+cpu, which may be locked for
-        // another requirement.
+        // The lock may list both torch 2 and torch 2+cpu, and torch==2 matches both. Prefer the
+        // version without the +suffix.
         .min(
             Comparator.comparing(wheel ->
                 requirement
@@ -111,12 +114,14 @@ public record BuildLock(
     return packages.values().stream().filter(LockedPackage::requested).toList();
   }
 
-  public LockedRequirement requirement(Release release) {
+  public LockedBuildRequirement requirement(Release release) {
     return Optional.ofNullable(requirements.get(release)).orElseThrow();
   }
 
-  /// Returns the build tools that use a published wheel despite `--build-deps=source`, either as
-  /// `SEED` or as `ALLOWED`.
+  /// Returns the build tools that are downloaded as wheels despite `--build-deps=source`.
+  ///
+  /// @param origin `SEED` for the tools named by `--seed`, or `ALLOWED` for those named by
+  ///   `--allow-binary`
   public Set<ProjectName> binaryTools(BuildToolWheel.Origin origin) {
     return requirements.values().stream()
         .filter(requirement -> requirement.binaryOrigin().filter(origin::equals).isPresent())
@@ -137,8 +142,8 @@ public record BuildLock(
         .toList();
   }
 
-  /// Returns the locked files whose hashes the pin allows, or empty if its release is not in this
-  /// lock.
+  /// Returns the wheels and sdist that this lock lists for a build tool, filtered by the hashes in
+  /// `pin`. Returns empty if the lock lacks that version of the tool.
   public Optional<List<DistributionFile>> filesFor(PinnedBuildRequirement pin) {
     return Optional.ofNullable(requirements.get(pin.release()))
         .map(requirement ->
@@ -152,7 +157,8 @@ public record BuildLock(
     return requestedPackages().getFirst();
   }
 
-  /// Returns the toolchain that all builds share, or empty if this lock is not hermetic.
+  /// Returns the pinned Python and base conda packages that every build uses. Returns empty unless
+  /// the lock was created with `--hermetic`.
   public Optional<PinnedToolchain> hermeticToolchain() {
     return toolchain.filter(pinnedToolchain -> pinnedToolchain.spec().isHermetic());
   }
@@ -167,8 +173,8 @@ public record BuildLock(
     return toolchain.map(PinnedToolchain::spec).orElse(ToolchainSpec.DEFAULT).defaults();
   }
 
-  /// Returns a warning if this lock is not hermetic and was created with a different Python
-  /// release.
+  /// Returns a warning if the lock was created with another Python version, such as 3.11.7 instead
+  /// of 3.11.9. A `--hermetic` lock supplies its own Python, so it never gets this warning.
   public Optional<String> pythonMismatchWarning(Interpreter currentPython) {
     return Optional.of(
             "was made with Python %s, and this is %s: wheels with machine code may get other hashes; asaman lock --hermetic pins Python too"
@@ -178,9 +184,11 @@ public record BuildLock(
                 && !interpreter.version().equals(currentPython.version()));
   }
 
-  /// Returns true if the package entries stay valid with another toolchain. In a hermetic lock, a
-  /// package's conda pins are valid only with the shared toolchain that they were resolved against.
-  public boolean isValidWith(Optional<PinnedToolchain> newToolchain) {
+  /// Returns true if the package entries can be kept when switching to `newToolchain`.
+  ///
+  /// With `--hermetic`, each package's conda libraries were resolved against the lock's toolchain.
+  /// Any change to that toolchain then invalidates the entries.
+  public boolean isValidWithToolchain(Optional<PinnedToolchain> newToolchain) {
     return hermeticToolchain().equals(withToolchain(newToolchain).hermeticToolchain());
   }
 
@@ -193,15 +201,16 @@ public record BuildLock(
     return interpreter.target();
   }
 
-  /// Returns the Python that runs the build tools. In a cross-build, its platform differs from the
-  /// target's.
+  /// Returns the Python that runs the build tools. When cross-compiling for ARM on x86-64, this is
+  /// the x86-64 Python.
   LockedInterpreter toolPython() {
     return hermeticToolchain().isEmpty()
         ? interpreter
         : LockedInterpreter.hermetic(new PythonBuildTarget(python(), LinuxTargetPlatform.BUILD_HOST));
   }
 
-  /// Returns the requested releases, both built and downloaded, without the build tools.
+  /// Returns the package versions that the user's requirements ask for, whether built or
+  /// downloaded. Build tools are not included.
   public SortedSet<Release> releases() {
     return Stream.concat(
             requestedPackages().stream().map(LockedPackage::release),
@@ -224,9 +233,10 @@ public record BuildLock(
     return supportedInterpreters().anyMatch(python -> python.matchesAbiAndPlatform(wheel));
   }
 
-  /// Returns the locked interpreter and, unless the lock is hermetic, its free-threaded variant.
-  /// Older non-hermetic locks do not record free-threading, and list build tool wheels for both
-  /// variants.
+  /// Returns the interpreters that can use this lock.
+  ///
+  /// Without `--hermetic`, a lock for Python 3.14 also accepts the free-threaded 3.14t. Older
+  /// asaman versions did not record the difference, and listed build tool wheels for both.
   private Stream<LockedInterpreter> supportedInterpreters() {
     return Stream.of(
             interpreter,
@@ -254,8 +264,8 @@ public record BuildLock(
         .anyMatch(pin -> UpstreamProject.matchesPackage(name, pin.name()));
   }
 
-  /// Returns true if `other` pins the same inputs for a package, and for the build tools that are
-  /// built from source for it.
+  /// Returns true if this lock and `other` would build `release` from the same inputs. If a build
+  /// tool is built from source, its inputs are compared too.
   public boolean hasSamePins(Release release, BuildLock other) {
     for (Release dependency : sourceBuildClosure(release)) {
       LockedPackage entry = packages.get(dependency);
@@ -267,8 +277,10 @@ public record BuildLock(
     return toolchain.equals(other.toolchain) && fromSource == other.fromSource;
   }
 
-  /// Returns the pins that determine the bytes of a package's wheel, as text. Verified files store
-  /// a digest of this text, so its format must never change.
+  /// Returns a text listing of the pinned inputs that affect a package's wheel.
+  ///
+  /// Never change the format. `asaman sync` stores a hash of this text in the requirements files
+  /// that it generates for users.
   public String canonicalPinsText(Release release) {
     return List.of(
             toolchain
@@ -292,8 +304,8 @@ public record BuildLock(
         .toString();
   }
 
-  /// Returns the release itself and, transitively, the build tools that are built from source for
-  /// it.
+  /// Returns everything that must be built from source to get a wheel of `release`. This includes
+  /// `release`, any build tools that are not downloaded as wheels, their build tools, and so on.
   public SortedSet<Release> sourceBuildClosure(Release release) {
     SortedSet<Release> closure = new TreeSet<>(Set.of(release));
     for (Deque<Release> queue = new ArrayDeque<>(closure); !queue.isEmpty(); ) {

@@ -21,22 +21,24 @@ import org.asaman.formats.requirements.Release;
 public final class BuildLockAssembler {
   private BuildLockAssembler() {}
 
-  /// Returns a lock for the packages, dropping the build requirements that none of them uses.
+  /// Creates a build lock for `packages`. Entries of `requirements` that no package needs are
+  /// dropped.
   ///
-  /// @param seeds the build tools whose published wheels may be used to break a dependency cycle
-  /// @param allowedBinaries the build tools that always use published wheels, even with
-  ///   `fromSource`
-  /// @throws AsamanException listing every dependency cycle that no seed breaks
+  /// @param seeds the build tools named by `--seed`, whose published wheels may be used to break a
+  ///   dependency cycle
+  /// @param allowedBinaries the build tools named by `--allow-binary`, which are always downloaded
+  ///   as wheels
+  /// @throws AsamanException if a dependency cycle remains; the error lists all such cycles
   public static BuildLock assemble(
       Interpreter interpreter,
       boolean fromSource,
       SortedMap<Release, LockedPackage> packages,
-      SortedMap<Release, LockedRequirement> requirements,
+      SortedMap<Release, LockedBuildRequirement> requirements,
       Set<ProjectName> seeds,
       Set<ProjectName> allowedBinaries) {
     Set<Release> requiredReleases = new TreeSet<>();
     packages.values().forEach(entry -> requiredReleases.addAll(entry.buildRequirements()));
-    SortedMap<Release, LockedRequirement> usedRequirements = new TreeMap<>(requirements);
+    SortedMap<Release, LockedBuildRequirement> usedRequirements = new TreeMap<>(requirements);
     usedRequirements.keySet().retainAll(requiredReleases);
     usedRequirements.replaceAll((release, requirement) ->
         requirement.withBinaryOrigin(
@@ -52,12 +54,12 @@ public final class BuildLockAssembler {
     return markSeeds(lock, seeds);
   }
 
-  /// Returns the lock for a local project's build tools. Such a lock never uses
-  /// `--build-deps=source`.
+  /// Creates the content of `pyproject.build.toml`, which pins a local project's build tools.
+  /// `--build-deps=source` does not apply to this file.
   public static BuildLock forProject(
       Interpreter interpreter,
       LockedPackage project,
-      SortedMap<Release, LockedRequirement> requirements) {
+      SortedMap<Release, LockedBuildRequirement> requirements) {
     return assemble(
         interpreter,
         /* fromSource= */ false,
@@ -67,11 +69,13 @@ public final class BuildLockAssembler {
         /* allowedBinaries= */ Set.of());
   }
 
-  /// Returns a copy of the lock in which each build tool that is in `seeds` and in a dependency
-  /// cycle is marked as a bootstrap seed.
+  /// Returns a copy of the lock that marks the build tools whose published wheels break dependency
+  /// cycles.
+  ///
+  /// @param seeds the tools named by `--seed`. A tool that is not part of a cycle is ignored
   static BuildLock markSeeds(BuildLock lock, Set<ProjectName> seeds) {
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);
-    SortedMap<Release, LockedRequirement> requirements = new TreeMap<>(lock.requirements());
+    SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>(lock.requirements());
     requirements.replaceAll((release, requirement) -> {
       boolean isSeed =
           requirement.binaryOrigin().isEmpty()
@@ -84,9 +88,11 @@ public final class BuildLockAssembler {
     return new BuildLock(lock.interpreter(), lock.fromSource(), lock.packages(), requirements);
   }
 
-  /// Returns an error for each dependency cycle that no bootstrap seed breaks. Each error suggests
-  /// a seed: a package that depends on itself, as no other seed could break that cycle, or else the
-  /// package with the fewest dependencies.
+  /// Returns an error for each cycle of build tools that need each other. A cycle is fine if one of
+  /// its tools is in `seeds`, because that tool's published wheel is used first.
+  ///
+  /// Each error suggests a tool to pass to `--seed`. If a tool needs itself, it is the only choice.
+  /// Otherwise the tool with the fewest dependencies is suggested.
   static List<Problem> findUnbrokenCycles(BuildLock lock, Set<ProjectName> seeds) {
     List<Problem> problems = new ArrayList<>();
     BuildDependencyGraph graph = new BuildDependencyGraph(lock);

@@ -20,40 +20,40 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.sbom.UpstreamProject;
 
-/// The differences between two versions of a build lock, across all targets.
+/// The differences between two versions of a build lock, for all Python versions and platforms.
 ///
-/// @param changedPins each changed tool, library or setting, with the packages that it affects.
-///   Only packages that are in both locks count
+/// @param changedPins maps each changed tool, library or setting to the packages that use it. Added
+///   and removed packages are not listed here
 public record BuildLockDiff(
     Set<Release> removed, Set<Release> added, Map<Pin, AffectedPackages> changedPins) {
-  /// A change to a build tool, a conda package or a setting. Changes are sorted by `toString()`,
-  /// which includes these names.
+  /// One change in a build lock, such as setuptools going from 69.0 to 70.0.
   ///
-  /// @param before the old value; empty if the pin was added
-  /// @param after the new value; empty if the pin was removed
+  /// @param before the old version or value; empty for an addition
+  /// @param after the new version or value; empty for a removal
   public record Pin(Kind kind, String name, String before, String after) {}
 
-  /// The category of a changed pin. Changes are listed in this order.
+  /// What kind of build input changed. The printed diff lists changes in the order of these
+  /// constants.
   public enum Kind {
-    /// A library that the package's wheel bundles.
+    /// A shared library that is copied into the wheel, such as OpenSSL.
     LIBRARY,
-    /// A setting, or the lock's Pythons or platforms.
+    /// A build setting, or the list of Python versions or platforms to build for.
     SETTING,
-    /// A Python package in the build environment.
+    /// A Python build requirement, such as setuptools.
     TOOL,
-    /// A conda package that the build uses and the wheel does not bundle.
+    /// A conda package that is used only during the build, such as a compiler.
     CONDA_TOOL
   }
 
-  /// The packages that a changed pin affects.
+  /// The packages whose builds use a changed tool, library or setting.
   ///
-  /// @param shared true if the pin belongs to the toolchain that all builds share
+  /// @param shared true if the change is in the base toolchain, and so affects every build
   public record AffectedPackages(SortedSet<ProjectName> names, boolean shared) {}
 
   public static BuildLockDiff between(
-      Optional<MultiTargetLock> oldLock,
-      MultiTargetLock newLock,
-      BundledLibraries bundledLibraries) {
+      Optional<MultiTargetBuildLock> oldLock,
+      MultiTargetBuildLock newLock,
+      BundledLibraryFinder bundledLibraries) {
     Set<Release> removed = oldLock.map(BuildLockDiff::releases).orElseGet(TreeSet::new);
     Set<Release> added = releases(newLock);
     added.removeAll(removed);
@@ -87,14 +87,14 @@ public record BuildLockDiff(
     }
   }
 
-  private static Set<Release> releases(MultiTargetLock lock) {
+  private static Set<Release> releases(MultiTargetBuildLock lock) {
     return lock.locks().stream()
         .flatMap(target -> target.releases().stream())
         .filter(release -> !release.equals(SourcePackage.PLACEHOLDER_RELEASE))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private void diffTarget(BuildLock oldLock, BuildLock newLock, BundledLibraries bundledLibraries) {
+  private void diffTarget(BuildLock oldLock, BuildLock newLock, BundledLibraryFinder bundledLibraries) {
     List<Pin> sharedChanges = diffCondaPackages(oldLock.toolchain(), newLock.toolchain());
     for (LockedPackage entry : newLock.packages().values()) {
       LockedPackage oldEntry = oldLock.packages().get(entry.release());
@@ -109,8 +109,9 @@ public record BuildLockDiff(
               oldLock.toolchain().map(toolchain -> toolchain.with(oldEntry.pins())),
               newLock.toolchain().map(toolchain -> toolchain.with(entry.pins())))) {
         String name = nameOnWheelPlatform(pin.name(), newLock.target().platform());
-        // With no wheel to inspect, assume that it bundles every known library pinned specifically
-        // for this package.
+        // An existing wheel tells us which libraries the package bundles. Without a wheel, guess: a
+        // well-known library counts as bundled, unless the change is in the base toolchain of all
+        // builds.
         boolean isBundled =
             bundledNames
                 .map(names -> names.contains(name))
@@ -133,8 +134,11 @@ public record BuildLockDiff(
     }
   }
 
-  /// Strips the platform from a conda package name in a cross-build: `openssl:linux-aarch64`
-  /// becomes `openssl`. Returns an empty string for a package that runs only on the build machine.
+  /// Removes the platform suffix that conda package names have when cross-compiling:
+  /// `openssl:linux-aarch64` becomes `openssl`.
+  ///
+  /// When cross-compiling, a package without a suffix runs only on the build machine. It cannot end
+  /// up in the wheel, so the result is an empty string.
   private static String nameOnWheelPlatform(String fullName, LinuxTargetPlatform platform) {
     return platform == LinuxTargetPlatform.BUILD_HOST
         ? fullName
@@ -152,8 +156,9 @@ public record BuildLockDiff(
         .collect(Collectors.toMap(setting -> setting, _ -> "(a setting)"));
   }
 
-  /// Returns the changed conda packages. The build string is included only if the version is
-  /// unchanged.
+  /// Returns the conda packages that differ between two toolchains. A change normally shows only
+  /// versions, as in `3.5.1 -> 3.5.2`. A rebuild of the same version also shows conda's build
+  /// string, as in `3.5.1-h1_0 -> 3.5.1-h1_1`.
   private static List<Pin> diffCondaPackages(
       Optional<PinnedToolchain> oldToolchain, Optional<PinnedToolchain> newToolchain) {
     return diffValues(Kind.CONDA_TOOL, condaBuilds(oldToolchain), condaBuilds(newToolchain))

@@ -31,7 +31,7 @@ public final class BuildLockFile {
     return folder.resolve(PROJECT_LOCK_NAME).normalize();
   }
 
-  public static Optional<MultiTargetLock> readProject(Path folder) {
+  public static Optional<MultiTargetBuildLock> readProject(Path folder) {
     return read(pathForProject(folder), folder);
   }
 
@@ -40,8 +40,8 @@ public final class BuildLockFile {
     return requirements.resolveSibling(name.replaceFirst("(?<=.)\\.txt$", "") + SUFFIX);
   }
 
-  /// Returns the input files in `folder` and its `requirements` subfolder that have a build lock
-  /// next to them.
+  /// Returns the files, such as `requirements.txt` or `uv.lock`, that have a `*.build.toml` lock
+  /// next to them. Searches `folder` and `folder/requirements`.
   public static List<Path> findLockedInputs(Path folder) {
     return Stream.of(folder, folder.resolve("requirements"))
         .flatMap(directory -> ProjectDependencyFiles.glob(directory, "*" + SUFFIX).stream())
@@ -59,48 +59,50 @@ public final class BuildLockFile {
 
   /// Reads the build lock of a requirements file, if it exists. Throws if an untrusted user owns
   /// the lock.
-  public static Optional<MultiTargetLock> read(Path requirements) {
+  public static Optional<MultiTargetBuildLock> read(Path requirements) {
     return read(pathFor(requirements), requirements);
   }
 
   /// Reads the build lock at `file`, if it exists.
   ///
   /// @param input the requirements file or project folder that the lock belongs to
-  public static Optional<MultiTargetLock> read(Path file, Path input) {
+  public static Optional<MultiTargetBuildLock> read(Path file, Path input) {
     return read(file, input, /* forUpdate= */ false);
   }
 
-  private static Optional<MultiTargetLock> read(Path file, Path input, boolean forUpdate) {
+  private static Optional<MultiTargetBuildLock> read(Path file, Path input, boolean forUpdate) {
     if (!Files.exists(FileAccessTracker.track(file))) {
       return Optional.empty();
     }
     UnixFileOwnership.requireTrusted(file, input);
     return FileAccessTracker.parseCached(
-        file, List.of(MultiTargetLock.class, forUpdate), () -> parse(file, input, forUpdate));
+        file, List.of(MultiTargetBuildLock.class, forUpdate), () -> parse(file, input, forUpdate));
   }
 
-  /// Reads a lock that may have merge conflicts, keeping only what is still valid after the merge.
-  public static Optional<MultiTargetLock> readForUpdate(Path file, Path input) {
+  /// Reads a build lock that may contain git conflict markers. Combines both sides of each
+  /// conflict, and drops the entries that contradict each other.
+  public static Optional<MultiTargetBuildLock> readForUpdate(Path file, Path input) {
     return read(file, input, /* forUpdate= */ true);
   }
 
-  private static Optional<MultiTargetLock> parse(Path file, Path input, boolean forUpdate) {
+  private static Optional<MultiTargetBuildLock> parse(Path file, Path input, boolean forUpdate) {
     String text =
         TomlTableReader.readText(
             file, TomlTableReader.MAX_LOCK_BYTES, BuildLockReader.RECREATE_HINT);
     BuildLockReader reader =
         new BuildLockReader(
             file.toAbsolutePath().resolveSibling(""), Files.isDirectory(input), forUpdate);
-    List<MultiTargetLock> sides =
+    List<MultiTargetBuildLock> sides =
         (forUpdate ? GitMergeConflictParser.splitSides(text) : List.of(text))
             .stream().map(side -> reader.read(file.toString(), side)).toList();
     return Optional.of(
         forUpdate
-            ? LockConflictResolver.merge(sides.getFirst(), sides.getLast())
+            ? LockMergeConflictResolver.merge(sides.getFirst(), sides.getLast())
             : sides.getFirst());
   }
 
-  /// Returns the package selection recorded in a lock, or the default if the file does not exist.
+  /// Returns the `--extra`, `--group` and `--only-binary` options recorded in a build lock. Returns
+  /// the defaults if the file does not exist.
   public static PackageSelection readSelection(Path file) {
     return Files.exists(file)
         ? FileAccessTracker.parseCached(
@@ -114,7 +116,7 @@ public final class BuildLockFile {
   /// possible.
   ///
   /// @param lockReader reads the whole lock, and throws if it is damaged
-  public static LockHeader readHeader(Path file, Supplier<Optional<MultiTargetLock>> lockReader) {
+  public static LockHeader readHeader(Path file, Supplier<Optional<MultiTargetBuildLock>> lockReader) {
     try {
       return lockReader
           .get()
@@ -127,15 +129,15 @@ public final class BuildLockFile {
 
   /// Returns the lock as it would be after writing it to `file` and reading it back. Writes
   /// nothing.
-  public static MultiTargetLock roundTrip(
-      MultiTargetLock lock, PackageSelection selection, Path file) {
+  public static MultiTargetBuildLock roundTrip(
+      MultiTargetBuildLock lock, PackageSelection selection, Path file) {
     return BuildLockReader.read(
         file.toString(), render(lock, selection, file), file.toAbsolutePath().resolveSibling(""));
   }
 
   /// Returns the TOML text of a lock to be saved at `file`. Throws if it would be too large to read
   /// back.
-  public static String render(MultiTargetLock lock, PackageSelection selection, Path file) {
+  public static String render(MultiTargetBuildLock lock, PackageSelection selection, Path file) {
     String text = BuildLockWriter.render(lock, selection, file.toAbsolutePath().resolveSibling(""));
     if (text.getBytes(StandardCharsets.UTF_8).length > TomlTableReader.MAX_LOCK_BYTES) {
       throw AsamanException.badFile(
@@ -150,7 +152,7 @@ public final class BuildLockFile {
   /// comment.
   ///
   /// @return true if the file was written
-  public static boolean write(MultiTargetLock lock, PackageSelection selection, Path file) {
+  public static boolean write(MultiTargetBuildLock lock, PackageSelection selection, Path file) {
     byte[] bytes = render(lock, selection, file).getBytes(StandardCharsets.UTF_8);
     try {
       if (Files.isRegularFile(file)

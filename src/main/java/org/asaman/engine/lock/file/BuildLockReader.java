@@ -44,26 +44,26 @@ import org.asaman.formats.toml.TomlTableReader;
 ///
 /// @param folder the base for relative paths in the lock
 /// @param isProjectLock true for a local project's `pyproject.build.toml`
-/// @param isMergeSide true for one side of a git merge, where build tools may be missing or
-///   duplicated
+/// @param isMergeSide true if the text is one side of a git merge conflict. Missing or duplicate
+///   build tool entries are then tolerated
 public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMergeSide) {
   static final String RECREATE_HINT =
       "create the lock file again with asaman lock --upgrade, or restore it from your history";
 
   /// Parses the text of a `pyproject.build.toml`.
-  public static MultiTargetLock readProject(String text) {
+  public static MultiTargetBuildLock readProject(String text) {
     return new BuildLockReader(
             Path.of("").toAbsolutePath(), /* isProjectLock= */ true, /* isMergeSide= */ false)
         .read(BuildLockFile.PROJECT_LOCK_NAME, text);
   }
 
   /// Parses the build lock of a requirements file. Errors refer to it as `displayName`.
-  public static MultiTargetLock read(String displayName, String text, Path folder) {
+  public static MultiTargetBuildLock read(String displayName, String text, Path folder) {
     return new BuildLockReader(folder, /* isProjectLock= */ false, /* isMergeSide= */ false)
         .read(displayName, text);
   }
 
-  MultiTargetLock read(String displayName, String text) {
+  MultiTargetBuildLock read(String displayName, String text) {
     if (GitMergeConflictParser.hasMarkers(text)) {
       throw AsamanException.badFile(
           displayName,
@@ -113,14 +113,14 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                   "build-deps", "'build-deps' is neither source nor binary", RECREATE_HINT);
         };
     if (!hasTargets) {
-      return new MultiTargetLock(List.of(readTarget(root, fromSource, rules)));
+      return new MultiTargetBuildLock(List.of(readTarget(root, fromSource, rules)));
     }
     List<TomlTableReader> tables = root.tables("targets");
     if (tables.isEmpty()
-        || tables.size() > MultiTargetLock.MAX_PYTHONS * LinuxTargetPlatform.values().length) {
+        || tables.size() > MultiTargetBuildLock.MAX_PYTHONS * LinuxTargetPlatform.values().length) {
       throw root.error(
           "targets",
-          "a lock is for 1 to " + MultiTargetLock.MAX_PYTHONS + " Pythons on each platform",
+          "a lock is for 1 to " + MultiTargetBuildLock.MAX_PYTHONS + " Pythons on each platform",
           RECREATE_HINT);
     }
     Map<PythonBuildTarget, BuildLock> targets = new LinkedHashMap<>();
@@ -140,10 +140,11 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
             "interpreter", "Python " + target.target() + " is there twice", RECREATE_HINT);
       }
     }
-    return new MultiTargetLock(List.copyOf(targets.values()));
+    return new MultiTargetBuildLock(List.copyOf(targets.values()));
   }
 
-  /// Reads the pins for one Python on one platform. In format 1.0, these make up the whole file.
+  /// Reads the part of a lock for one Python version and platform. In lock format 2.0, `root` is a
+  /// `[[targets]]` table. In format 1.0, it is the whole file.
   private BuildLock readTarget(TomlTableReader root, boolean fromSource, HermeticBuildRules rules) {
     TomlTableReader interpreter = root.table("interpreter");
     LockTableSchema.rejectUnknownKeys(interpreter, LockTableSchema.INTERPRETER);
@@ -153,9 +154,9 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                 : Optional.of(root.table("toolchain")))
             .map(table -> readToolchain(table, rules));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>();
-    SortedMap<Release, LockedRequirement> requirements = new TreeMap<>();
+    SortedMap<Release, LockedBuildRequirement> requirements = new TreeMap<>();
     for (TomlTableReader table : root.tables("build-requirements")) {
-      LockedRequirement requirement = readRequirement(table);
+      LockedBuildRequirement requirement = readRequirement(table);
       if (requirements.putIfAbsent(requirement.release(), requirement) != null && !isMergeSide) {
         throw table.error("name", requirement.release() + " is there twice", RECREATE_HINT);
       }
@@ -209,8 +210,8 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     return lock;
   }
 
-  /// Throws if a `--build-deps=source` lock has a dependency cycle, or lacks the package entry of a
-  /// build tool that must be built.
+  /// Checks that the build tools of a `--build-deps=source` lock can be built. Throws if a tool has
+  /// no `[[packages]]` entry to build it from, or if tools need each other in a cycle.
   private static void requireBuildableFromSource(TomlTableReader root, BuildLock lock) {
     for (Release release : lock.requirements().keySet()) {
       if (!lock.requirement(release).isBinaryAllowed() && !lock.packages().containsKey(release)) {
@@ -245,13 +246,14 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
         table.parseRequired("version", Version::parse));
   }
 
-  /// Reads the build tools listed under a package, and merges their files into `requirements`.
+  /// Reads the `build-requirements` tables of one package, and returns the tools' names and
+  /// versions. Also adds each tool to `requirements`, which collects the tools of all packages.
   private List<Release> readPackageTools(
-      TomlTableReader entry, Map<Release, LockedRequirement> requirements) {
+      TomlTableReader entry, Map<Release, LockedBuildRequirement> requirements) {
     List<Release> tools = new ArrayList<>();
     for (TomlTableReader table : entry.tables("build-requirements")) {
-      LockedRequirement tool = readRequirement(table);
-      LockedRequirement existingTool = requirements.getOrDefault(tool.release(), tool);
+      LockedBuildRequirement tool = readRequirement(table);
+      LockedBuildRequirement existingTool = requirements.getOrDefault(tool.release(), tool);
       if (existingTool.isSourceOnly() != tool.isSourceOnly()
           || !existingTool.binaryOrigin().equals(tool.binaryOrigin())
           || (tool.isSourceOnly() && !existingTool.equals(tool))) {
@@ -343,7 +345,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
                 instant, table.parseRequired("as-of-reason", ExcludeNewerCutoff.Reason::parse)));
   }
 
-  private LockedRequirement readRequirement(TomlTableReader table) {
+  private LockedBuildRequirement readRequirement(TomlTableReader table) {
     LockTableSchema.rejectUnknownKeys(table, LockTableSchema.BUILD_REQUIREMENT);
     List<DistributionFile> files =
         Stream.concat(
@@ -353,7 +355,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
     if (files.isEmpty() && !table.isTrue("from-project")) {
       throw table.error("wheels", readRelease(table) + " has no file", RECREATE_HINT);
     }
-    return new LockedRequirement(
+    return new LockedBuildRequirement(
         readRelease(table),
         files,
         table.parseOptional("binary", BuildLockReader::parseBinaryOrigin));

@@ -18,13 +18,15 @@ import org.asaman.formats.wheel.WheelName;
 /// Serializes a build lock as TOML. The output is sorted and has one item per line, which keeps
 /// diffs small.
 ///
-/// File entries use the keys of PEP 751.
+/// Wheels and sdists are described with the same keys as in `pylock.toml` (PEP 751).
 public final class BuildLockWriter {
   static final String SINGLE_TARGET_FORMAT = "1.0";
 
-  /// The format version of hermetic locks. It has a table for each Python and platform, and each
-  /// package lists the files of its own build tools, so changes to different packages never touch
-  /// the same line.
+  /// The lock format with one `[[targets]]` table per Python version and platform, used with
+  /// `--hermetic`.
+  ///
+  /// Each package has its own copy of its build tool entries. This avoids git conflicts when two
+  /// branches change different packages.
   static final String MULTI_TARGET_FORMAT = "2.0";
 
   private static final String HEADER =
@@ -54,18 +56,18 @@ public final class BuildLockWriter {
   /// Returns the lock as TOML.
   ///
   /// @param folder the lock file's folder; local paths are written relative to it
-  public static String render(MultiTargetLock lock, PackageSelection selection, Path folder) {
+  public static String render(MultiTargetBuildLock lock, PackageSelection selection, Path folder) {
     return render(lock, selection, Optional.of(folder.toAbsolutePath().normalize()));
   }
 
-  /// Returns the lock as TOML that does not depend on its location: local files are listed by file
-  /// name only.
+  /// Returns the lock as TOML that can be moved to another folder or machine. A local path such as
+  /// `vendor/a.tar.gz` is written as just `a.tar.gz`.
   public static String renderPortable(BuildLock lock) {
-    return render(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, Optional.empty());
+    return render(new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, Optional.empty());
   }
 
   private static String render(
-      MultiTargetLock lock, PackageSelection selection, Optional<Path> folder) {
+      MultiTargetBuildLock lock, PackageSelection selection, Optional<Path> folder) {
     return new BuildLockWriter(lock.first(), folder).renderHeader(selection)
         + lock.locks().stream()
             .map(target -> new BuildLockWriter(target, folder).renderTarget())
@@ -78,7 +80,7 @@ public final class BuildLockWriter {
             ? PROJECT_HEADER
             : selection.isSynced() ? SYNC_HEADER : HEADER);
     writeString("lock-version", hasTargets ? MULTI_TARGET_FORMAT : SINGLE_TARGET_FORMAT);
-    writeString("created-by", selection.author());
+    writeString("created-by", selection.createdBy());
     writeString("build-deps", lock.fromSource() ? "source" : "binary");
     if (hasTargets) {
       writeValue("build-rules", lock.rules().toString());
@@ -157,7 +159,7 @@ public final class BuildLockWriter {
       lock.toolPins(entry)
           .forEach(pin ->
               writeRequirement(
-                  new LockedRequirement(
+                  new LockedBuildRequirement(
                       pin.release(),
                       lock.filesFor(pin).orElseThrow(),
                       lock.requirement(pin.release()).binaryOrigin()),
@@ -172,7 +174,7 @@ public final class BuildLockWriter {
     return TomlLiterals.inlineTable(fields);
   }
 
-  private void writeRequirement(LockedRequirement requirement, String tablePrefix) {
+  private void writeRequirement(LockedBuildRequirement requirement, String tablePrefix) {
     writeTableHeader("[[%s]]", tablePrefix + "build-requirements");
     writeString("name", requirement.release().name());
     writeString("version", requirement.release().version());
@@ -193,8 +195,8 @@ public final class BuildLockWriter {
         this::formatFile);
   }
 
-  /// Returns true if a build tool's wheel belongs in the lock. Format 2.0 lists only wheels for the
-  /// build machine's architecture and Python version.
+  /// Returns true if a build tool's wheel should be written to the lock. Lock format 1.0 lists all
+  /// wheels. Format 2.0 omits wheels for other platforms and Python versions than the build uses.
   private boolean shouldList(DistributionFile wheel) {
     return !hasTargets
         || WheelName.tryParse(wheel.filename()).stream()

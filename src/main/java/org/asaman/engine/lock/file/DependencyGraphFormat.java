@@ -42,8 +42,8 @@ public enum DependencyGraphFormat {
     };
   }
 
-  /// Renders the inverted tree for a project: the packages that need it to build, up to the
-  /// requested packages.
+  /// Renders the packages that need `name` as a build tool, directly or indirectly. The output is a
+  /// reverse dependency tree, like that of `uv tree --invert`.
   public static String renderDependents(BuildLock lock, ProjectName name, Path file) {
     TreeRenderer tree = new TreeRenderer(lock, new BuildDependencyGraph(lock)::dependents);
     releases(lock).stream()
@@ -135,9 +135,11 @@ public enum DependencyGraphFormat {
     return entry != null && entry.requested();
   }
 
-  /// Returns where a release's wheel comes from: `source`, `index`, `seed` or `allowed`.
+  /// Returns a label for where a package's wheel comes from: `source` if it is built, or `index` if
+  /// it is downloaded. A download that is due to `--seed` or `--allow-binary` is labeled `seed` or
+  /// `allowed`.
   private static String wheelOrigin(BuildLock lock, Release release) {
-    LockedRequirement requirement = lock.requirements().get(release);
+    LockedBuildRequirement requirement = lock.requirements().get(release);
     return requirement != null && requirement.binaryOrigin().isPresent()
         ? requirement.binaryOrigin().get().toString()
         : lock.packages().containsKey(release) ? "source" : "index";

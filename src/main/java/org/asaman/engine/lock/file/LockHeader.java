@@ -13,19 +13,25 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.GitMergeConflictParser;
 import org.asaman.formats.toml.TomlTableReader;
 
-/// The options that a build lock was created with. They can also be read from a damaged lock, so
-/// that regenerating it preserves them.
+/// The options that a build lock was created with. They can be recovered from a damaged lock, so
+/// that the lock can be regenerated with the same options.
 ///
-/// @param selection the recorded package selection; in a merge conflict, the union of both sides
-/// @param options empty if the lock names no Python
-/// @param hermeticSpecs the toolchain of each target; empty if the lock is not hermetic
+/// @param selection the extras, groups and `only-binary` packages. Both sides of a git conflict are
+///   included
+/// @param options the Python versions, platforms and build mode; empty if no Python version could
+///   be read
+/// @param hermeticSpecs the requested toolchain for each Python and platform; empty without
+///   `--hermetic`
 public record LockHeader(
     PackageSelection selection, Optional<LockOptions> options, List<ToolchainSpec> hermeticSpecs) {
   static final LockHeader NONE =
       new LockHeader(PackageSelection.DEFAULT, Optional.empty(), List.of());
 
-  /// Returns true if a lock's text has a toolchain spec that includes Python. The rest may be
-  /// invalid or in a newer format, so that damaging a hermetic lock cannot cause it to be ignored.
+  /// Returns true if `text` is a build lock created with `--hermetic`, meaning that it pins Python
+  /// too.
+  ///
+  /// Looks only for a `spec` key that mentions Python, and tolerates errors and newer formats.
+  /// Otherwise, someone could make asaman ignore such a lock just by damaging it.
   public static boolean isHermetic(String text) {
     return GitMergeConflictParser.splitSides(text).stream()
         .map(side -> TomlTableReader.parseLeniently("", side).flatten())
@@ -87,12 +93,13 @@ public record LockHeader(
       return new LockHeader(
           selection, pythons.isEmpty() ? Optional.empty() : Optional.of(options), hermeticSpecs);
     } catch (AsamanException | IllegalArgumentException _) {
-      // The error is reported when the whole lock is parsed.
+      // Treat the options as unknown. BuildLockReader reports the error when it parses the whole
+      // lock.
       return new LockHeader(selection, Optional.empty(), List.of());
     }
   }
 
-  public static LockHeader of(PackageSelection selection, MultiTargetLock lock) {
+  public static LockHeader of(PackageSelection selection, MultiTargetBuildLock lock) {
     return new LockHeader(
         selection,
         Optional.of(LockOptions.of(lock)),
@@ -102,8 +109,8 @@ public record LockHeader(
             .toList());
   }
 
-  /// Parses the package selection from the keys before the first TOML table. Format 1.0 stores its
-  /// `options` key in a comment.
+  /// Parses the `options` and `created-by` keys at the top of a build lock. In lock format 1.0,
+  /// `options` is written as a comment: `# options = ["--extra=db"]`.
   static PackageSelection parseSelection(String file, String text) {
     List<TomlTableReader> sides =
         GitMergeConflictParser.splitSides(text).stream()
@@ -117,7 +124,7 @@ public record LockHeader(
     try {
       return PackageSelection.parse(
           sides.stream().flatMap(side -> side.strings("options").stream()).toList(),
-          LockAuthor.parse(sides.getFirst().optionalString("created-by").orElse("")));
+          LockCreatedByField.parse(sides.getFirst().optionalString("created-by").orElse("")));
     } catch (IllegalArgumentException e) {
       throw AsamanException.badFile(file, String.valueOf(e.getMessage()), "correct its 'options'");
     }

@@ -21,8 +21,10 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 /// The options that apply to a whole build lock.
 ///
 /// @param pythons the Python versions in build order; empty if none is chosen yet
-/// @param platforms the platforms of a hermetic lock. The build machine's platform comes first, so
-///   that adding another changes no existing wheel
+/// @param platforms the platforms to build for, in build order. The first one builds the pure
+///   Python wheels. The build machine's platform is sorted first, so adding a platform does not
+///   change those wheels
+/// @param hermetic true if the lock also pins Python, compilers and system libraries
 /// @param fromSource true if build tools are built from source
 public record LockOptions(
     List<String> pythons,
@@ -49,8 +51,7 @@ public record LockOptions(
             : List.of(LinuxTargetPlatform.BUILD_HOST);
   }
 
-  /// Returns the defaults for a new hermetic lock: the newest build rules, and published wheels for
-  /// build tools.
+  /// Returns the default options of `asaman lock --hermetic` for a new lock.
   public static LockOptions newHermetic(List<String> pythons, List<LinuxTargetPlatform> platforms) {
     return new LockOptions(
         pythons,
@@ -60,7 +61,7 @@ public record LockOptions(
         /* fromSource= */ false);
   }
 
-  public static LockOptions of(MultiTargetLock lock) {
+  public static LockOptions of(MultiTargetBuildLock lock) {
     return new LockOptions(
         lock.locks().stream()
             .map(target ->
@@ -76,7 +77,7 @@ public record LockOptions(
         lock.first().fromSource());
   }
 
-  /// Returns the options in a sync table of the settings. Throws if they are invalid.
+  /// Reads the lock options from a `[tool.asaman.sync."FILE"]` table. Throws if they are invalid.
   public static LockOptions of(SyncCommandConfig table, ProjectConfig settings) {
     try {
       ProjectConfig config = settings.forInput(table.input());
@@ -105,9 +106,11 @@ public record LockOptions(
     }
   }
 
-  /// Returns the settings with the Pythons for `input` in the build lock's order. The first Python
-  /// builds the shared wheels, which must not change when a TOML formatter sorts the list.
-  public static ProjectConfig withLockedOrder(ProjectConfig settings, Path input) {
+  /// Reorders the Python versions in `settings` to match the existing build lock of `input`.
+  ///
+  /// The order matters, because the first Python builds the wheels that work on all versions. Using
+  /// the lock's order keeps those wheels unchanged if a TOML formatter sorts the user's list.
+  public static ProjectConfig withLockedPythonOrder(ProjectConfig settings, Path input) {
     return settings
         .findSyncConfig(input)
         .filter(table -> table.pythons().size() > 1 && !table.inBuildOrder())
@@ -115,8 +118,10 @@ public record LockOptions(
         .orElse(settings);
   }
 
-  /// Returns a hermetic lock's Python versions in order. Uses a regular expression, because parsing
-  /// the lock would slow down a no-op sync. A wrong result only makes the lock count as outdated.
+  /// Returns the Python versions that a build lock pins, in file order.
+  ///
+  /// Uses a regular expression, because parsing the TOML would slow down an `asaman sync` that has
+  /// nothing to do. A wrong match is safe: the lock is then just treated as outdated.
   private static List<String> scanLockedPythons(Path lock) {
     return TOOLCHAIN_SPEC_PATTERN
         .matcher(ProjectDependencyFiles.readText(lock))
@@ -157,9 +162,11 @@ public record LockOptions(
         .toList();
   }
 
-  /// Returns a copy for these Python minor versions. New versions go last, so that no existing
-  /// wheel changes. They are sorted oldest first, because the oldest one's `abi3` wheels also work
-  /// on the others.
+  /// Returns a copy that builds for the given Python versions, such as `3.12`.
+  ///
+  /// Existing versions stay first, so each existing wheel is still built by the same Python. New
+  /// versions are appended oldest first, because newer Pythons can reuse the `abi3` wheels of an
+  /// older one.
   public LockOptions withMinorVersions(List<String> versions) {
     return withPythons(
         Stream.concat(
@@ -171,8 +178,8 @@ public record LockOptions(
             .toList());
   }
 
-  /// Returns a copy with the oldest Python first, so that it builds the wheels that the others
-  /// share.
+  /// Returns a copy with the Python versions sorted oldest first. The oldest Python then builds the
+  /// pure Python and `abi3` wheels, and the newer ones reuse them.
   public LockOptions oldestFirst() {
     return withPythons(pythons.stream().sorted(PythonVersionName.OLDEST_FIRST).toList());
   }

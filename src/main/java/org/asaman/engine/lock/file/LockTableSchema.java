@@ -6,9 +6,9 @@ import org.asaman.formats.toml.TomlTableReader;
 
 /// The allowed keys of each TOML table in a build lock.
 ///
-/// Anyone may edit a lock, so each key must be checked against the files that people review, such
-/// as the settings. `LockFieldsTest` fails until `lock-fields.txt` classifies a new key as either
-/// derived from those files or freely chosen.
+/// An attacker may edit a lock, so asaman must check its values against files that people review,
+/// such as `pyproject.toml`. When you add a key, state in `lock-fields.txt` whether those files
+/// determine its value. `LockFieldsTest` fails until you do.
 enum LockTableSchema {
   TOP("lock-version created-by build-deps"),
   TOP_WITH_TARGETS("build-rules options targets"),

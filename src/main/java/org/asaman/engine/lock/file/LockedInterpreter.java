@@ -12,8 +12,9 @@ import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
-/// The interpreter that a build lock was created for, described by environment marker values.
+/// The Python interpreter that a build lock was created for.
 ///
+/// @param implementation the `implementation_name` marker, such as `cpython`
 /// @param version the full version, such as `3.11.7`
 /// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
 public record LockedInterpreter(
@@ -35,8 +36,8 @@ public record LockedInterpreter(
         && minor().equals(other.minor());
   }
 
-  /// Returns a placeholder for a hermetic Python that is not locked yet. Patch version 99 stands
-  /// for the newest release.
+  /// Returns a placeholder for the CPython that `--hermetic` will download. Its patch version is
+  /// not known yet, so `3.12.99` stands for the newest 3.12 release.
   public static LockedInterpreter hermetic(PythonBuildTarget target) {
     PythonVersionName python = PythonVersionName.of(target.python());
     return new LockedInterpreter(
@@ -47,8 +48,9 @@ public record LockedInterpreter(
     return PythonBuildTarget.of(minor(), platform);
   }
 
-  /// Returns this interpreter's environment markers. Unless it is CPython on Linux, all markers
-  /// except the Python version come from `hostPython`.
+  /// Returns this interpreter's PEP 508 environment markers. For CPython on Linux, the values are
+  /// known without running Python. Otherwise they are copied from `hostPython`, with the Python
+  /// version replaced.
   public Map<String, String> markers(Supplier<Interpreter> hostPython) {
     return implementation.equals("cpython") && platform.startsWith("linux-")
         ? linuxMarkers()
@@ -93,8 +95,8 @@ public record LockedInterpreter(
     return name().minor();
   }
 
-  /// Like [#matchesAbiAndPlatform], but also checks the wheel's Python tag: `cp312-abi3` requires
-  /// Python 3.12 or later.
+  /// Returns true if this interpreter supports the wheel's Python, ABI and platform tags. For
+  /// example, `cp312-abi3` requires Python 3.12 or later.
   public boolean canInstall(WheelName wheel) {
     return matchesAbiAndPlatform(wheel)
         && wheel.tags().stream()
@@ -123,7 +125,8 @@ public record LockedInterpreter(
   /// Returns true if a tag's ABI and platform match either the standard or the free-threaded build
   /// of this Python.
   boolean matchesIgnoringThreading(WheelTag tag) {
-    // uv accepts a plus sign and leading zeros before the minor version, as in cp3+012.
+    // uv reads the odd ABI tag cp3+012 as cp312, so this pattern also allows a plus sign and
+    // leading zeros.
     String abiPattern =
         "cp3\\+?0*" + Pattern.quote(name().languageVersion().replaceFirst("^3\\.", "")) + "\\D*";
     String os = platform.replaceFirst("-.*", "");

@@ -24,18 +24,17 @@ import org.asaman.formats.requirements.RequirementTarget;
 /// @param source the sdist; empty for a local project folder
 /// @param requested true if the user's requirements list the package; false if it is only a build
 ///   tool
-/// @param cutoff the cutoff date for resolving the build requirements; empty if there was nothing
-///   to resolve
+/// @param cutoff build tools uploaded after this date were ignored; empty if the package needs no
+///   tools
 /// @param undatedTools the build tools whose upload times are unknown
-/// @param requires the build requirements declared in the source and the settings, verbatim
-/// @param dynamicRequires the additional build requirements that the backend reported, verbatim
-/// @param buildRequirements every release in the build environment; [BuildLock#requirements] has
-///   their files
-/// @param settings the package's settings, one per line
-///   ([org.asaman.formats.config.PackageBuildConfig#lockLines])
-/// @param pins the package's own additions to the shared toolchain of a hermetic lock
-/// @param installer the uv or pip settings that the build uses, even if the project's have changed
-///   since
+/// @param requires `build-system.requires` plus the user's extra build requirements, verbatim
+/// @param dynamicRequires the additional requirements that the build backend reported, verbatim
+/// @param buildRequirements the exact version of every tool in the build environment
+/// @param settings asaman's build settings for this package, one per string
+/// @param pins what this package needs beyond the base toolchain with `--hermetic`, such as conda
+///   libraries
+/// @param installer the user's uv or pip settings at the time of locking. The build uses these, not
+///   the current ones
 public record LockedPackage(
     Release release,
     Optional<DistributionFile> source,
@@ -115,7 +114,9 @@ public record LockedPackage(
             : requirement.hashes().stream().anyMatch(sdist().hashes()::contains));
   }
 
-  /// Returns true if the target of a requirement without hashes refers to the locked sdist.
+  /// Returns true if `sdist` comes from the git commit, URL or local file that a requirement points
+  /// to. A plain `name==version` requirement matches any sdist. Used for requirements without
+  /// `--hash`.
   private static boolean matchesTarget(DistributionFile sdist, RequirementTarget target) {
     return switch (target) {
       case RequirementTarget.Named _ -> true;
@@ -127,7 +128,8 @@ public record LockedPackage(
           Digest digest = Digest.of(Files.readAllBytes(path.path()));
           yield sdist.hashes().contains(Hash.sha256(digest.hash()));
         } catch (IOException _) {
-          yield true; // The build will report the unreadable file.
+          // Assume that the file matches. The build will report that it is unreadable.
+          yield true;
         }
       }
     };

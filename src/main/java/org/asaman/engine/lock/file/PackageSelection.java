@@ -15,39 +15,43 @@ import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Selects the packages to use from the application's lock, and those to download instead of build.
-/// The component names reach the last-run cache key through `toString()`.
+/// Selects which packages of a file such as `uv.lock` to use, and which of them to download instead
+/// of build.
 ///
-/// @param onlyBinary the packages that the sync table or the command line adds to the `only-binary`
-///   setting
-/// @param stated the other options stated in the project's sync table, if it has one
+/// @param selection the chosen extras and dependency groups
+/// @param onlyBinary the packages to download as wheels, in addition to `only-binary` in
+///   `[tool.asaman]`
+/// @param createdBy the command that writes the build lock
+/// @param syncSettings the other options in `[tool.asaman.sync."FILE"]`, if that table exists
 public record PackageSelection(
     GroupAndExtraSelection selection,
     Set<OnlyBinaryEntry> onlyBinary,
-    LockAuthor author,
-    Optional<Stated> stated) {
+    LockCreatedByField createdBy,
+    Optional<SyncSettings> syncSettings) {
   public static final PackageSelection DEFAULT =
       new PackageSelection(
-          GroupAndExtraSelection.BUILD_DEFAULTS, Set.of(), LockAuthor.LOCK, Optional.empty());
+          GroupAndExtraSelection.BUILD_DEFAULTS, Set.of(), LockCreatedByField.LOCK, Optional.empty());
 
   private static final String ONLY_BINARY_PREFIX = "--only-binary=";
 
-  /// The options that a sync table in the settings states besides the package selection.
+  /// The lock options and output folder that the user configured in `[tool.asaman.sync."FILE"]`.
   ///
-  /// @param kind the options that the build lock must have
-  /// @param output the wheel output folder, which must not supply any build input
-  public record Stated(LockOptions kind, Path output) {}
+  /// @param lockOptions the Python versions, platforms and build mode that the build lock must
+  ///   match
+  /// @param output the folder for built wheels. Builds must not take their inputs from it
+  public record SyncSettings(LockOptions lockOptions, Path output) {}
 
-  /// Reads the selection for an input file from its sync table in the settings. Without a table,
-  /// falls back to the selection that an older `asaman sync` recorded in the build lock.
+  /// Reads the extras, groups and `only-binary` packages chosen for `input`, such as `uv.lock`.
+  /// They normally come from `[tool.asaman.sync."uv.lock"]`. Older versions of `asaman sync` saved
+  /// them only in the build lock, so that is the fallback.
   public static PackageSelection readFor(Path input) {
-    ProjectConfig settings = LockOptions.withLockedOrder(UnixFileOwnership.readConfigBeside(input), input);
+    ProjectConfig settings = LockOptions.withLockedPythonOrder(UnixFileOwnership.readConfigBeside(input), input);
     return settings
         .findSyncConfig(input)
         .map(table -> of(table, settings))
         .or(() ->
             Optional.of(BuildLockFile.readSelection(BuildLockFile.pathFor(input)))
-                .filter(lockedSelection -> lockedSelection.author == LockAuthor.EARLIER_SYNC))
+                .filter(lockedSelection -> lockedSelection.createdBy == LockCreatedByField.EARLIER_SYNC))
         .orElse(DEFAULT);
   }
 
@@ -55,23 +59,24 @@ public record PackageSelection(
     return new PackageSelection(
         table.selection(),
         table.onlyBinary(),
-        LockAuthor.SYNC,
+        LockCreatedByField.SYNC,
         Optional.of(
-            new Stated(
+            new SyncSettings(
                 LockOptions.of(table, settings), settings.forInput(table.input()).output())));
   }
 
   /// Returns true if `asaman sync` manages the build lock.
   public boolean isSynced() {
-    return author != LockAuthor.LOCK;
+    return createdBy != LockCreatedByField.LOCK;
   }
 
   public PackageSelection with(GroupAndExtraSelection newSelection, Set<OnlyBinaryEntry> newOnlyBinary) {
-    return new PackageSelection(newSelection, newOnlyBinary, author, stated);
+    return new PackageSelection(newSelection, newOnlyBinary, createdBy, syncSettings);
   }
 
-  /// Parses the command-line options that [#options] returns.
-  static PackageSelection parse(List<String> options, LockAuthor author) {
+  /// Parses options such as `--extra=db` and `--only-binary=numpy`. This is the inverse of
+  /// [#options].
+  static PackageSelection parse(List<String> options, LockCreatedByField createdBy) {
     return new PackageSelection(
         GroupAndExtraSelection.parse(
             options.stream().filter(option -> !option.startsWith(ONLY_BINARY_PREFIX)).toList()),
@@ -79,7 +84,7 @@ public record PackageSelection(
             .filter(option -> option.startsWith(ONLY_BINARY_PREFIX))
             .map(option -> OnlyBinaryEntry.parse(option.substring(ONLY_BINARY_PREFIX.length())))
             .collect(Collectors.toCollection(TreeSet::new)),
-        author,
+        createdBy,
         Optional.empty());
   }
 
@@ -91,7 +96,8 @@ public record PackageSelection(
         .toList();
   }
 
-  /// Returns true if `only-binary` applies to the requirement on this target.
+  /// Returns true if `only-binary` says to download this requirement's wheel, instead of building
+  /// it, for the given Python and platform.
   public boolean usesPublishedWheel(
       RequirementLine requirement, ProjectConfig config, PythonBuildTarget target) {
     return requirement
@@ -103,9 +109,11 @@ public record PackageSelection(
         .isPresent();
   }
 
-  /// Returns a copy with an `only-binary` entry for each requirement whose published wheel is
-  /// pinned in `targets`. The entry is limited to a platform if another platform builds the
-  /// package.
+  /// Returns a copy that adds `only-binary` for each requirement that the given locks download
+  /// instead of build.
+  ///
+  /// If a package is downloaded on ARM but built on x86-64, for example, its `only-binary` entry
+  /// applies only to ARM.
   public PackageSelection withOnlyBinaryFrom(
       List<BuildLock> targets, List<RequirementLine> requirements) {
     Set<OnlyBinaryEntry> names = new TreeSet<>(onlyBinary);

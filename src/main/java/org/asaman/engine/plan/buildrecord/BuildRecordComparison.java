@@ -20,7 +20,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.conda.CondaPackage;
@@ -191,7 +191,7 @@ public final class BuildRecordComparison {
   /// builds itself, only the origin is checked, because no lock has that wheel's hash.
   private static boolean matchesLock(
       BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
-    LockedRequirement lockedTool = lock.requirement(pin.release());
+    LockedBuildRequirement lockedTool = lock.requirement(pin.release());
     return (lockedTool.isFromProject()
             && !tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
         || (tool.from().equals(BuildToolWheel.Origin.SOURCE.toString())

@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedSettingsCheck;
+import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.plan.PinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
@@ -218,7 +218,7 @@ public record ExpectedBuildInputs(
 
   public Optional<Problem> findStaleSettings() {
     return lockedPins.flatMap(pins ->
-        LockedSettingsCheck.findMismatch(
+        InstallerSettingsTamperCheck.findMismatch(
             pins.pinFile(), pins.entry(), installer.forPackage(wheel.name())));
   }
 }

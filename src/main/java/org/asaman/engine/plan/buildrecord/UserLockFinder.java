@@ -10,7 +10,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.RequirementsInput;
@@ -64,7 +64,7 @@ public final class UserLockFinder {
             ? findInputFiles(findProjectFolder())
             : request.requirements()) {
       List<BuildLock> targets =
-          BuildLockFile.read(file).map(MultiTargetLock::locks).orElse(List.of());
+          BuildLockFile.read(file).map(MultiTargetBuildLock::locks).orElse(List.of());
       for (BuildLock lock : targets) {
         inputs.add(
             new InputWithLock(

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.BundledLibraries;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.BundledLibraryFinder;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.requirements.ProjectName;
@@ -28,7 +28,7 @@ public record LockUpdateOptions(
     Set<ProjectName> allowBinary,
     boolean upgradeAll,
     Set<ProjectName> upgrades,
-    BundledLibraries bundledLibraries) {
+    BundledLibraryFinder bundledLibraries) {
 
   /// The options of a plain `asaman lock`, which upgrades nothing.
   public static final LockUpdateOptions DEFAULT = upgrading(Set.of());
@@ -41,12 +41,12 @@ public record LockUpdateOptions(
         /* allowBinary= */ Set.of(),
         /* upgradeAll= */ false,
         projects,
-        BundledLibraries.UNKNOWN);
+        BundledLibraryFinder.UNKNOWN);
   }
 
   public LockUpdateOptions withWheels(List<Path> wheels) {
     return new LockUpdateOptions(
-        buildDeps, seeds, allowBinary, upgradeAll, upgrades, new BundledLibraries(wheels));
+        buildDeps, seeds, allowBinary, upgradeAll, upgrades, new BundledLibraryFinder(wheels));
   }
 
   public boolean isUpgrade() {
@@ -74,7 +74,7 @@ public record LockUpdateOptions(
 
   /// Returns a warning for each `--upgrade NAME` that has no effect. Either the name is not in the
   /// lock, or it is a native library that no wheel bundles.
-  public List<String> unusedUpgradeWarnings(MultiTargetLock lock, Path file) {
+  public List<String> unusedUpgradeWarnings(MultiTargetBuildLock lock, Path file) {
     List<String> warnings = new ArrayList<>();
     for (ProjectName name : upgrades) {
       if (lock.locks().stream().noneMatch(target -> canUpgrade(name, target))) {

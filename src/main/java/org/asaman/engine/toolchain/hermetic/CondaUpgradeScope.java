@@ -3,7 +3,7 @@ package org.asaman.engine.toolchain.hermetic;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.lock.file.BundledLibraries;
+import org.asaman.engine.lock.file.BundledLibraryFinder;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.toolchain.conda.CondaPackage;
@@ -19,7 +19,7 @@ import org.asaman.formats.sbom.UpstreamProject;
 /// @param sharedToolchain the conda packages that every build gets. These stay unchanged; an
 ///   affected build gets its own newer copy
 public record CondaUpgradeScope(
-    Set<ProjectName> names, BundledLibraries bundledLibraries, PinnedToolchain sharedToolchain) {
+    Set<ProjectName> names, BundledLibraryFinder bundledLibraries, PinnedToolchain sharedToolchain) {
   /// Returns true if the upgrade may change this package's conda pins. If its wheel is not built
   /// yet, assumes that the wheel bundles every pinned library.
   public boolean mayChange(LockedPackage lockedPackage) {

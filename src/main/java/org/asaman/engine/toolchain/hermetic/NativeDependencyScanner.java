@@ -15,7 +15,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.BuildLockReader;
 import org.asaman.engine.lock.file.LockHeader;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.digest.Digest;
@@ -75,7 +75,7 @@ public final class NativeDependencyScanner {
   ///
   /// Throws instead if the invalid file pins a hermetic toolchain. Ignoring those pins would make
   /// the verification of native code less strict.
-  public Optional<MultiTargetLock> readProjectLock() {
+  public Optional<MultiTargetBuildLock> readProjectLock() {
     if (findFile(source.resolveProjectPath(BuildLockFile.PROJECT_LOCK_NAME))
         .filter(file -> file.size() > MAX_FILE_BYTES)
         .isPresent()) {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
@@ -113,7 +113,7 @@ record FinalComparison(
   private Judged heldToItsPins(Judged judged, List<String> remarks) {
     Optional<Finding> unproven =
         judged.members().stream().filter(Finding::isMachineCode).findFirst();
-    Optional<MultiTargetLock> lock =
+    Optional<MultiTargetBuildLock> lock =
         unproven
             .flatMap(_ ->
                 new NativeDependencyScanner(task.source(), task.judge().store()).readProjectLock())

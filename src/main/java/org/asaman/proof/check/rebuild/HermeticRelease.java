@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.lock.file.MultiTargetLock;
+import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -20,7 +20,7 @@ final class HermeticRelease {
 
   /// The part of a lock that is for a wheel. If the Python of its tag has no pins for it, that is
   /// another which has some.
-  static BuildLock target(MultiTargetLock lock, WheelName wheel) {
+  static BuildLock target(MultiTargetBuildLock lock, WheelName wheel) {
     return Stream.of(false, true)
         .flatMap(anyPlatform ->
             Stream.concat(Stream.of(lock.bestMatch(wheel)), lock.locks().stream())

@@ -33,7 +33,8 @@ final class LastRunCacheTest {
   @TempDir Path project;
   private CacheStore store;
 
-  /// Caches a run that reads all of its files and environment variables on a worker thread.
+  /// Simulates a command that reads some files and environment variables, and caches its result.
+  /// The reads happen on a worker thread, to check that they are tracked across threads.
   @BeforeEach
   void cacheRun() throws Exception {
     store = CacheStore.open(cache);

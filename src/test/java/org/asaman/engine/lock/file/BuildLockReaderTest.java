@@ -79,9 +79,9 @@ final class BuildLockReaderTest {
         InstallerBuildSettings.NONE);
   }
 
-  private static LockedRequirement lockedTool(String pin, String... binaryOrigin) {
+  private static LockedBuildRequirement lockedTool(String pin, String... binaryOrigin) {
     Release release = Release.parse(pin);
-    return new LockedRequirement(
+    return new LockedBuildRequirement(
         release,
         List.of(
             file(release.name() + "-1.0-py3-none-any.whl", "https://h.invalid/x"),
@@ -92,7 +92,7 @@ final class BuildLockReaderTest {
   }
 
   private static BuildLock lock(
-      BuildDepsMode buildDeps, List<LockedPackage> packages, List<LockedRequirement> requirements) {
+      BuildDepsMode buildDeps, List<LockedPackage> packages, List<LockedBuildRequirement> requirements) {
     return new BuildLock(
         CPYTHON,
         buildDeps == BuildDepsMode.SOURCE,
@@ -100,7 +100,7 @@ final class BuildLockReaderTest {
             packages.stream().collect(Collectors.toMap(LockedPackage::release, entry -> entry))),
         new TreeMap<>(
             requirements.stream()
-                .collect(Collectors.toMap(LockedRequirement::release, tool -> tool))));
+                .collect(Collectors.toMap(LockedBuildRequirement::release, tool -> tool))));
   }
 
   private static BuildLock cyclicLockWithSeed() {
@@ -111,7 +111,7 @@ final class BuildLockReaderTest {
     return cyclicLock(lockedTool("b==1.0"));
   }
 
-  private static BuildLock cyclicLock(LockedRequirement toolB) {
+  private static BuildLock cyclicLock(LockedBuildRequirement toolB) {
     return lock(
         BuildDepsMode.SOURCE,
         List.of(
@@ -122,7 +122,7 @@ final class BuildLockReaderTest {
   }
 
   @Test
-  void rejectsLockOwnedByAnotherUser() throws IOException {
+  void rejectsLockFileOwnedByAnotherUser() throws IOException {
     Path requirements = Files.createFile(folder.resolve("r.txt"));
     assertThat(BuildLockFile.read(requirements)).isEmpty();
     Path lock = Files.createFile(BuildLockFile.pathFor(requirements));
@@ -158,7 +158,7 @@ final class BuildLockReaderTest {
             List.of());
     String text =
         BuildLockWriter.render(
-            new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder);
+            new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, folder);
 
     assertThat(text).contains("path = \"sub/p-1.tar.gz\"");
     assertThat(BuildLockReader.read("shown", text, folder).first()).isEqualTo(lock);
@@ -169,14 +169,14 @@ final class BuildLockReaderTest {
   void roundTripsQuotesAndNewlines() {
     BuildLock lock = cyclicLockWithSeed();
     String text =
-        BuildLockWriter.render(new MultiTargetLock(List.of(lock)), PackageSelection.DEFAULT, folder)
+        BuildLockWriter.render(new MultiTargetBuildLock(List.of(lock)), PackageSelection.DEFAULT, folder)
             .replace("\\\"odd\\\\ \\ttext\\u0001", "odd");
 
     BuildLock parsedLock = BuildLockReader.read("shown", text, folder).first();
 
     assertThat(
             BuildLockWriter.render(
-                new MultiTargetLock(List.of(parsedLock)), PackageSelection.DEFAULT, folder))
+                new MultiTargetBuildLock(List.of(parsedLock)), PackageSelection.DEFAULT, folder))
         .isEqualTo(text);
     assertThat(parsedLock.packages().firstEntry().getValue().settings())
         .containsExactly("environment A=\"quoted\"\nand more");
@@ -192,7 +192,7 @@ final class BuildLockReaderTest {
                 BuildLockReader.read(
                     "shown",
                     BuildLockWriter.render(
-                        new MultiTargetLock(List.of(cyclicLockWithSeed())),
+                        new MultiTargetBuildLock(List.of(cyclicLockWithSeed())),
                         PackageSelection.DEFAULT,
                         folder),
                     folder));
@@ -204,7 +204,7 @@ final class BuildLockReaderTest {
   }
 
   @Test
-  void usesSeedWheelOnlyInsideDependencyCycle() {
+  void usesPublishedToolWheelToBreakDependencyCycle() {
     BuildDependencyGraph graph = new BuildDependencyGraph(cyclicLockWithSeed());
 
     assertThat(graph.findCycle()).isEmpty();
@@ -232,7 +232,7 @@ final class BuildLockReaderTest {
   @Test
   void handlesLongDependencyChainsAndCycles() {
     List<LockedPackage> packages = new ArrayList<>();
-    List<LockedRequirement> requirements = new ArrayList<>();
+    List<LockedBuildRequirement> requirements = new ArrayList<>();
     int length = 2000;
     for (int i = 0; i < length; i++) {
       packages.add(
@@ -258,11 +258,11 @@ final class BuildLockReaderTest {
 
     assertThat(
             BuildLockFile.write(
-                new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
+                new MultiTargetBuildLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
         .isTrue();
     assertThat(
             BuildLockFile.write(
-                new MultiTargetLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
+                new MultiTargetBuildLock(List.of(cyclicLockWithSeed())), PackageSelection.DEFAULT, file))
         .isFalse();
     try (var files = Files.list(folder)) {
       assertThat(files).containsExactly(file);
@@ -278,13 +278,13 @@ final class BuildLockReaderTest {
     "uv.lock, uv.lock.build.toml",
     "pylock.toml, pylock.toml.build.toml",
   })
-  void derivesLockPathFromInputPath(Path input, Path lock) {
+  void namesLockFileAfterRequirementsFile(Path input, Path lock) {
     assertThat(BuildLockFile.pathFor(input)).isEqualTo(lock);
     assertThat(lock.toString()).doesNotMatch("pylock\\.[^.]+\\.toml");
   }
 
   @Test
-  void roundTripsAndValidatesToolchain() {
+  void readsBackOnlyValidCompilerPins() {
     String pinSuffix = "-0.conda 5 sha256:" + "ab".repeat(32);
     var toolchain =
         Optional.of(

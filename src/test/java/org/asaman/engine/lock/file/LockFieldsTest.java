@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks that the build lock's reader and writer, `lock-fields.txt` and `docs/trust.md` agree on
-/// the lock's fields.
+/// Checks that the build lock's TOML keys are consistent in three places: the Java code, the test
+/// data in `lock-fields.txt`, and the manual page `docs/trust.md`.
 final class LockFieldsTest {
   @Test
-  void classifiesEveryFieldInLockSchema() throws IOException {
+  void lockFieldsTxtListsEveryFieldOfSchema() throws IOException {
     Set<String> fields = new TreeSet<>();
     for (LockTableSchema table : LockTableSchema.values()) {
       for (String prefix : keyPrefixes(table)) {
@@ -90,11 +90,11 @@ final class LockFieldsTest {
     return Stream.of(type.getRecordComponents()).map(RecordComponent::getName);
   }
 
-  /// Treats every one-word string literal in these classes as a possible lock key, including keys
-  /// written as TOML comments, such as `# options`.
+  /// Scans the class's Java source for TOML keys that the lock schema does not declare. Any
+  /// one-word string literal counts as a key. So does a commented-out key, such as `"# options"`.
   @ParameterizedTest
   @ValueSource(strings = {"BuildLockReader", "BuildLockWriter", "LockHeader"})
-  void usesOnlyKeysDeclaredInSchema(String className) throws IOException {
+  void readerAndWriterUseOnlyKeysDeclaredInSchema(String className) throws IOException {
     String source =
         Files.readString(Path.of("src/main/java/org/asaman/engine/lock/file", className + ".java"));
     Set<String> allowedStrings =
@@ -108,7 +108,7 @@ final class LockFieldsTest {
   }
 
   @Test
-  void manualListsExactlyTheNonDerivedLockFields() throws IOException {
+  void docsListEveryFieldThatLockAuthorCanChooseFreely() throws IOException {
     String section =
         findAll(
                 "(?s)### What asaman's lock can choose(.*?)\n#",

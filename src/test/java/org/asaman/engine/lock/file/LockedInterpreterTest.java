@@ -36,7 +36,7 @@ final class LockedInterpreterTest {
   }
 
   @Test
-  void nonHermeticLockAcceptsFreeThreadedPython() {
+  void lockForSystemPythonAlsoAcceptsFreeThreadedPython() {
     LockedInterpreter standard =
         new LockedInterpreter("cpython", "3.14.2", "linux-x86_64", /* freeThreaded= */ false);
     LockedInterpreter freeThreaded =

@@ -3,7 +3,7 @@ package org.asaman.proof.check.rebuild;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
-import org.asaman.engine.lock.file.HermeticLockTest;
+import org.asaman.engine.lock.file.ToolchainLockParsingTest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.testing.Needed;
@@ -24,7 +24,7 @@ class HermeticReleaseTest {
     Needed.require(LinuxTargetPlatform.BUILD_HOST.isCurrent(), "x86-64 Linux");
     var builds =
         HermeticRelease.candidates(
-            HermeticLockTest.read(HermeticLockTest.LOCK),
+            ToolchainLockParsingTest.read(ToolchainLockParsingTest.LOCK),
             WheelName.parse("demo-1-" + tag + ".whl"),
             machineCode,
             Optional.empty());

@@ -18,14 +18,17 @@ import org.asaman.formats.sbom.WheelSbom;
 import org.asaman.formats.wheel.BundledLibrary;
 import org.asaman.formats.wheel.WheelName;
 
-/// Finds the conda packages that existing wheels bundle, by reading the wheels' SBOMs. The build
-/// lock is not enough for this, because it also pins libraries that only build tools use.
-public final class BundledLibraries {
-  public static final BundledLibraries UNKNOWN = new BundledLibraries(List.of());
+/// Finds out which conda libraries, such as OpenSSL, were copied into already built wheels. Reads
+/// each wheel's software bill of materials (SBOM).
+///
+/// The build lock cannot answer this, because it also pins libraries that are used only during the
+/// build.
+public final class BundledLibraryFinder {
+  public static final BundledLibraryFinder UNKNOWN = new BundledLibraryFinder(List.of());
 
   private final Lazy<Map<WheelName, Set<String>>> librariesByWheel;
 
-  public BundledLibraries(List<Path> wheels) {
+  public BundledLibraryFinder(List<Path> wheels) {
     this.librariesByWheel = new Lazy<>(() -> readSboms(wheels));
   }
 
@@ -37,8 +40,8 @@ public final class BundledLibraries {
               .filter(component -> component.hasPurlType("conda"))
               .map(SbomComponent::name)
               .collect(Collectors.toSet());
-      // Skip a wheel that is damaged, or that bundles libraries without an SBOM: its libraries are
-      // unknown.
+      // Record a wheel only if its libraries are known: either its SBOM lists them, or the wheel
+      // contains none. A damaged wheel is skipped.
       if (!names.isEmpty()
           || ZipArchive.listFileNames(wheel)
               .filter(
@@ -52,8 +55,8 @@ public final class BundledLibraries {
     return librariesByWheel;
   }
 
-  /// Returns the conda packages bundled in a project's wheels for this Python and platform, or
-  /// empty if no such wheel is known.
+  /// Returns the names of the conda libraries that were copied into the wheels of package `name`.
+  /// Considers only wheels that `python` can install, and returns empty if there are none.
   public Optional<Set<String>> find(ProjectName name, LockedInterpreter python) {
     return librariesByWheel.get().entrySet().stream()
         .filter(wheel -> wheel.getKey().name().equals(name) && python.canInstall(wheel.getKey()))
@@ -62,7 +65,8 @@ public final class BundledLibraries {
             Stream.concat(first.stream(), second.stream()).collect(Collectors.toSet()));
   }
 
-  /// Returns true if the name refers to a library, as opposed to a tool such as `rust`.
+  /// Returns true if `name` is a native library such as `openssl`, rather than a tool such as
+  /// `rust`.
   public boolean isLibrary(ProjectName name) {
     return UpstreamProject.findByNameOrLibrary(name).isPresent()
         || librariesByWheel.get().values().stream()

@@ -37,10 +37,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 
-/// Downloads everything needed to build a lock's packages offline: sdists, extra sources, published
-/// wheels, build tools, conda packages and crates. With `--build-deps=source`, the only build tool
-/// wheels included are bootstrap seeds and those that `--allow-binary` names.
-public final class BundleCreator {
+/// Downloads the files that `asaman bundle` packs for offline builds: sdists, extra source
+/// archives, published wheels, build tools, conda packages and Rust crates.
+///
+/// With `--build-deps=source`, build tools are downloaded as sdists. A tool's wheel is then
+/// included only if `--seed` or `--allow-binary` names the tool.
+public final class OfflineBundleDownloader {
   private final SortedMap<String, Digest> files = new ConcurrentSkipListMap<>();
 
   private final BuildPlan plan;
@@ -51,7 +53,7 @@ public final class BundleCreator {
   private final RustCrateProvider crateProvider;
   private final ProgressListener listener;
 
-  public BundleCreator(
+  public OfflineBundleDownloader(
       BuildPlan plan,
       PackageSourcePreparer sourcePreparer,
       BuildToolSelector toolSelector,
@@ -68,7 +70,8 @@ public final class BundleCreator {
     this.listener = listener;
   }
 
-  /// Downloads the files into the cache, and returns their digests by path in the bundle.
+  /// Downloads every file that the lock's builds need into the cache. Returns a map from each
+  /// file's path in the offline bundle to its digest.
   public SortedMap<String, Digest> fetchAll(BuildLock lock) throws InterruptedException {
     List<PackagePlan> requestedPackages = plan.packages();
     List<PublishedWheelPlan> publishedWheels = plan.publishedWheels();
@@ -117,7 +120,8 @@ public final class BundleCreator {
     return files;
   }
 
-  /// Adds the pinned conda packages, and the wheel repair tools if the builds bundle libraries.
+  /// Adds the pinned conda packages, such as compilers, to the offline bundle. If the builds copy
+  /// shared libraries into their wheels, also adds the tools for that, such as auditwheel.
   private void addToolchain(BuildLock lock) {
     Stream.concat(
             Stream.of(PackagePins.NONE), lock.packages().values().stream().map(LockedPackage::pins))
@@ -145,7 +149,8 @@ public final class BundleCreator {
         });
   }
 
-  /// Queues the downloads of a package's sdist and of the extra sources in its settings.
+  /// Adds download tasks to `fetches`: one for the package's sdist, and one for each URL in the
+  /// package's `sources` setting.
   private void queueSourceFetches(
       PackagePlan packagePlan, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
     ProjectConfig config = packagePlan.installer().config();

@@ -20,10 +20,8 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Reports warnings about a built wheel, such as unpinned build tools, network access during the
 /// build, or bundled GPL code.
-///
-/// @param locked true if a build lock pins the build tools of all packages
-public record WheelWarnings(
-    PackageIndexClient index, HermeticBuildRules rules, boolean locked, ProgressListener listener) {
+public record WheelWarningReporter(
+    PackageIndexClient index, HermeticBuildRules rules, boolean hasBuildLock, ProgressListener listener) {
   private static final int MAX_LISTED_FILES = 8;
 
   void report(BuiltWheel wheel) {
@@ -32,7 +30,7 @@ public record WheelWarnings(
         .attempt()
         .requirements()
         .cutoff()
-        .filter(cutoff -> !locked && cutoff.reason() == ExcludeNewerCutoff.Reason.TODAY)
+        .filter(cutoff -> !hasBuildLock && cutoff.reason() == ExcludeNewerCutoff.Reason.TODAY)
         .filter(_ -> wheel.source().kind() == SourcePackage.Kind.ARCHIVE)
         .ifPresent(cutoff ->
             warnings.add(
@@ -44,7 +42,7 @@ public record WheelWarnings(
                     + (wheel.source().sdist().url().isPresent()
                         ? "; asaman lock pins them"
                         : "; choose a date with --exclude-newer")));
-    if (!locked) {
+    if (!hasBuildLock) {
       warnings.addAll(wheel.attempt().requirements().cutoffWarnings(index));
     }
     if (wheel.source().config().allowsNetwork()) {

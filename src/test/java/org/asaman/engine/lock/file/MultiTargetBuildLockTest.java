@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class MultiTargetLockTest {
+class MultiTargetBuildLockTest {
   @TempDir Path folder;
 
   private static final String HEADER =
@@ -54,14 +54,14 @@ class MultiTargetLockTest {
     "cp311-cp311-manylinux_2_17_x86_64, 3.11",
     "cp311-cp311-manylinux_2_17_aarch64, 3.11 on linux-aarch64"
   })
-  void selectsTargetByWheelPlatform(String tag, String target) throws IOException {
-    MultiTargetLock lock = read(target("3.11", "3.5-0") + armTarget("3.11"));
+  void selectsLockMatchingWheelPlatformTag(String tag, String target) throws IOException {
+    MultiTargetBuildLock lock = read(target("3.11", "3.5-0") + armTarget("3.11"));
     assertThat(lock.bestMatch(WheelName.parse("a-1-" + tag + ".whl")).target()).hasToString(target);
   }
 
   @Test
-  void mergeKeepsPlatformAddedByOneSide() throws IOException {
-    MultiTargetLock lock = read(target("3.11", "3.5-0") + conflict("", armTarget("3.11")));
+  void gitMergeKeepsPlatformAddedOnOneBranch() throws IOException {
+    MultiTargetBuildLock lock = read(target("3.11", "3.5-0") + conflict("", armTarget("3.11")));
     assertThat(lock.targets()).hasToString("[3.11, 3.11 on linux-aarch64]");
   }
 
@@ -77,7 +77,7 @@ class MultiTargetLockTest {
           platform=linux-aarch64        | platform=linux-x86_64       | is for another platform
           platform = "linux-aarch64"    | platform = "linux-x86_64"   | not that of its toolchain
           """)
-  void rejectsInconsistentArmPins(String original, String replacement, String expectedMessage) {
+  void rejectsInconsistentAarch64Toolchain(String original, String replacement, String expectedMessage) {
     assertThatThrownBy(() -> read(armTarget("3.11").replace(original, replacement)))
         .hasMessageContaining(expectedMessage);
   }
@@ -99,7 +99,7 @@ class MultiTargetLockTest {
             library.isEmpty() ? "" : "\"linux-64/" + library + "-0.conda @\"");
   }
 
-  private MultiTargetLock read(String text) throws IOException {
+  private MultiTargetBuildLock read(String text) throws IOException {
     Path file =
         Files.writeString(
             folder.resolve("r.build.toml"),
@@ -133,8 +133,8 @@ class MultiTargetLockTest {
   }
 
   @Test
-  void roundTripsTargetsAndOptions() throws IOException {
-    MultiTargetLock lock =
+  void roundTripsLockWithSeveralPythonVersions() throws IOException {
+    MultiTargetBuildLock lock =
         read(
             target("3.12", "3-0")
                 + entry("a", "2", "")
@@ -142,18 +142,18 @@ class MultiTargetLockTest {
                 + entry("a", "1", ""));
     PackageSelection selection =
         PackageSelection.parse(
-            List.of("--extra=db", "--all-groups", "--only-binary=b"), LockAuthor.SYNC);
+            List.of("--extra=db", "--all-groups", "--only-binary=b"), LockCreatedByField.SYNC);
     Path file = folder.resolve("r.build.toml");
     assertThat(BuildLockFile.write(lock, selection, file)).isTrue();
     assertThat(BuildLockFile.read(folder.resolve("r.txt"))).contains(lock);
     assertThat(BuildLockFile.readSelection(file)).isEqualTo(selection);
-    assertThatThrownBy(() -> PackageSelection.parse(List.of("--sandbox=none"), LockAuthor.SYNC))
+    assertThatThrownBy(() -> PackageSelection.parse(List.of("--sandbox=none"), LockCreatedByField.SYNC))
         .hasMessageContaining("chooses no packages");
   }
 
   @Test
-  void mergeDropsOnlyPackagesChangedOnBothSides() throws IOException {
-    MultiTargetLock mergedLock =
+  void gitMergeDropsOnlyPackagesChangedOnBothBranches() throws IOException {
+    MultiTargetBuildLock mergedLock =
         read(
             target("3.11", "3-0")
                 + conflict(entry("a", "1", ""), entry("b", "1", ""))
@@ -166,13 +166,13 @@ class MultiTargetLockTest {
 
   @Test
   void diffListsBundledLibrariesBeforeBuildTools(@TempDir Path folder) throws IOException {
-    MultiTargetLock oldLock =
+    MultiTargetBuildLock oldLock =
         read(
             target("3.11", "3.5.1-0")
                 + entry("idna", "3.9", "")
                 + entry("psycopg2", "2", "libpq-17")
                 + entry("six", "1", ""));
-    MultiTargetLock newLock =
+    MultiTargetBuildLock newLock =
         read(
             target("3.11", "3.5.2-0")
                 + entry("idna", "3.10", "")
@@ -188,7 +188,7 @@ class MultiTargetLockTest {
                 "psycopg2-2.dist-info/sboms/a.json",
                 CanonicalZipWriter.Content.of(sbom.getBytes(UTF_8)))),
         315532800);
-    BundledLibraries bundledLibraries = new BundledLibraries(List.of(wheel));
+    BundledLibraryFinder bundledLibraries = new BundledLibraryFinder(List.of(wheel));
     assertThat(
             ChangeText.of(BuildLockDiff.between(Optional.of(oldLock), newLock, bundledLibraries)))
         .containsExactly(

@@ -11,15 +11,17 @@ import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.wheel.WheelName;
 
-/// The content of a build lock file: one [BuildLock] per target (a Python on a platform). Only a
-/// hermetic lock has several targets.
+/// The content of a `*.build.toml` file: one [BuildLock] for each combination of Python version and
+/// platform. Only `--hermetic` allows more than one.
 ///
-/// Order matters: a wheel that is compatible with several targets is built by the first of them.
-public record MultiTargetLock(List<BuildLock> locks) {
-  /// The number of Pythons is limited because each one needs a separate download.
+/// Order matters. A wheel such as `py3-none-any` is built only once, using the first compatible
+/// lock.
+public record MultiTargetBuildLock(List<BuildLock> locks) {
+  /// The maximum number of Python versions in one lock. Each version is another interpreter to
+  /// download.
   public static final int MAX_PYTHONS = 12;
 
-  public MultiTargetLock {
+  public MultiTargetBuildLock {
     locks = List.copyOf(locks);
   }
 
@@ -35,8 +37,9 @@ public record MultiTargetLock(List<BuildLock> locks) {
     return locks.stream().filter(lock -> lock.target().equals(target)).findFirst();
   }
 
-  /// Returns the lock for a target. Falls back to a lock with the same Python, then the same
-  /// platform, then the first lock, so the caller must check for a mismatch.
+  /// Returns the lock for a Python version and platform, or else the closest one. A matching Python
+  /// version is preferred over a matching platform. The result may match neither, so the caller
+  /// must check it.
   public BuildLock bestMatch(PythonBuildTarget target) {
     return Collections.min(
         locks,
@@ -44,7 +47,8 @@ public record MultiTargetLock(List<BuildLock> locks) {
             .thenComparing(lock -> lock.target().platform() != target.platform()));
   }
 
-  /// Returns the lock that would build this wheel: the first one that best matches its tags.
+  /// Returns the first lock whose Python version and platform match the wheel's tags. If none
+  /// matches, returns the closest one.
   public BuildLock bestMatch(WheelName wheel) {
     return Collections.min(
         locks,
@@ -52,8 +56,11 @@ public record MultiTargetLock(List<BuildLock> locks) {
             .thenComparing(lock -> !lock.interpreter().canInstall(wheel)));
   }
 
-  /// Returns the lock that would build this wheel, preferring the Python in its build record. With
-  /// `asaman build --python`, that need not be the first compatible one.
+  /// Returns the lock for the Python version and platform that built `wheel`.
+  ///
+  /// The wheel's tags can be ambiguous: with `asaman build --python`, any Python may have built a
+  /// `py3-none-any` wheel. So the version in the wheel's build record (`*.build.json`) takes
+  /// precedence.
   public BuildLock bestMatch(WheelName wheel, Optional<BuildRecord> record) {
     BuildLock matchByTags = bestMatch(wheel);
     return record
@@ -65,8 +72,8 @@ public record MultiTargetLock(List<BuildLock> locks) {
         .orElse(matchByTags);
   }
 
-  /// Returns the Python version in a build record. Prefers the toolchain spec, because no other
-  /// field says whether the Python was free-threaded.
+  /// Returns the Python version that a wheel was built with. Reads it from the recorded toolchain
+  /// if possible, because only that field distinguishes the free-threaded `3.14t` from `3.14`.
   private static String recordedPython(BuildRecord.Inputs inputs) {
     return inputs
         .pinnedToolchain()

@@ -15,25 +15,26 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Release;
 
-/// A build requirement pinned to one version, with all of its files.
+/// A build lock's entry for one version of a build tool, such as setuptools 70.0.
 ///
-/// @param files the wheels and the sdist, each with at least one hash
-/// @param binaryOrigin why a published wheel is used despite `--build-deps=source`: `SEED` or
-///   `ALLOWED`
-public record LockedRequirement(
+/// @param files the tool's wheels and sdist, each with at least one hash
+/// @param binaryOrigin present if `--seed` or `--allow-binary` permits the tool's published wheel
+///   despite `--build-deps=source`
+public record LockedBuildRequirement(
     Release release, List<DistributionFile> files, Optional<BuildToolWheel.Origin> binaryOrigin) {
 
-  public LockedRequirement {
+  public LockedBuildRequirement {
     files = files.stream().sorted(Comparator.comparing(DistributionFile::filename)).toList();
   }
 
-  /// Returns true if no wheel is locked, so asaman has to build one.
+  /// Returns true if the lock lists no wheel for this build tool, so asaman has to build the tool
+  /// from source.
   public boolean isSourceOnly() {
     return files.stream().noneMatch(DistributionFile::isWheel);
   }
 
-  /// Returns true if the project itself supplies this tool as a folder or a wheel. Only its version
-  /// is pinned then.
+  /// Returns true if this build tool comes from a folder or wheel in the user's project. The lock
+  /// records only the version of such a tool, and no files.
   public boolean isFromProject() {
     return files.isEmpty();
   }
@@ -42,11 +43,12 @@ public record LockedRequirement(
     return binaryOrigin.equals(Optional.of(BuildToolWheel.Origin.ALLOWED));
   }
 
-  /// Returns a pin that accepts any file that existed at the cutoff date.
+  /// Returns the name, version and allowed hashes for installing this build tool.
   ///
-  /// @param cutoff the date used to resolve the requirement; empty to accept all files
+  /// @param cutoff only wheels uploaded before this time are allowed; empty to allow all wheels
   PinnedBuildRequirement toPin(Optional<Instant> cutoff) {
-    // An all-zero hash ensures that no file from an index can replace the project's own tool.
+    // A tool from the user's project must never be downloaded from an index instead. Require an
+    // all-zero hash, which no file matches.
     if (isFromProject()) {
       return new PinnedBuildRequirement(
           release.name(), release.version(), List.of(Hash.sha256("0".repeat(64))));
@@ -61,19 +63,20 @@ public record LockedRequirement(
             .toList());
   }
 
-  /// Returns false for a wheel uploaded at or after the cutoff, because wheels added to a release
-  /// later must not change a build. The sdist always passes, as a release has only one.
+  /// Returns false for a wheel uploaded at or after the cutoff date. Maintainers can add wheels to
+  /// an old release, and those must not change a build. Always returns true for an sdist, because a
+  /// release has only one.
   private static boolean isWithinCutoff(DistributionFile file, Optional<Instant> cutoff) {
     return !file.isWheel()
         || cutoff.isEmpty()
         || file.uploadTime().map(time -> time.isBefore(cutoff.get())).orElse(true);
   }
 
-  /// Returns this requirement with the files of `newer` added. If either has no wheels, returns
-  /// `newer`.
+  /// Combines the file lists of two lock entries for the same build tool. If either entry has no
+  /// wheels, `newer` simply replaces this entry.
   ///
-  /// @throws AsamanException if the hash of a file has changed
-  public LockedRequirement merge(LockedRequirement newer) {
+  /// @throws AsamanException if both entries list the same file name with different hashes
+  public LockedBuildRequirement merge(LockedBuildRequirement newer) {
     if (isSourceOnly() || newer.isSourceOnly()) {
       return newer;
     }
@@ -89,10 +92,10 @@ public record LockedRequirement(
                 newerFile.hashes().stream().map(Hash::toString).collect(Collectors.joining(", "))));
       }
     }
-    return new LockedRequirement(release, List.copyOf(filesByName.values()), binaryOrigin);
+    return new LockedBuildRequirement(release, List.copyOf(filesByName.values()), binaryOrigin);
   }
 
-  public LockedRequirement withBinaryOrigin(Optional<BuildToolWheel.Origin> origin) {
-    return new LockedRequirement(release, files, origin);
+  public LockedBuildRequirement withBinaryOrigin(Optional<BuildToolWheel.Origin> origin) {
+    return new LockedBuildRequirement(release, files, origin);
   }
 }

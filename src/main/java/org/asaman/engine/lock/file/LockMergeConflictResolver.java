@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
-/// Resolves a git merge of a build lock by keeping the pins that are still valid. `asaman lock`
-/// then adds the missing pins, and drops those that no requirement needs.
-final class LockConflictResolver {
-  private LockConflictResolver() {}
+/// Resolves git merge conflicts in a build lock. Combines the entries of both sides, and drops
+/// those that conflict. Afterwards, `asaman lock` adds missing entries and removes unused ones.
+final class LockMergeConflictResolver {
+  private LockMergeConflictResolver() {}
 
-  static MultiTargetLock merge(MultiTargetLock ours, MultiTargetLock theirs) {
-    return new MultiTargetLock(
+  static MultiTargetBuildLock merge(MultiTargetBuildLock ours, MultiTargetBuildLock theirs) {
+    return new MultiTargetBuildLock(
         Stream.concat(
                 ours.locks().stream(),
                 theirs.locks().stream()
@@ -27,16 +27,17 @@ final class LockConflictResolver {
                     lock,
                     theirs
                         .find(lock.target())
-                        .filter(theirLock -> theirLock.isValidWith(lock.toolchain()))
+                        .filter(theirLock -> theirLock.isValidWithToolchain(lock.toolchain()))
                         .orElse(lock)))
             .toList());
   }
 
   private static BuildLock mergeTarget(BuildLock ours, BuildLock theirs) {
-    SortedMap<Release, LockedRequirement> tools = new TreeMap<>(theirs.requirements());
+    SortedMap<Release, LockedBuildRequirement> tools = new TreeMap<>(theirs.requirements());
     ours.requirements()
-        .forEach((release, tool) -> tools.merge(release, tool, LockedRequirement::merge));
-    // Git merges line by line, so a tool may end up with the files of another version.
+        .forEach((release, tool) -> tools.merge(release, tool, LockedBuildRequirement::merge));
+    // Git merges line by line, so the entry for setuptools 70 could end up listing wheels of
+    // setuptools 69. Drop such entries.
     tools
         .values()
         .removeIf(tool ->
@@ -44,7 +45,8 @@ final class LockConflictResolver {
                 .anyMatch(file -> file.isWheel() && !file.belongsTo(tool.release())));
     SortedMap<Release, LockedPackage> packages = new TreeMap<>(theirs.packages());
     packages.putAll(ours.packages());
-    // Drop packages that both sides changed, because their entries may mix lines from both.
+    // Drop packages that both branches changed, because git may have mixed lines from the two
+    // versions of the entry.
     Set<ProjectName> conflictingNames = changedPackages(ours, theirs);
     conflictingNames.retainAll(changedPackages(theirs, ours));
     packages

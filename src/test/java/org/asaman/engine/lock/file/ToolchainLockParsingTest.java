@@ -10,7 +10,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Release;
 import org.junit.jupiter.api.Test;
 
-public class HermeticLockTest {
+public class ToolchainLockParsingTest {
   public static final String LOCK =
       """
       lock-version = "1.0"
@@ -34,7 +34,7 @@ public class HermeticLockTest {
   }
 
   @Test
-  void packagePinsOverrideSharedPinsAndRoundTrip() {
+  void perPackageLibraryVersionOverridesToolchainVersion() {
     BuildLock lock = read(LOCK);
     assertThat(lock.hermeticToolchain().orElseThrow().with(lock.projectEntry().pins()).packages())
         .extracting(CondaPackage::displayName)
@@ -59,7 +59,7 @@ public class HermeticLockTest {
   }
 
   @Test
-  void roundTripsAndValidatesLockFormat2() {
+  void acceptsOnlyValidVersion2LockFiles() {
     String text =
         LOCK.replace("\"1.0\"", "\"2.0\"")
                 .replace("\n[", "\n[targets.")

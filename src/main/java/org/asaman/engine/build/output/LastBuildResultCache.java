@@ -30,13 +30,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Stores the list of a build's wheels in a [LastRunCache], so that an unchanged `asaman build` can
-/// be skipped.
-public record LastBuildCache(LastRunCache runCache, CacheStore store, Path output) {
-  /// Returns the cache for a plan, or empty if one of the plan's inputs could change undetected.
+/// Remembers which wheels the previous `asaman build` produced. If no input has changed, the next
+/// run restores those wheels and skips all other work.
+public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path output) {
+  /// Returns the cache for this build's results. Returns empty if asaman could not detect a change
+  /// in the build's inputs, as with an unpinned requirement or a remote `--find-links` URL.
   ///
   /// @param machineState describes the machine's Python, compilers and indexes, for the cache key
-  public static Optional<LastBuildCache> of(
+  public static Optional<LastBuildResultCache> of(
       BuildPlan plan,
       Supplier<String> machineState,
       ProcessWideBuildContext context,
@@ -60,8 +61,9 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
         || findLinksFolders.size() < plan.indexOptions().findLinks().size()) {
       return Optional.empty();
     }
-    // The key includes the requirements and installer settings because environment variables can
-    // change them, and the date because some index responses are valid for only a day.
+    // Environment variables can change the requirements and the uv or pip settings, so the cache
+    // key includes their effective values. It also includes today's date, because some responses
+    // from the package index expire after a day.
     List<?> key =
         List.of(
             request,
@@ -82,12 +84,13 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
     LastRunCache runCache = new LastRunCache(context, key, listener);
     request.sdists().forEach(runCache::watch);
     findLinksFolders.forEach(runCache::watch);
-    return Optional.of(new LastBuildCache(runCache, context.store(), settings.output()));
+    return Optional.of(new LastBuildResultCache(runCache, context.store(), settings.output()));
   }
 
-  /// One wheel of a cached run. The component names are stored as JSON keys.
+  /// A wheel that the previous build produced. Do not rename these fields: they are the JSON keys
+  /// in the cache.
   ///
-  /// @param record the digest of the wheel's build record
+  /// @param record the digest of the wheel's `*.build.json` file
   private record CachedWheel(
       String name,
       String version,
@@ -96,8 +99,8 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
       Digest record,
       WheelCheckResults checks) {}
 
-  /// Restores the wheels and build records of an identical earlier run to the output folder, and
-  /// returns their outcomes. Returns empty on a cache miss.
+  /// If an earlier build had the same inputs, copies its wheels and their `*.build.json` files from
+  /// the cache to the output folder. Returns one result per wheel, or empty on a cache miss.
   public Optional<List<PackageOutcome>> restore() {
     long startNanos = System.nanoTime();
     return runCache
@@ -133,7 +136,8 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
         });
   }
 
-  /// Caches the outcomes, if all of them are built wheels and no input changed during the run.
+  /// Saves this build's list of wheels for the next run. Saves nothing if a package failed or was
+  /// downloaded instead of built, or if an input file changed during the build.
   public void save(List<PackageOutcome> outcomes) {
     List<CachedWheel> wheels = new ArrayList<>();
     for (PackageOutcome outcome : outcomes) {
@@ -158,7 +162,7 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
     return new WheelCheckResults(
         Optional.of(node.required("lacks"))
             .filter(JsonNode::isArray)
-            .map(LastBuildCache::parseStrings),
+            .map(LastBuildResultCache::parseStrings),
         parseStrings(node.required("lacksLibraries")),
         parseStrings(node.required("copied")),
         Optional.of(node.required("load"))
@@ -195,7 +199,8 @@ public record LastBuildCache(LastRunCache runCache, CacheStore store, Path outpu
       }
       return Optional.of(wheels);
     } catch (JacksonException | IllegalArgumentException _) {
-      return Optional.empty(); // Another version of asaman wrote this entry.
+      // Another asaman version wrote this JSON. Treat it as a cache miss.
+      return Optional.empty();
     }
   }
 }

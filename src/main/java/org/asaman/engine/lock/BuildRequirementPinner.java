@@ -28,7 +28,7 @@ import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.lock.file.LockedRequirement;
+import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.LockPlan;
 import org.asaman.engine.plan.PackagePlan;
@@ -44,11 +44,12 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 
-/// Creates each package's entry in the build lock by asking its backend for its build requirements.
-/// If the package's wheel is requested too, the build itself yields the entry, which saves a
-/// backend run.
-public final class PackagePinner {
-  private final Map<Release, LockedRequirement> requirements = new ConcurrentHashMap<>();
+/// Asks each package's build backend for its build requirements, and pins them in a lock entry.
+///
+/// If the caller also wants the package's wheel, the requirements are collected during that build.
+/// This avoids starting the backend twice.
+public final class BuildRequirementPinner {
+  private final Map<Release, LockedBuildRequirement> requirements = new ConcurrentHashMap<>();
   private final WheelBuilder builder;
   private final BuildToolPrefetcher prefetcher;
   private final LockEntryFactory entryFactory;
@@ -56,7 +57,7 @@ public final class PackagePinner {
   private final Optional<CondaUpgradeScope> upgradeScope;
   private final ProgressListener listener;
 
-  public PackagePinner(
+  public BuildRequirementPinner(
       WheelBuilder builder,
       BuildToolPrefetcher prefetcher,
       LockEntryFactory entryFactory,
@@ -70,29 +71,33 @@ public final class PackagePinner {
     this.listener = listener;
   }
 
-  /// Returns the build requirements pinned so far, with their files.
-  Map<Release, LockedRequirement> requirements() {
+  /// Returns the build tools pinned so far, each with the URLs and hashes of its wheels and sdist.
+  Map<Release, LockedBuildRequirement> requirements() {
     return requirements;
   }
 
-  /// The wheels to build while pinning, and the handler that receives them.
+  /// The wheels to build while the lock is being created. `output` checks each built wheel and
+  /// writes it to the output folder.
   public record RequestedBuilds(BuildPlan buildPlan, WheelOutputHandler output) {
     boolean includes(PackagePlan plan) {
       return buildPlan.packages().contains(plan);
     }
   }
 
-  /// The result of pinning one package. A package whose build failed can still have an entry.
+  /// The result of pinning one package's build requirements. Pinning can succeed even if building
+  /// the wheel fails.
   ///
-  /// @param entry the lock entry; empty if the backend did not report its build requirements
-  /// @param outcome the wheel or the failure; empty if the package was pinned without a build
+  /// @param entry the lock entry; empty if the build backend did not report its requirements
+  /// @param outcome the built wheel or the error; empty if pinning succeeded and no wheel was
+  ///   requested
   record Result(
       Optional<LockedPackage> entry, Optional<WheelOutputHandler.PendingOutcome> outcome) {}
 
-  /// Pins the packages concurrently, and returns the results in the order of `plans`. A package
-  /// that is already locked is only built.
+  /// Pins the build requirements of all packages concurrently, and builds the wheels that `builds`
+  /// requests. A package that is already in the lock keeps its pins. Returns the results in the
+  /// order of `plans`.
   ///
-  /// @param latestLockedUpload the latest sdist upload time among the packages already in the lock
+  /// @param latestLockedUpload the upload time of the newest sdist that is already in the lock
   List<Result> pin(
       List<PackagePlan> plans,
       RequestedBuilds builds,
@@ -111,7 +116,8 @@ public final class PackagePinner {
     return IntStream.range(0, plans.size()).mapToObj(steps::result).toList();
   }
 
-  /// Returns a copy of the entry with newer versions of the conda packages that `--upgrade` names.
+  /// Applies `--upgrade` to the conda packages (compilers and libraries) in a lock entry, and
+  /// returns the updated entry.
   LockedPackage upgrade(PackagePlan plan, LockedPackage entry) throws InterruptedException {
     SourcePackage source =
         builder
@@ -198,8 +204,8 @@ public final class PackagePinner {
       if (plans.get(task).lockedPins().isPresent()) {
         return builder.buildExclusively(source, requirementProvider, repair);
       }
-      // Everyone who later uses or verifies the lock checks these conda pins. Fail now instead of
-      // writing a lock that they would reject.
+      // Validate the pinned conda packages now. Later builds and verifications run the same check,
+      // and would reject a lock with invalid pins.
       if (!source.pins().packages().isEmpty()) {
         builder.sourcePreparer().system().checkPins(pinFile, source, listener);
       }
@@ -245,8 +251,9 @@ public final class PackagePinner {
     ResolvedBuildRequirements resolution = attempt.requirements();
     for (String message : resolution.cutoffWarnings(entryFactory.sourceFetcher().index())) {
       ProgressEvent warning = new ProgressEvent.Warning(source.subject() + ": " + message);
-      // The lock pins the build tools anyway, so warn about the cutoff date only if the user set
-      // it.
+      // These warnings concern the cutoff date for choosing build tool versions. The lock pins
+      // those versions, so the date rarely matters. Show them only in verbose mode, unless the user
+      // passed --exclude-newer.
       listener.onEvent(
           resolution
                   .cutoff()

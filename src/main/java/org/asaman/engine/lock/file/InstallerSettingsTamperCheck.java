@@ -12,21 +12,23 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Rejects installer settings in a build lock (extra build tools, environment variables and config
-/// settings) that the user's own uv or pip settings do not contain.
+/// Detects uv or pip settings that an attacker added to a build lock, such as an extra build tool
+/// or environment variable.
 ///
-/// A setting that the user has since removed looks the same as one that an attacker added. To tell
-/// them apart, the cache records which locked settings once came from the user.
-public record LockedSettingsCheck(CacheStore store, PinFile file) {
-  /// Records the installer settings of a lock as trusted. The lock must have just been created from
-  /// the user's settings.
+/// The lock holds a copy of the user's settings, so a setting found only in the lock is suspicious.
+/// But the user may just have removed that setting after locking. To allow that case, the local
+/// cache remembers which settings the user once had.
+public record InstallerSettingsTamperCheck(CacheStore store, PinFile file) {
+  /// Records in the local cache that the uv or pip settings in `lock` came from the user. Call this
+  /// only for a lock that was just created from the user's configuration.
   public void markTrusted(BuildLock lock) {
     lock.packages().values().forEach(entry -> requireTrusted(entry, entry.installer()));
   }
 
-  /// Throws if the entry has installer settings that did not come from the user. Offline bundles
-  /// are exempt: they ship without the user's settings, and `asaman bundle` has already checked
-  /// them.
+  /// Throws if a lock entry has uv or pip settings that did not come from the user's configuration.
+  ///
+  /// The lock in an offline bundle is exempt. A bundle does not include the configuration, and
+  /// `asaman bundle` ran this check when creating it.
   public void requireTrusted(LockedPackage entry, InstallerBuildSettings currentSettings) {
     AsamanException.throwIfAny(
         findMismatch(file, entry, currentSettings).filter(_ -> file.strict()).stream().toList());
@@ -54,9 +56,11 @@ public record LockedSettingsCheck(CacheStore store, PinFile file) {
     }
   }
 
-  /// Returns a problem if the locked installer settings add different build inputs than the current
-  /// ones, or lack one of their build constraints or `no-binary` entries. This fails a
-  /// verification, but is only a warning in a build.
+  /// Compares the uv or pip settings in a lock entry with the user's current ones, and returns any
+  /// mismatch. A mismatch is an error when verifying, and a warning when building.
+  ///
+  /// Extra build tools, environment variables and config settings must be the same. The lock must
+  /// also contain all of the user's build constraints and `no-binary` entries.
   public static Optional<Problem> findMismatch(
       PinFile file, LockedPackage entry, InstallerBuildSettings currentSettings) {
     InstallerBuildSettings lockedSettings = entry.installer();

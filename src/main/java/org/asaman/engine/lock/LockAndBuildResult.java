@@ -6,11 +6,11 @@ import org.asaman.engine.build.scheduler.PackageOutcome;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.formats.problem.AsamanException;
 
-/// The result of locking and building for one Python on one platform.
+/// The result of locking and building for one Python version on one platform.
 ///
-/// @param lock the new build lock; empty if none was requested, or if a package could not be pinned
-/// @param outcomes the wheels and the failures
-public record TargetBuildResult(Optional<BuildLock> lock, List<PackageOutcome> outcomes) {
+/// @param lock the new build lock; empty if no lock was requested, or if locking a package failed
+/// @param outcomes each package's wheel or error
+public record LockAndBuildResult(Optional<BuildLock> lock, List<PackageOutcome> outcomes) {
   /// Returns the new build lock. If any package failed, throws with all of the failures.
   public BuildLock lockOrThrow() {
     AsamanException.throwIfAny(

@@ -14,9 +14,9 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.formats.wheel.WheelTag;
 
-/// Tracks the wheels built so far in a run with several interpreters, so that later interpreters
-/// can reuse compatible wheels instead of rebuilding them.
-public final class ReusableWheels {
+/// Avoids duplicate builds when one run builds for several Python versions. For example, a
+/// `py3-none-any` wheel built with Python 3.11 is reused for 3.12.
+public final class ReusableWheelTracker {
   /// The inputs of a wheel that do not depend on the interpreter.
   private record SourceKey(Digest sdist, Digest tree, PackageBuildConfig config) {
     static SourceKey of(SourcePackage source) {
@@ -26,7 +26,7 @@ public final class ReusableWheels {
 
   private final Map<SourceKey, List<PackageOutcome.Wheel>> wheels = new ConcurrentHashMap<>();
 
-  /// Makes a wheel available to later interpreters.
+  /// Remembers a built wheel, so that builds for other Python versions can reuse it.
   void add(SourcePackage source, PackageOutcome.Wheel wheel) {
     wheels.merge(
         SourceKey.of(source),
@@ -34,9 +34,11 @@ public final class ReusableWheels {
         (oldWheels, newWheels) -> Stream.concat(oldWheels.stream(), newWheels.stream()).toList());
   }
 
-  /// Returns a wheel that was built from the same source and has a supported tag.
+  /// Returns a wheel that this run already built from `source`, if the current Python can install
+  /// it.
   ///
-  /// @param supportedTags called only if there is a candidate wheel
+  /// @param supportedTags the current Python's wheel tags; evaluated only if there is a wheel to
+  ///   check
   Optional<PackageOutcome.Wheel> find(SourcePackage source, Supplier<Set<WheelTag>> supportedTags) {
     return wheels.getOrDefault(SourceKey.of(source), List.of()).stream()
         .filter(wheel ->

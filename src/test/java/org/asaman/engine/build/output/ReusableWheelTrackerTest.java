@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ReusableWheelsTest {
+final class ReusableWheelTrackerTest {
   private static SourcePackage source(String content) {
     return new SourcePackage(
         ProjectName.of("demo"),
@@ -71,24 +71,24 @@ final class ReusableWheelsTest {
     "cp312-cp312t-linux_x86_64, false"
   })
   void reusesOnlyWheelsWithCompatibleTags(String tags, boolean isCompatible) {
-    ReusableWheels wheels = new ReusableWheels();
+    ReusableWheelTracker wheels = new ReusableWheelTracker();
     wheels.add(source("a"), wheel(tags));
     assertThat(wheels.find(source("a"), PYTHON_312_TAGS).isPresent()).isEqualTo(isCompatible);
   }
 
   @Test
-  void doesNotReuseWheelOfDifferentSource() {
-    ReusableWheels wheels = new ReusableWheels();
+  void doesNotReuseWheelBuiltFromDifferentSdist() {
+    ReusableWheelTracker wheels = new ReusableWheelTracker();
     wheels.add(source("a"), wheel("py3-none-any"));
     assertThat(wheels.find(source("b"), PYTHON_312_TAGS)).isEmpty();
   }
 
   @Test
-  void doesNotQueryTagsWithoutCandidateWheel() {
+  void doesNotComputeSupportedTagsIfNoWheelWasBuilt() {
     Supplier<Set<WheelTag>> failingSupplier =
         () -> {
           throw new AssertionError("asked");
         };
-    assertThat(new ReusableWheels().find(source("a"), failingSupplier)).isEmpty();
+    assertThat(new ReusableWheelTracker().find(source("a"), failingSupplier)).isEmpty();
   }
 }
