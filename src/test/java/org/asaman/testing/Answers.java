@@ -12,7 +12,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.process.ProcessExecutionContext;
-import org.asaman.engine.plan.InstalledPythons;
+import org.asaman.engine.plan.PythonDiscoveryTestHelper;
 import org.asaman.engine.toolchain.python.Interpreter;
 
 /// What this machine's Pythons say of themselves. Tests share the answers: asking again took a
@@ -52,7 +52,7 @@ public final class Answers {
         try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
           HostFileCache files = HostFileCache.backedBy(store);
           var _ = Interpreter.probe("python3", environment, ProcessExecutionContext.HOST, files);
-          InstalledPythons.probeAll(environment, files);
+          PythonDiscoveryTestHelper.probeAll(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));
       } finally {

@@ -16,8 +16,8 @@ import org.asaman.engine.build.frontend.BuildRequirementProvider;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.build.scheduler.PackagePipeline;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildPipeline;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
@@ -30,9 +30,9 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.LockPlan;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistRequest;
@@ -61,7 +61,7 @@ public final class BuildRequirementPinner {
       WheelBuilder builder,
       BuildToolPrefetcher prefetcher,
       LockEntryFactory entryFactory,
-      LockPlan plan,
+      LockUpdatePlan plan,
       ProgressListener listener) {
     this.pinFile = plan.file();
     this.upgradeScope = plan.upgradeScope();
@@ -79,7 +79,7 @@ public final class BuildRequirementPinner {
   /// The wheels to build while the lock is being created. `output` checks each built wheel and
   /// writes it to the output folder.
   public record RequestedBuilds(BuildPlan buildPlan, WheelOutputHandler output) {
-    boolean includes(PackagePlan plan) {
+    boolean includes(PackageBuildPlan plan) {
       return buildPlan.packages().contains(plan);
     }
   }
@@ -99,13 +99,13 @@ public final class BuildRequirementPinner {
   ///
   /// @param latestLockedUpload the upload time of the newest sdist that is already in the lock
   List<Result> pin(
-      List<PackagePlan> plans,
+      List<PackageBuildPlan> plans,
       RequestedBuilds builds,
       Optional<Instant> latestLockedUpload,
       int jobs)
       throws InterruptedException {
     PinningSteps steps = new PinningSteps(plans, builds, latestLockedUpload);
-    new PackagePipeline(
+    new PackageBuildPipeline(
             builder.sourcePreparer(),
             plans,
             Collections.nCopies(plans.size(), Set.of()),
@@ -118,7 +118,7 @@ public final class BuildRequirementPinner {
 
   /// Applies `--upgrade` to the conda packages (compilers and libraries) in a lock entry, and
   /// returns the updated entry.
-  LockedPackage upgrade(PackagePlan plan, LockedPackage entry) throws InterruptedException {
+  LockedPackage upgrade(PackageBuildPlan plan, LockedPackage entry) throws InterruptedException {
     SourcePackage source =
         builder
             .system()
@@ -136,16 +136,16 @@ public final class BuildRequirementPinner {
         scope -> builder.system().pinUpgrader(scope, entry, source, listener));
   }
 
-  private final class PinningSteps implements PackagePipeline.Steps {
+  private final class PinningSteps implements PackageBuildPipeline.Steps {
     private final Map<Integer, LockedPackage> newEntries = new ConcurrentHashMap<>();
     private final Map<Integer, WheelOutputHandler.PendingOutcome> outcomes =
         new ConcurrentHashMap<>();
-    private final List<PackagePlan> plans;
+    private final List<PackageBuildPlan> plans;
     private final RequestedBuilds builds;
     private final Optional<Instant> latestLockedUpload;
 
     PinningSteps(
-        List<PackagePlan> plans, RequestedBuilds builds, Optional<Instant> latestLockedUpload) {
+        List<PackageBuildPlan> plans, RequestedBuilds builds, Optional<Instant> latestLockedUpload) {
       this.plans = plans;
       this.builds = builds;
       this.latestLockedUpload = latestLockedUpload;
@@ -156,7 +156,7 @@ public final class BuildRequirementPinner {
           plans
               .get(task)
               .lockedPins()
-              .map(PinSource.Locked::entry)
+              .map(BuildPinSource.Locked::entry)
               .or(() -> Optional.ofNullable(newEntries.get(task))),
           Optional.ofNullable(outcomes.get(task)));
     }
@@ -173,7 +173,7 @@ public final class BuildRequirementPinner {
     @Override
     public void execute(int task, SourcePackage source, Supplier<Optional<Instant>> latestUpload)
         throws InterruptedException {
-      PackagePlan plan = plans.get(task);
+      PackageBuildPlan plan = plans.get(task);
       BuildToolSelector toolSelector = builder.toolSelector();
       BuildRequirementProvider requirementProvider =
           toolSelector.select(
@@ -241,7 +241,7 @@ public final class BuildRequirementPinner {
     }
 
     @Override
-    public void onFailure(int task, PackageOutcome.Failed failure) {
+    public void onFailure(int task, PackageBuildOutcome.Failed failure) {
       outcomes.put(task, () -> failure);
     }
   }

@@ -2,7 +2,7 @@ package org.asaman.engine.lock;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.formats.problem.AsamanException;
 
@@ -10,11 +10,11 @@ import org.asaman.formats.problem.AsamanException;
 ///
 /// @param lock the new build lock; empty if no lock was requested, or if locking a package failed
 /// @param outcomes each package's wheel or error
-public record LockAndBuildResult(Optional<BuildLock> lock, List<PackageOutcome> outcomes) {
+public record LockAndBuildResult(Optional<BuildLock> lock, List<PackageBuildOutcome> outcomes) {
   /// Returns the new build lock. If any package failed, throws with all of the failures.
   public BuildLock lockOrThrow() {
     AsamanException.throwIfAny(
-        PackageOutcome.failures(outcomes).stream().map(PackageOutcome.Failed::problem).toList());
+        PackageBuildOutcome.failures(outcomes).stream().map(PackageBuildOutcome.Failed::problem).toList());
     return lock.orElseThrow();
   }
 }

@@ -21,9 +21,9 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.PublishedWheelPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
@@ -73,12 +73,12 @@ public final class OfflineBundleDownloader {
   /// Downloads every file that the lock's builds need into the cache. Returns a map from each
   /// file's path in the offline bundle to its digest.
   public SortedMap<String, Digest> fetchAll(BuildLock lock) throws InterruptedException {
-    List<PackagePlan> requestedPackages = plan.packages();
-    List<PublishedWheelPlan> publishedWheels = plan.publishedWheels();
+    List<PackageBuildPlan> requestedPackages = plan.packages();
+    List<WheelDownloadPlan> publishedWheels = plan.publishedWheels();
     BuildSettings settings = plan.request().settings();
-    PinSource.Locked pinSource = requestedPackages.getFirst().lockedPins().orElseThrow();
+    BuildPinSource.Locked pinSource = requestedPackages.getFirst().lockedPins().orElseThrow();
 
-    List<PackagePlan> packages = new ArrayList<>(requestedPackages);
+    List<PackageBuildPlan> packages = new ArrayList<>(requestedPackages);
     Set<PinnedBuildRequirement> pins = new LinkedHashSet<>();
     for (LockedPackage entry : lock.packages().values()) {
       pins.addAll(lock.toolPins(entry));
@@ -93,7 +93,7 @@ public final class OfflineBundleDownloader {
     }
     List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches = new ArrayList<>();
     packages.forEach(packagePlan -> queueSourceFetches(packagePlan, fetches));
-    for (PublishedWheelPlan wheel : publishedWheels) {
+    for (WheelDownloadPlan wheel : publishedWheels) {
       if (wheel.lockedWheel().isEmpty()) {
         throw AsamanException.staleLock(
             pinSource.pinFile(), "the published wheel of " + wheel.subject() + " is not locked");
@@ -152,7 +152,7 @@ public final class OfflineBundleDownloader {
   /// Adds download tasks to `fetches`: one for the package's sdist, and one for each URL in the
   /// package's `sources` setting.
   private void queueSourceFetches(
-      PackagePlan packagePlan, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
+      PackageBuildPlan packagePlan, List<ValueOrProblem.Step<ValueOrProblem<String>>> fetches) {
     ProjectConfig config = packagePlan.installer().config();
     LockedPackage entry = lockEntry(packagePlan);
     fetches.add(() ->
@@ -182,7 +182,7 @@ public final class OfflineBundleDownloader {
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private ValueOrProblem<Integer> addCrates(PackagePlan packagePlan, PinFile pinFile)
+  private ValueOrProblem<Integer> addCrates(PackageBuildPlan packagePlan, PinFile pinFile)
       throws InterruptedException {
     LockedPackage entry = lockEntry(packagePlan);
     return ValueOrProblem.capture(
@@ -205,7 +205,7 @@ public final class OfflineBundleDownloader {
     return path;
   }
 
-  private static LockedPackage lockEntry(PackagePlan packagePlan) {
+  private static LockedPackage lockEntry(PackageBuildPlan packagePlan) {
     return packagePlan.lockedPins().orElseThrow().entry();
   }
 }

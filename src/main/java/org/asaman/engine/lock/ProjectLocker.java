@@ -19,8 +19,8 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
-import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.plan.ProjectPlan;
+import org.asaman.engine.plan.LockFreshness;
+import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.crates.LockedCrates;
@@ -50,7 +50,7 @@ public record ProjectLocker(
       SourcePackage folder, SourcePackage sdist, List<String> dynamicRequires) {}
 
   /// Returns the project's build lock, reusing the existing pins if they are still valid.
-  public BuildLock lock(ProjectPlan plan) throws InterruptedException {
+  public BuildLock lock(LocalProjectBuildPlan plan) throws InterruptedException {
     Optional<BuildLock> oldLock = plan.lock();
     ProjectSdistBuilder.ProjectSnapshot folder = sdistBuilder.readProject(plan.folder());
     ExcludeNewerCutoff cutoff =
@@ -61,7 +61,7 @@ public record ProjectLocker(
     BackendRequirements requirements =
         queryBackend(
             sdistBuilder.build(
-                ProjectPlan.unlocked(plan.folder(), plan.installer()), folder, cutoff));
+                LocalProjectBuildPlan.unlocked(plan.folder(), plan.installer()), folder, cutoff));
 
     List<String> requires = LockedBuildTools.sdistAndWheelRequirements(requirements.sdist());
     ResolvedBuildRequirements tools =
@@ -107,13 +107,13 @@ public record ProjectLocker(
   }
 
   private boolean isLockValid(
-      ProjectPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ExcludeNewerCutoff cutoff)
+      LocalProjectBuildPlan plan, ProjectSdistBuilder.ProjectSnapshot folder, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     BuildLock lock = plan.lock().orElseThrow();
     // A change of compilers alone does not invalidate the pinned build tools.
     if (!lock.isValidWithToolchain(target.toolchain())
-        || LockStatus.of(plan, target.python(), sdistBuilder.settings()).differences().stream()
-            .anyMatch(difference -> difference.reason() != LockStatus.Reason.TOOLCHAIN)) {
+        || LockFreshness.of(plan, target.python(), sdistBuilder.settings()).differences().stream()
+            .anyMatch(difference -> difference.reason() != LockFreshness.Reason.TOOLCHAIN)) {
       return false;
     }
     try {

@@ -22,10 +22,10 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockAssembler;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
-import org.asaman.engine.plan.LockPlan;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.PublishedWheelPlan;
+import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -39,12 +39,12 @@ import org.asaman.formats.requirements.Release;
 /// requirements are then pinned as well, recursively.
 public final class RequirementsLocker {
   private final SortedMap<Release, LockedPackage> packages = new TreeMap<>();
-  private final LockPlan plan;
+  private final LockUpdatePlan plan;
   private final BuildRequirementPinner pinner;
   private final PublishedWheelDownloader wheelDownloader;
 
   public RequirementsLocker(
-      LockPlan plan, BuildRequirementPinner pinner, PublishedWheelDownloader wheelDownloader) {
+      LockUpdatePlan plan, BuildRequirementPinner pinner, PublishedWheelDownloader wheelDownloader) {
     this.plan = plan;
     this.pinner = pinner;
     this.wheelDownloader = wheelDownloader;
@@ -53,23 +53,23 @@ public final class RequirementsLocker {
   /// Creates the build lock. The wheels that `builds` requests are built in the same pass.
   public LockAndBuildResult run(BuildRequirementPinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
-    for (PackagePlan packagePlan : plan.lockedPackages()) {
+    for (PackageBuildPlan packagePlan : plan.lockedPackages()) {
       LockedPackage entry = packagePlan.lockedPins().orElseThrow().entry();
       packages.put(entry.release(), entry.withRequested(true));
     }
-    List<PackagePlan> packagePlans = new ArrayList<>(plan.unlockedPlan().packages());
+    List<PackageBuildPlan> packagePlans = new ArrayList<>(plan.unlockedPlan().packages());
     // Build the already locked packages now, unless --upgrade may still change their compilers or
     // libraries. In that case they are built after the lock is complete.
     if (plan.upgradeScope().isEmpty()) {
       plan.lockedPackages().stream().filter(builds::includes).forEach(packagePlans::add);
     }
-    List<PublishedWheelPlan> publishedPlans = plan.unlockedPlan().publishedWheels();
+    List<WheelDownloadPlan> publishedPlans = plan.unlockedPlan().publishedWheels();
     List<ValueOrProblem<DistributionFile>> downloads = new ArrayList<>();
     List<BuildRequirementPinner.Result> results = new ArrayList<>();
     ParallelTasks.runAll(
         () -> downloads.addAll(wheelDownloader.fetchEach(publishedPlans)),
         () -> results.addAll(pin(packagePlans, builds, jobs)));
-    for (List<PackagePlan> tools = planUnpinnedTools();
+    for (List<PackageBuildPlan> tools = planUnpinnedTools();
         areAllPinned(results) && !tools.isEmpty();
         tools = planUnpinnedTools()) {
       results.addAll(pin(tools, builds, jobs));
@@ -78,9 +78,9 @@ public final class RequirementsLocker {
     upgradeReusedEntries();
     List<WheelOutputHandler.PendingOutcome> pendingOutcomes = new ArrayList<>();
     results.forEach(result -> result.outcome().ifPresent(pendingOutcomes::add));
-    List<PublishedWheelPlan> downloadedWheels = new ArrayList<>();
+    List<WheelDownloadPlan> downloadedWheels = new ArrayList<>();
     for (int i = 0; i < publishedPlans.size(); i++) {
-      PublishedWheelPlan wheel = publishedPlans.get(i);
+      WheelDownloadPlan wheel = publishedPlans.get(i);
       Optional<DistributionFile> file = downloads.get(i).value();
       downloads
           .get(i)
@@ -88,7 +88,7 @@ public final class RequirementsLocker {
           .ifPresent(problem ->
               pendingOutcomes.add(() -> WheelOutputHandler.downloadFailure(wheel, problem)));
       if (file.isPresent() && builds.buildPlan().publishedWheels().contains(wheel)) {
-        downloadedWheels.add(new PublishedWheelPlan(wheel.line(), file, wheel.lockFile()));
+        downloadedWheels.add(new WheelDownloadPlan(wheel.line(), file, wheel.lockFile()));
       }
     }
     List<DistributionFile> files =
@@ -110,7 +110,7 @@ public final class RequirementsLocker {
                     && plan.upgradeScope().filter(upgrade -> upgrade.mayChange(entry)).isPresent())
             .toList();
     for (LockedPackage entry : entries) {
-      PackagePlan sourcePlan =
+      PackageBuildPlan sourcePlan =
           plan.lockedPackages().stream()
               .filter(packagePlan ->
                   packagePlan.lockedPins().orElseThrow().entry().release().equals(entry.release()))
@@ -125,7 +125,7 @@ public final class RequirementsLocker {
   }
 
   private List<BuildRequirementPinner.Result> pin(
-      List<PackagePlan> packagePlans, BuildRequirementPinner.RequestedBuilds builds, int jobs)
+      List<PackageBuildPlan> packagePlans, BuildRequirementPinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
     List<BuildRequirementPinner.Result> results =
         pinner.pin(
@@ -163,8 +163,8 @@ public final class RequirementsLocker {
   /// Finds the build tools that must be built from source but are not in `packages` yet. If the old
   /// lock has a valid entry for such a tool, copies the entry into `packages`. Returns build plans
   /// for the other tools.
-  private List<PackagePlan> planUnpinnedTools() {
-    Map<Release, PackagePlan> unpinnedTools = new LinkedHashMap<>();
+  private List<PackageBuildPlan> planUnpinnedTools() {
+    Map<Release, PackageBuildPlan> unpinnedTools = new LinkedHashMap<>();
     Deque<LockedPackage> queue = new ArrayDeque<>(packages.values());
     while (!queue.isEmpty()) {
       for (Release release : queue.remove().buildRequirements()) {
@@ -221,15 +221,15 @@ public final class RequirementsLocker {
         .toList();
   }
 
-  private PackagePlan planToolBuild(Release release) {
+  private PackageBuildPlan planToolBuild(Release release) {
     LockedBuildRequirement requirement = requirement(release);
-    return new PackagePlan(
+    return new PackageBuildPlan(
         new SdistRequest.BuildTool(
             release,
             sdistHashes(release),
             plan.config(),
             requirement.files().stream().findFirst().filter(_ -> requirement.isSourceOnly())),
-        new PinSource.None(),
+        new BuildPinSource.None(),
         plan.unlockedPlan().inputs().getFirst().installer());
   }
 }

@@ -20,25 +20,24 @@ import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.SpecifierSet;
 
-/// The packages that a run builds or downloads for one Python and platform, decided before the
-/// first build starts.
+/// Lists the packages to build or download for one Python and platform. The plan is complete before
+/// the first build starts.
 ///
-/// @param indexOptions the indexes to search for sdists
-/// @param projects local project folders; each is first built into an sdist, and then treated like
-///   any other package
+/// @param indexOptions the package indexes to search for sdists
+/// @param projects local project folders. Each is first built into an sdist, and then into a wheel
 public record BuildPlan(
     BuildRequest request,
     TargetSystem system,
     IndexOptions indexOptions,
-    List<RequirementsInput> inputs,
-    List<PackagePlan> packages,
-    List<PublishedWheelPlan> publishedWheels,
-    List<ProjectPlan> projects) {
+    List<ApplicableRequirements> inputs,
+    List<PackageBuildPlan> packages,
+    List<WheelDownloadPlan> publishedWheels,
+    List<LocalProjectBuildPlan> projects) {
   static BuildPlan withoutPackages(
       BuildRequest request,
       TargetSystem system,
       IndexOptions indexOptions,
-      List<RequirementsInput> inputs) {
+      List<ApplicableRequirements> inputs) {
     return new BuildPlan(request, system, indexOptions, inputs, List.of(), List.of(), List.of());
   }
 
@@ -49,15 +48,16 @@ public record BuildPlan(
     projects = List.copyOf(projects);
   }
 
-  /// Returns true if the request has no sdists, no projects and no requirements that apply to this
-  /// Python.
+  /// Returns true if there is nothing to build: no sdist, no project folder, and no requirement for
+  /// this Python.
   public boolean isEmpty() {
     return request.sdists().isEmpty()
         && request.projects().isEmpty()
         && inputs.stream().allMatch(input -> input.lines().isEmpty());
   }
 
-  /// Returns true if every package to build is pinned by the build lock of a requirements file.
+  /// Returns true if every package has locked build tools. A plan with a local project folder never
+  /// counts as locked.
   public boolean isLocked() {
     return projects.isEmpty()
         && packages.stream().allMatch(packagePlan -> packagePlan.lockedPins().isPresent());
@@ -67,9 +67,11 @@ public record BuildPlan(
     return system.python();
   }
 
-  /// Returns the full Python versions that the settings of a hermetic sync allow for this plan's
-  /// minor version: the newest patch release, which a new lock gets, and any explicitly configured
-  /// ones. Returns an empty list for other runs.
+  /// Returns the full Python versions, such as `3.13.2`, that the user's `python` setting allows
+  /// for this plan. The list starts with the newest patch release, which a new lock would pin. Any
+  /// patch releases that the setting names follow.
+  ///
+  /// The list is empty unless `[tool.asaman.sync]` enables hermetic builds.
   public List<String> configuredPythonVersions() {
     String minor = python().name().minor();
     return request
@@ -89,8 +91,8 @@ public record BuildPlan(
         .toList();
   }
 
-  /// Returns the label that identifies this plan's Python in the output of a run with several
-  /// Pythons.
+  /// Returns this plan's Python for display: the path of its executable, or its version and
+  /// platform. Used when one command builds for several Pythons.
   public String pythonDisplayName() {
     return system.toolPython().equals(python())
         ? python().executable().toString()
@@ -99,10 +101,11 @@ public record BuildPlan(
 
   /// Returns the asaman settings of each requirements file.
   public List<ProjectConfig> configs() {
-    return inputs.stream().map(RequirementsInput::config).toList();
+    return inputs.stream().map(ApplicableRequirements::config).toList();
   }
 
-  /// Returns the version specifier of each project that the input files require for this Python.
+  /// Returns the version specifier of each required package, such as `==1.16.0` for `six`. A URL or
+  /// path requirement allows any version.
   public Map<ProjectName, SpecifierSet> specifiersByProject() {
     Map<ProjectName, SpecifierSet> specifiers = new HashMap<>();
     inputs.stream()
@@ -120,7 +123,7 @@ public record BuildPlan(
 
   /// Returns `ALLOW` if any input file allows pre-releases of the project, and `IF_NEEDED`
   /// otherwise.
-  public PrereleaseMode prereleasePolicy(ProjectName name) {
+  public PrereleaseMode prereleaseMode(ProjectName name) {
     return inputs.stream()
             .anyMatch(input -> input.file().options().prereleaseMode(name) == PrereleaseMode.ALLOW)
         ? PrereleaseMode.ALLOW
@@ -144,9 +147,9 @@ public record BuildPlan(
   }
 
   BuildPlan withPackages(
-      List<PackagePlan> newPackages,
-      List<PublishedWheelPlan> newPublishedWheels,
-      List<ProjectPlan> newProjects) {
+      List<PackageBuildPlan> newPackages,
+      List<WheelDownloadPlan> newPublishedWheels,
+      List<LocalProjectBuildPlan> newProjects) {
     return new BuildPlan(
         request, system, indexOptions, inputs, newPackages, newPublishedWheels, newProjects);
   }

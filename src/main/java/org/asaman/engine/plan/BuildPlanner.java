@@ -46,8 +46,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementsFile;
 
-/// Turns a [BuildRequest] into build plans: chooses the target system, selects the requirements
-/// that apply to its Python, and finds the pins of each package. Planning builds nothing.
+/// Turns a [BuildRequest] into build plans. It chooses the Python and compilers, selects the
+/// requirements for that Python, and looks up each package's locked build tools. Planning builds
+/// nothing.
 public record BuildPlanner(
     ProcessWideBuildContext context,
     InputFileCache inputFiles,
@@ -67,8 +68,8 @@ public record BuildPlanner(
     return createDrafts(request).stream().map(this::completeDraft).toList();
   }
 
-  /// Like [#planBuild], but does not yet match the requirements against their build locks. Such a
-  /// draft is enough to detect that nothing has changed since the last run.
+  /// Returns draft plans, whose requirements are not yet looked up in asaman's lock files. A draft
+  /// is enough to detect that nothing has changed since the last run. [#completeDraft] finishes it.
   public List<BuildPlan> createDrafts(BuildRequest request) {
     List<ToolchainRequest> hermeticToolchains =
         toolchainPlanner(request).selectHermetic(inputFiles.loadBundle(request, context.store()));
@@ -92,28 +93,29 @@ public record BuildPlanner(
     return plan.withPackages(
         plan.request().sdists().stream()
             .map(file ->
-                new PackagePlan(
+                new PackageBuildPlan(
                     new SdistRequest.LocalFile(file, installer.config()),
-                    new PinSource.None(),
+                    new BuildPinSource.None(),
                     installer))
             .toList(),
         List.of(),
         List.of());
   }
 
-  /// Adds the requirements and local projects, each with its pins, to a draft from [#createDrafts].
+  /// Finishes a draft from [#createDrafts] by adding a plan for each requirement and each local
+  /// project.
   public BuildPlan completeDraft(BuildPlan plan) {
     BuildRequest request = plan.request();
     if (plan.isEmpty()) {
       return plan;
     }
     Optional<BuildLock> bundleLock = inputFiles.loadBundle(request, context.store());
-    List<PackagePlan> packages = new ArrayList<>();
-    List<PublishedWheelPlan> publishedWheels = new ArrayList<>();
+    List<PackageBuildPlan> packages = new ArrayList<>();
+    List<WheelDownloadPlan> publishedWheels = new ArrayList<>();
     List<Problem> problems = new ArrayList<>();
-    for (RequirementsInput input : plan.inputs()) {
+    for (ApplicableRequirements input : plan.inputs()) {
       try {
-        new PackagePlanner(
+        new RequirementsBuildPlanner(
                 input, inputFiles.lockOf(input.path()), plan.python(), request, bundleLock)
             .plan(packages, publishedWheels, listener);
       } catch (AsamanException e) {
@@ -128,16 +130,16 @@ public record BuildPlanner(
             publishedWheels,
             request.projects().stream()
                 .map(folder ->
-                    new ProjectPlanner(plan, inputFiles, listener)
+                    new LocalProjectBuildPlanner(plan, inputFiles, listener)
                         .planBuild(folder, readInstallerConfig(plan, folder), request.lockRequiredBy()))
                 .toList());
     return withToolchain(
         completePlan, ToolchainPlanner.selectForPlan(completePlan), CachePolicy.USE);
   }
 
-  /// Returns a plan for each target of `asaman lock`. The request must name a single requirements
-  /// file or project folder.
-  public List<LockPlan> planLock(BuildRequest request, LockUpdateOptions updateOptions) {
+  /// Plans `asaman lock`, with one plan for each Python and platform. The request must name a
+  /// single requirements file or project folder.
+  public List<LockUpdatePlan> planLock(BuildRequest request, LockUpdateOptions updateOptions) {
     List<ToolchainRequest> toolchains = toolchainPlanner(request).selectForLock(updateOptions);
     List<BuildPlan> plans =
         toolchains.stream().anyMatch(toolchain -> toolchain.spec().isHermetic())
@@ -157,29 +159,29 @@ public record BuildPlanner(
     return plans.stream().map(plan -> createLockPlan(plan, updateOptions)).toList();
   }
 
-  private LockPlan createLockPlan(BuildPlan plan, LockUpdateOptions updateOptions) {
+  private LockUpdatePlan createLockPlan(BuildPlan plan, LockUpdateOptions updateOptions) {
     BuildRequest request = plan.request();
     InputFileCache.LazyLock oldLock = inputFiles.locks(request).getFirst();
     if (!request.projects().isEmpty()) {
       Path folder = request.projects().getFirst();
-      return LockPlan.ofProject(
+      return LockUpdatePlan.ofProject(
           plan, folder, readInstallerConfig(plan, folder), oldLock, updateOptions);
     }
     reportOmissions(plan);
-    return LockPlan.ofRequirements(
+    return LockUpdatePlan.ofRequirements(
         plan, oldLock, updateOptions, resolveLockOptions(request, updateOptions).fromSource());
   }
 
-  /// Returns the plan of one target for `sync` and `verify wheels`, which plan the individual
-  /// packages themselves.
+  /// Creates the plan for one Python and platform in `asaman sync` or `asaman verify wheels`. The
+  /// caller has already planned the individual packages.
   ///
-  /// @param lock the target's build lock, which determines the target system
+  /// @param lock determines the Python and compilers to build with
   public BuildPlan planSync(
       BuildRequest request,
-      RequirementsInput input,
+      ApplicableRequirements input,
       BuildLock lock,
-      List<PackagePlan> packages,
-      List<PublishedWheelPlan> publishedWheels) {
+      List<PackageBuildPlan> packages,
+      List<WheelDownloadPlan> publishedWheels) {
     Optional<ToolchainRequest> toolchain = lock.toolchain().map(ToolchainRequest::exactly);
     BuildPlan plan =
         lock.hermeticToolchain().isPresent()
@@ -196,27 +198,26 @@ public record BuildPlanner(
     return plan.withPackages(packages, publishedWheels, List.of());
   }
 
-  /// Returns the plan with which `verify` rebuilds wheels that have build records. The caller plans
-  /// the individual packages.
+  /// Creates the plan for `asaman verify` to rebuild wheels that asaman built earlier.
   ///
-  /// @param inputs the files that configure the indexes
-  /// @param projectLock the project's build lock, if the wheels belong to the user's own project.
-  ///   The project folder is then built instead of `packages`
+  /// @param inputs the requirements files, which supply the index options
+  /// @param projectLock present if the wheels were built from the project in the current folder.
+  ///   The plan then builds that folder instead of `packages`
   public BuildPlan planRebuild(
       BuildRequest request,
-      List<RequirementsInput> inputs,
-      List<PackagePlan> packages,
+      List<ApplicableRequirements> inputs,
+      List<PackageBuildPlan> packages,
       Optional<BuildLock> projectLock) {
     List<Path> folders =
         Collections.nCopies(projectLock.isPresent() ? packages.size() : 0, Path.of("."));
     BuildPlan basePlan =
         createBasePlan(
             request.withOnlyInputs(
-                inputs.stream().map(RequirementsInput::path).toList(), List.of()),
+                inputs.stream().map(ApplicableRequirements::path).toList(), List.of()),
             systemFactory.openUnpinned(request).getFirst(),
             inputs);
-    // Set up the toolchain first: a hermetic project's lock can only be checked against its Python
-    // once that Python is downloaded.
+    // Set up the toolchain before planning the project. Planning compares the lock with the Python,
+    // and a hermetic build downloads its Python as part of the toolchain.
     Optional<ToolchainRequest> toolchain =
         folders.isEmpty()
             ? ToolchainPlanner.selectForPlan(basePlan.withPackages(packages, List.of(), List.of()))
@@ -231,21 +232,23 @@ public record BuildPlanner(
         List.of(),
         folders.stream()
             .map(folder ->
-                new ProjectPlanner(plan, inputFiles, listener)
+                new LocalProjectBuildPlanner(plan, inputFiles, listener)
                     .planVerification(folder, packages.getFirst().installer()))
             .toList());
   }
 
-  /// Returns a plan for each Python with which `verify` may rebuild published wheels. The plans
-  /// have no packages, because the recipe search chooses the build tools later.
+  /// Returns a plan for each Python that `asaman verify` may use to rebuild published wheels. The
+  /// plans list no packages yet: the verifier later searches for the build tools that reproduce
+  /// each wheel.
   public List<BuildPlan> planVerification(
-      BuildRequest request, VerificationInterpreters.Scope pythonScope) {
+      BuildRequest request, VerificationPythonFinder.Scope pythonScope) {
     return planVerification(request, pythonScope, system -> selectInputs(request, system));
   }
 
-  /// Returns a verification plan for each Python, with the indexes of an already selected `input`.
+  /// Returns a plan for each Python that `asaman verify` may use. Takes the index options from
+  /// `input`, instead of reading the request's files.
   public List<BuildPlan> planVerification(
-      BuildRequest request, RequirementsInput input, VerificationInterpreters.Scope pythonScope) {
+      BuildRequest request, ApplicableRequirements input, VerificationPythonFinder.Scope pythonScope) {
     return planVerification(
         request.withOnlyInputs(List.of(), List.of()),
         pythonScope,
@@ -254,7 +257,7 @@ public record BuildPlanner(
 
   private List<BuildPlan> planVerification(
       BuildRequest request,
-      VerificationInterpreters.Scope pythonScope,
+      VerificationPythonFinder.Scope pythonScope,
       Function<TargetSystem, BuildPlan> planFactory) {
     List<TargetSystem> targetSystems =
         systemFactory.findVerificationPythons(request, pythonScope).stream()
@@ -265,13 +268,14 @@ public record BuildPlanner(
         .toList();
   }
 
-  /// Returns a plan with only the request's inputs and indexes, for the host or the `--root` image.
+  /// Returns a plan that has the requirements and index options, but no packages to build. It uses
+  /// the Python of this machine or of the `--root` image.
   public BuildPlan planWithoutPackages(BuildRequest request) {
     return selectInputs(request, systemFactory.openUnpinned(request).getFirst());
   }
 
-  /// Returns the build locks that a hermetic build must create first, each with the request to
-  /// lock. Other people need these locks to reproduce the wheels.
+  /// Returns the lock files that `--hermetic` must create before building, so that others can
+  /// reproduce the wheels. Maps each missing file to a request that creates it.
   public Map<Path, BuildRequest> findMissingLocks(BuildRequest request) {
     if (!request.settings().toolchain().hermetic() || request.lockRequiredBy().isPresent()) {
       return Map.of();
@@ -306,8 +310,8 @@ public record BuildPlanner(
         .forEach(listener::warn);
   }
 
-  /// Warns about package settings that match no locked release, such as a patch for a version that
-  /// has since been upgraded.
+  /// Warns about per-package settings that apply to no version in the lock. For example, a patch
+  /// for version 1.0 is left over after an upgrade to 2.0.
   public void warnAboutUnusedSettings(BuildRequest request, MultiTargetBuildLock lock) {
     for (Path file : request.requirements()) {
       ProjectConfig config = inputFiles.readConfig(file);
@@ -316,7 +320,8 @@ public record BuildPlanner(
       lock.locks().forEach(target -> lockedReleases.addAll(target.releases()));
       Set<ProjectName> lockedNames =
           lockedReleases.stream().map(Release::name).collect(Collectors.toSet());
-      // A setting may be for the project itself, or for another group or platform.
+      // Some packages are rightly absent from the lock: the project itself, and dependencies of
+      // other groups or platforms. Do not warn about their settings.
       Set<ProjectName> unlockedNames =
           Stream.concat(
                   FirstPartyProjectDetector.readName(file.resolveSibling("")).stream(),
@@ -351,8 +356,9 @@ public record BuildPlanner(
     }
   }
 
-  /// Returns the options for a new build lock: the command line overrides the settings or, without
-  /// settings, the old lock. Downloads nothing.
+  /// Returns the options for a new lock file, such as its Pythons and platforms. Starts from the
+  /// project's settings, or from the old lock if there are none. Command-line options override
+  /// both. Downloads nothing.
   public LockOptions resolveLockOptions(BuildRequest request, LockUpdateOptions updateOptions) {
     return toolchainPlanner(request).resolveLockOptions(updateOptions);
   }
@@ -360,31 +366,32 @@ public record BuildPlanner(
   /// Returns the interpreters that may be used to rebuild a wheel, with the default one first.
   public List<Interpreter> findVerificationPythons(BuildRequest request) {
     return systemFactory.findVerificationPythons(
-        request.withOnlyInputs(List.of(), List.of()), VerificationInterpreters.Scope.ALL);
+        request.withOnlyInputs(List.of(), List.of()), VerificationPythonFinder.Scope.ALL);
   }
 
-  /// Returns the index clients for these inputs, without requiring the target Python.
-  public IndexClients indexClients(BuildRequest request, List<RequirementsInput> inputs) {
-    return IndexClients.of(
+  /// Returns clients for the package indexes that `inputs` configure. The Python to build for need
+  /// not be installed.
+  public PackageIndexClients indexClients(BuildRequest request, List<ApplicableRequirements> inputs) {
+    return PackageIndexClients.of(
         createBasePlan(request, systemFactory.openHost(request), inputs), context, listener);
   }
 
-  /// Returns the index clients that hermetic builds of these inputs will use, without waiting for
-  /// their Python to download.
-  public IndexClients hermeticIndexClients(
-      BuildRequest request, List<RequirementsInput> inputs, Map<String, String> markers) {
+  /// Returns the package index clients for a hermetic build. Can be called before the build's
+  /// Python has been downloaded.
+  public PackageIndexClients hermeticIndexClients(
+      BuildRequest request, List<ApplicableRequirements> inputs, Map<String, String> markers) {
     return systemFactory.indexClients(
         createBasePlan(request, systemFactory.openHost(request), inputs, markers),
         Optional.empty());
   }
 
-  /// Returns the provider of conda packages that the request's hermetic builds will use.
+  /// Returns the provider that downloads Python and compilers from conda-forge for this request.
   public CondaToolchainProvider condaProvider(BuildRequest request) {
     return systemFactory.condaProvider(planForCondaClient(request));
   }
 
-  /// Returns a supplier that resolves the shared conda packages of a new hermetic lock, for the
-  /// request's first target. The supplier may be called from any thread.
+  /// Returns a supplier that resolves the conda packages common to all builds, such as Python. It
+  /// covers only the request's first Python and platform. Any thread may call the supplier.
   public Supplier<PinnedToolchain> toolchainResolver(
       BuildRequest request, CondaToolchainProvider condaProvider) {
     ToolchainRequest toolchain =
@@ -396,9 +403,8 @@ public record BuildPlanner(
     return new ToolchainPlanner(request, inputFiles.locks(request), systemFactory.hostDiscovery());
   }
 
-  /// Downloads the hermetic toolchain and returns its system. Requirements can only be selected
-  /// afterwards, because markers are evaluated for the toolchain's Python. The download needs only
-  /// the index options of the input files.
+  /// Downloads the Python and tools of a hermetic build from conda-forge. Call this before
+  /// selecting requirements, because their markers must be evaluated for the downloaded Python.
   private TargetSystem openHermeticSystem(
       BuildRequest request, ToolchainRequest toolchain, CachePolicy cachePolicy) {
     BuildPlan condaClientPlan = planForCondaClient(request);
@@ -444,24 +450,24 @@ public record BuildPlanner(
   }
 
   private BuildPlan createBasePlan(
-      BuildRequest request, TargetSystem system, List<RequirementsInput> inputs) {
+      BuildRequest request, TargetSystem system, List<ApplicableRequirements> inputs) {
     return createBasePlan(request, system, inputs, system.python().markers());
   }
 
-  /// Creates a plan with inputs and index options, but no packages.
+  /// Creates a plan with requirements and index options, but no packages to build.
   ///
-  /// @param markers the marker environment, which decides which of the project's indexes a package
-  ///   comes from
+  /// @param markers the values of environment markers. They are needed because a project can choose
+  ///   a package's index by marker
   private BuildPlan createBasePlan(
       BuildRequest request,
       TargetSystem system,
-      List<RequirementsInput> inputs,
+      List<ApplicableRequirements> inputs,
       Map<String, String> markers) {
     IndexOptions indexOptions =
         resolveIndexOptions(
             request,
             markers,
-            inputs.stream().map(RequirementsInput::file).toList(),
+            inputs.stream().map(ApplicableRequirements::file).toList(),
             inputs.stream().flatMap(input -> input.lines().stream()).toList());
     return BuildPlan.withoutPackages(request, system, indexOptions, inputs);
   }
@@ -475,12 +481,12 @@ public record BuildPlanner(
         request
             .index()
             .forSdists(
-                requirementsFiles, ProjectIndexCollector.collect(request, lines, context, markers));
+                requirementsFiles, ConfiguredIndexCollector.collect(request, lines, context, markers));
     return request
         .packages()
         .syncSettings()
         .map(syncSettings ->
-            new OutputFolderGuard(syncSettings.output(), lines).restrict(indexOptions))
+            new OutputFolderInputFilter(syncSettings.output(), lines).restrict(indexOptions))
         .orElse(indexOptions);
   }
 
@@ -493,12 +499,13 @@ public record BuildPlanner(
     return installer;
   }
 
-  /// Reports the packages and settings in the input files that this run ignores.
+  /// Tells the user which packages and settings in the input files are being ignored.
   private void reportOmissions(BuildPlan plan) {
-    List<RequirementsInput> inputs = plan.inputs();
+    List<ApplicableRequirements> inputs = plan.inputs();
     inputs.forEach(input -> input.installer().warnings().forEach(listener::warn));
     if (plan.request().packages().isSynced()) {
-      // `asaman sync` reports omitted packages when the user selects what to sync.
+      // Skip the remaining notes: `asaman sync` already listed the omitted packages when the user
+      // chose what to sync.
       return;
     }
     inputs.forEach(input -> input.omissions().notesForBuild(input.path()).forEach(listener::note));

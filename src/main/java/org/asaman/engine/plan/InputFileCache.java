@@ -40,8 +40,8 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// Caches the requirements files, locks and settings of one run, so that each is parsed once
-/// however many plans use it.
+/// Caches parsed requirements files, lock files and settings, so that one command parses each file
+/// only once.
 public final class InputFileCache {
   private final ComputeOnceMap<Path, DependencyFileReader.ParsedFile> parsedFiles = new ComputeOnceMap<>();
   private final ComputeOnceMap<Path, ProjectConfig> configs = new ComputeOnceMap<>();
@@ -55,27 +55,28 @@ public final class InputFileCache {
     this.selection = selection;
   }
 
-  /// A build lock that is parsed on first use. The file may be missing or corrupt.
+  /// One of asaman's lock files, parsed on first use. The file may be missing or corrupt.
   ///
-  /// @param contentForUpdate the content or, if a merge has damaged the file, the part that is
+  /// @param contentForUpdate like `content`, but after a bad Git merge it returns the part that is
   ///   still valid
   public record LazyLock(
       PinFile file,
       Supplier<LockHeader> header,
       Supplier<Optional<MultiTargetBuildLock>> content,
       Supplier<Optional<MultiTargetBuildLock>> contentForUpdate) {
-    /// Returns the lock's toolchains, or an empty list if the lock is not hermetic.
+    /// Returns the Python and compiler specs in the lock's header. The list is empty unless the
+    /// lock was created for hermetic builds.
     public List<ToolchainSpec> hermeticToolchains() {
       return header.get().hermeticSpecs();
     }
 
-    /// Returns the content, or empty if the file is missing or corrupt. A lock that is about to be
-    /// replaced need not be valid.
+    /// Returns the parsed lock, or empty if the file is missing or corrupt. Meant for callers that
+    /// are about to overwrite the file.
     public Optional<MultiTargetBuildLock> tryRead() {
       return ExceptionTranslator.tryFind(contentForUpdate);
     }
 
-    Optional<BuildLock> nearestTo(Interpreter python) {
+    Optional<BuildLock> bestMatch(Interpreter python) {
       return content.get().map(lock -> lock.bestMatch(python.target()));
     }
   }
@@ -122,16 +123,16 @@ public final class InputFileCache {
         .toList();
   }
 
-  /// Imports the request's offline bundle, if any, into the cache, and returns the bundle's build
-  /// lock.
+  /// Imports the files of the `--bundle` archive into the cache, and returns the lock stored in
+  /// that archive. Returns empty without `--bundle`.
   Optional<BuildLock> loadBundle(BuildRequest request, CacheStore store) {
     return request
         .bundle()
         .map(file -> bundleLocks.get(file, () -> OfflineBundle.importIntoCache(file, store)));
   }
 
-  /// Throws if the requirements files have errors that do not depend on the Python version, so that
-  /// the run fails before it downloads a Python.
+  /// Checks the requirements files early, before a Python is downloaded. Throws only for errors
+  /// that apply to every Python version, such as a syntax error.
   void validate(BuildRequest request) {
     List<Problem> problems = new ArrayList<>();
     for (Path path : request.requirements()) {
@@ -157,9 +158,11 @@ public final class InputFileCache {
         file, () -> new DependencyFileReader(environment, Map::of, selection).parse(file));
   }
 
-  /// Parses a file as part of the project at `root`, and associates it with `config`. Must be
-  /// called before any other use of the file. Relative paths are resolved against `root` or, if
-  /// that fails, against the current folder, as pip does.
+  /// Parses `file` and caches it with `config` as its settings. Call this before anything else
+  /// reads `file`.
+  ///
+  /// Relative paths in the file are resolved against `root`. If they do not exist there, they are
+  /// resolved against the current folder, as pip does.
   public void preload(Path file, Path root, ProjectConfig config) {
     ProjectConfig _ = configs.get(file, () -> config);
     DependencyFileReader reader = new DependencyFileReader(environment, Map::of, selection);
@@ -185,21 +188,21 @@ public final class InputFileCache {
 
   /// Selects the requirements that match `markers`. Hashes are optional unless the file has
   /// `--require-hashes`.
-  public RequirementsInput selectAllowingUnhashed(Path path, Map<String, String> markers) {
+  public ApplicableRequirements selectAllowingUnhashed(Path path, Map<String, String> markers) {
     return select(path, /* noHash= */ true, markers);
   }
 
-  public RequirementsInput select(Path path, boolean noHash, Map<String, String> markers) {
+  public ApplicableRequirements select(Path path, boolean noHash, Map<String, String> markers) {
     return select(List.of(path), noHash, markers).getFirst();
   }
 
   /// Selects the requirements that match `markers` in each file. The errors of all files are
   /// collected and thrown together.
-  public List<RequirementsInput> select(
+  public List<ApplicableRequirements> select(
       List<Path> paths, boolean noHash, Map<String, String> markers) {
     DependencyFileReader reader = new DependencyFileReader(environment, () -> markers, selection);
     List<Problem> problems = new ArrayList<>();
-    List<RequirementsInput> inputs = new ArrayList<>();
+    List<ApplicableRequirements> inputs = new ArrayList<>();
     for (Path path : paths) {
       try {
         DependencyFileReader.SelectionResult input =
@@ -212,7 +215,8 @@ public final class InputFileCache {
         if (!selection.forInstall()) {
           problems.addAll(findUnbuildable(path, lines, !noHash || file.options().requireHashes()));
         }
-        // Track local archives as inputs now, because the build reads them later on other threads.
+        // Record local archives now, so that the next run notices if they change. The build reads
+        // them on other threads, where reads may not be tracked.
         lines.forEach(line -> {
           if (line.target() instanceof RequirementTarget.ArchivePath archive) {
             FileAccessTracker.track(archive.path());
@@ -224,7 +228,7 @@ public final class InputFileCache {
                 ? InstallerConfig.NONE
                 : new InstallerConfigReader(path, lines, environment, markers)
                     .read(config, file.optionLines(), input.nonIndexPackages());
-        inputs.add(new RequirementsInput(path, file, lines, config, input.omissions(), installer));
+        inputs.add(new ApplicableRequirements(path, file, lines, config, input.omissions(), installer));
       } catch (AsamanException e) {
         problems.add(e.problem());
       }
@@ -263,7 +267,8 @@ public final class InputFileCache {
     }
     lines.forEach(line ->
         line.validateForBuild(hashesRequired && !summarizeMissingHashes).ifPresent(problems::add));
-    // Mutually exclusive groups, extras and workspace members may need different versions.
+    // A lock may list two versions of a package for mutually exclusive groups, extras or workspace
+    // members. Do not report that as a version conflict.
     if (!isLockFile || !(selection.hasAllGroupsOrExtras() || parse(path).hasConflicts())) {
       problems.addAll(findVersionConflicts(lines));
     } else {
@@ -272,8 +277,8 @@ public final class InputFileCache {
     return problems;
   }
 
-  /// Finds releases that come from two indexes with different files. Their wheels would have the
-  /// same file name.
+  /// Reports a package version that is required from two indexes with different hashes. The two
+  /// builds would produce wheels with the same file name.
   private static List<Problem> findIndexConflicts(List<RequirementLine> lines) {
     Map<String, RequirementLine> firstByTarget = new HashMap<>();
     List<Problem> problems = new ArrayList<>();

@@ -28,8 +28,8 @@ import org.asaman.formats.snapshot.TrackedEnvironmentVariables;
 ///
 /// @param inputs lock and requirements files; the first takes precedence
 public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environment) {
-  /// Returns the environment variables for interpreter discovery, with virtual environments and the
-  /// checkout's folders removed from `PATH`.
+  /// Returns the environment variables to use when searching for Pythons. Virtual environments and
+  /// project folders are removed from `PATH`, because their executables are untrusted.
   Map<String, String> trustedEnvironment() {
     return TrackedEnvironmentVariables.of(environment)
         .with(
@@ -40,8 +40,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 .collect(Collectors.joining(File.pathSeparator)));
   }
 
-  /// Returns the base interpreter that the active virtual environment links to, if it is trusted,
-  /// and `python3` otherwise.
+  /// Returns the Python to run by default. If a virtual environment is active, follows its symlink
+  /// to the base interpreter. Falls back to `python3` if there is no such interpreter in a trusted
+  /// folder.
   String defaultExecutable() {
     return findActiveVenvPython()
         .map(RealPath::of)
@@ -55,7 +56,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   /// Returns the candidate that matches the project's Python version, or empty if the project
   /// requests no version.
   ///
-  /// @param onHost false inside a root file system, where the active virtual environment is ignored
+  /// @param onHost false if the candidates are inside a `--root` image. The active virtual
+  ///   environment is then ignored
   Optional<Interpreter> choose(
       List<Interpreter> candidates, boolean onHost, ProgressListener listener) {
     List<PythonRequest> requests =
@@ -94,9 +96,11 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
                 "install it, or name an interpreter with --python"));
   }
 
-  /// Returns the Python versions requested by the virtual environment, the input file and
-  /// `.python-version`, in order of precedence. The order is reversed for `uv.lock`, because uv
-  /// recreates an environment that contradicts `.python-version`.
+  /// Returns the Python versions that the project asks for, highest priority first: from `.venv`,
+  /// from `input`, and from `.python-version`.
+  ///
+  /// The order is reversed for `uv.lock`, because uv recreates a `.venv` that contradicts
+  /// `.python-version`.
   public List<PythonRequest> readRequests(Path input, ProgressListener listener) {
     List<Path> folders = projectFolders(input);
     List<PythonRequest> requests = new ArrayList<>();
@@ -127,8 +131,8 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return PackageManager.UV.isProjectLock(input) ? requests.reversed() : requests;
   }
 
-  /// Returns the file's folder and its ancestors, up to the repository root or, outside a
-  /// repository, up to the current folder.
+  /// Returns the folders that contain `file`, innermost first. Stops at the Git repository root, or
+  /// at the current folder if there is no repository.
   public static List<Path> projectFolders(Path file) {
     List<Path> folders = new ArrayList<>();
     for (Path folder = file.toAbsolutePath().normalize().getParent();
@@ -157,9 +161,9 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         && findCheckouts().noneMatch(RealPath.of(folder)::startsWith);
   }
 
-  /// Returns the project and repository roots around the inputs and the current folder. The home
-  /// folder and its ancestors are excluded, because they contain the user's own Python
-  /// installations.
+  /// Returns the project and Git roots that contain an input file or the current folder.
+  /// Executables in them are untrusted. The home folder and its parents never count, because users
+  /// install their Pythons there.
   private Stream<Path> findCheckouts() {
     Path home = RealPath.of(OperatingSystem.current().home(environment).orElse(Path.of("/")));
     return Stream.concat(inputs.stream(), Stream.of(Path.of("pyproject.toml")))
@@ -170,9 +174,10 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .filter(folder -> !home.startsWith(folder));
   }
 
-  /// Returns true if the folder is at any depth inside a virtual environment, which may contain a
-  /// whole Python installation. An environment at `/` does not count for deeper folders such as
-  /// `/usr/bin`, so that it cannot hide the system Python.
+  /// Returns true if `folder` is anywhere inside a virtual environment. Every parent is checked,
+  /// because a whole Python installation can be nested in one.
+  ///
+  /// A stray `/pyvenv.cfg` is ignored for `/usr/bin`, so that the system Python stays usable.
   private static boolean isInVenv(Path folder) {
     return FileAccessTracker.exists(folder.resolveSibling("pyvenv.cfg"))
         || Stream.iterate(

@@ -24,11 +24,11 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// Discovers Python interpreters. On the host it searches `PATH` and the installations of pyenv, uv
-/// and GitHub Actions. In a root file system it searches `/opt/python`, as used by manylinux
-/// images.
+/// Finds installed Python interpreters. On this machine, it searches `PATH` and the install folders
+/// of pyenv, uv and GitHub Actions. In a `--root` image, it searches `/opt/python`, where manylinux
+/// keeps them.
 ///
-/// @param fileCache provides the digests of the interpreters' files
+/// @param fileCache caches the hashes of the interpreters' files
 record PythonDiscovery(
     Map<String, String> environment,
     HostFileCache fileCache,
@@ -39,9 +39,10 @@ record PythonDiscovery(
     return onePerMinor(findAll());
   }
 
-  /// Returns the interpreter for a path, an executable name or a version. On Windows, a version is
-  /// also matched against all installations, because executables there have no versioned names and
-  /// are often not on `PATH`.
+  /// Returns the interpreter for a path, an executable name, or a version such as `3.12`.
+  ///
+  /// Windows has no `python3.12` executable, and often no Python on `PATH`. There, all
+  /// installations are searched for the version.
   Interpreter resolve(String python) {
     try {
       return probe(python);
@@ -79,8 +80,8 @@ record PythonDiscovery(
   }
 
   List<Interpreter> findAll() {
-    // Skip executables that cannot be probed, such as a Python that is too old or a shim without an
-    // installed version.
+    // Skip executables that do not work, such as a Python that is too old or a pyenv shim for an
+    // uninstalled version.
     return rootfs
         .map(PythonDiscovery::rootfsExecutables)
         .orElseGet(this::hostExecutables)
@@ -133,7 +134,8 @@ record PythonDiscovery(
   }
 
   private Stream<Path> unixExecutables() {
-    // A missing or relative HOME must not lead to programs in the project, which is untrusted.
+    // Ignore a relative HOME. It would resolve inside the current project, whose executables are
+    // untrusted.
     Path home = folderFromEnv("HOME").filter(Path::isAbsolute).orElse(Path.of("/"));
     Path data = folderFromEnv("XDG_DATA_HOME").orElse(home.resolve(".local/share"));
     Path pyenv = folderFromEnv("PYENV_ROOT").orElse(home.resolve(".pyenv"));
@@ -157,14 +159,13 @@ record PythonDiscovery(
         .map(Path::of);
   }
 
-  /// Resolves `relativePath` against each entry of `folder` that matches `glob`, and returns the
-  /// results that are executable or symlinks.
+  /// Returns the paths that match `folder/glob/relativePath` and are executable or symlinks.
   private static Stream<Path> listMatching(Path folder, String glob, String relativePath) {
     try (var entries = Files.newDirectoryStream(FileAccessTracker.trackListing(folder, glob), glob)) {
       List<Path> paths = new ArrayList<>();
       entries.forEach(path -> paths.add(path.resolve(relativePath)));
-      // Keep all symlinks, because an absolute one in a root file system looks broken from the
-      // host.
+      // Keep symlinks even if they look broken. An absolute symlink in an image resolves only
+      // inside that image.
       paths.removeIf(path -> !Files.isSymbolicLink(path) && !Files.isExecutable(path));
       paths.sort(Comparator.naturalOrder());
       return paths.stream();

@@ -40,11 +40,12 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 
-/// Finds the interpreters of a run, and creates the [TargetSystem] for each.
+/// Creates the [TargetSystem] to build on, meaning a Python and its compilers, for each requested
+/// Python.
 public final class TargetSystemFactory {
   private final ComputeOnceMap<List<?>, CondaToolchainProvider> condaProviders = new ComputeOnceMap<>();
   private final ComputeOnceMap<PinnedToolchain, TargetSystem> hermeticSystems = new ComputeOnceMap<>();
-  private final ComputeOnceMap<List<?>, IndexClients> indexClients = new ComputeOnceMap<>();
+  private final ComputeOnceMap<List<?>, PackageIndexClients> indexClients = new ComputeOnceMap<>();
   private final ProcessWideBuildContext context;
   private final ProgressListener listener;
 
@@ -53,13 +54,14 @@ public final class TargetSystemFactory {
     this.listener = listener;
   }
 
-  /// Returns a system without a pinned toolchain for each requested interpreter, on the host or in
-  /// the `--root` image.
+  /// Returns a [TargetSystem] for each requested Python. Each uses the compilers already installed
+  /// on this machine or in the `--root` image.
   List<TargetSystem> openUnpinned(BuildRequest request) {
     Optional<RootfsExecutionContext> rootfs = openRootfs(request);
     try (ExecutorService executor = Executors.newSingleThreadExecutor()) {
       if (rootfs.isEmpty()) {
-        // Probe the compilers concurrently, so that the result is already cached for the builds.
+        // Detect the installed compilers in the background, so that the result is cached when the
+        // builds need it.
         Future<?> _ =
             executor.submit(
                 () -> SystemToolchain.detect(context.environment(), context.hostFileCache()));
@@ -70,7 +72,8 @@ public final class TargetSystemFactory {
     }
   }
 
-  /// Like [#openHost], but throws if this machine cannot run a hermetic build.
+  /// Returns this machine as the system that downloads conda packages for a hermetic build. Throws
+  /// if its platform is unsupported or it has no sandbox.
   TargetSystem openForCondaClient(BuildRequest request) {
     rejectInHermeticBuild(request.rootfs().isPresent(), "--root");
     throwUsageIf(
@@ -103,8 +106,8 @@ public final class TargetSystemFactory {
         request.sandbox());
   }
 
-  /// Returns the first of [#findInstalledPythons] that has this minor version and matches the
-  /// filter. Tries `PATH` first, to avoid probing every installation.
+  /// Returns an installed Python that has this minor version, such as `3.12`, and passes the
+  /// filter. Tries `PATH` first, to avoid starting every installed Python.
   public Optional<Interpreter> findInstalledPython(String minor, Predicate<Interpreter> filter) {
     ProjectPythonFinder projectFinder = new ProjectPythonFinder(List.of(), context.environment());
     PythonDiscovery discovery =
@@ -121,7 +124,8 @@ public final class TargetSystemFactory {
     return discovery.findAll().stream().filter(matches).findFirst();
   }
 
-  /// Resolves a toolchain, and returns the plan's system with that toolchain.
+  /// Resolves the requested compilers from conda-forge, and returns a copy of `plan.system()` that
+  /// uses them.
   ///
   /// @param cachePolicy controls whether cached conda-forge resolutions are reused
   TargetSystem openPinned(
@@ -138,8 +142,7 @@ public final class TargetSystemFactory {
     return isHermetic ? hermeticSystems.get(toolchain, systemSupplier::get) : systemSupplier.get();
   }
 
-  /// Returns a copy of the plan that uses exactly this toolchain, such as the one in a rebuild
-  /// recipe.
+  /// Returns a copy of the plan that builds with exactly the conda packages in `toolchain`.
   public BuildPlan pinToolchain(BuildPlan plan, PinnedToolchain toolchain) {
     return plan.withSystem(
         openPinned(plan, ToolchainPlanner.ToolchainRequest.exactly(toolchain), CachePolicy.USE));
@@ -152,28 +155,28 @@ public final class TargetSystemFactory {
 
   /// Returns the index clients of a plan. Plans with equal index options share cached pages and
   /// connections.
-  public IndexClients indexClients(BuildPlan plan) {
-    return indexClients(plan, IndexClients.hostPython(plan));
+  public PackageIndexClients indexClients(BuildPlan plan) {
+    return indexClients(plan, PackageIndexClients.hostPython(plan));
   }
 
-  IndexClients indexClients(BuildPlan plan, Optional<Interpreter> python) {
+  PackageIndexClients indexClients(BuildPlan plan, Optional<Interpreter> python) {
     return indexClients.get(
         List.of(
             plan.indexOptions(),
             plan.request().index(),
             plan.request().offlineSource(),
             python.map(Interpreter::prefix)),
-        () -> IndexClients.of(plan, python, context, listener));
+        () -> PackageIndexClients.of(plan, python, context, listener));
   }
 
-  /// Returns the provider of packages from conda-forge or its mirror. The conda client, py-rattler,
-  /// is downloaded from the plan's index.
+  /// Returns the provider that downloads packages from conda-forge or its mirror. It takes a plan
+  /// because it first downloads py-rattler, a conda client, from the plan's package index.
   public CondaToolchainProvider condaProvider(BuildPlan plan) {
     return condaProviders.get(
         List.of(plan.indexOptions(), plan.request().requirements(), plan.request().projects()),
         () -> {
           Optional<String> mirror = plan.request().settings().toolchain().mirror();
-          IndexClients indexes = IndexClients.of(plan, context, listener);
+          PackageIndexClients indexes = PackageIndexClients.of(plan, context, listener);
           PyRattlerClient client =
               new PyRattlerClient(
                   context.store(),
@@ -198,9 +201,11 @@ public final class TargetSystemFactory {
         });
   }
 
-  /// Returns the cutoff date for conda packages: `--exclude-newer`, or else the installer's
-  /// cooldown. The upload date of an sdist is not used, because libraries need their security
-  /// fixes.
+  /// Returns the latest allowed upload time for conda packages. It comes from `--exclude-newer`, or
+  /// else from the minimum package age configured for pip or uv.
+  ///
+  /// Unlike build tools, conda packages are not limited to the sdist's release date, because
+  /// libraries need their security fixes.
   private Optional<Instant> condaCutoff(BuildPlan plan) {
     BuildRequest request = plan.request();
     Map<String, String> markers = plan.python().markers();
@@ -229,16 +234,16 @@ public final class TargetSystemFactory {
                 .min(Comparator.naturalOrder()));
   }
 
-  /// Returns the interpreters that a verification may run, starting with the one that the wheels
-  /// target.
+  /// Returns the Pythons that `asaman verify` may run. The first is the one that the wheels will be
+  /// installed into.
   public List<Interpreter> findVerificationPythons(
-      BuildRequest request, VerificationInterpreters.Scope scope) {
-    VerificationInterpreters interpreters =
-        new VerificationInterpreters(
+      BuildRequest request, VerificationPythonFinder.Scope scope) {
+    VerificationPythonFinder pythonFinder =
+        new VerificationPythonFinder(
             request, context.environment(), context.hostFileCache(), openRootfs(request));
-    return scope == VerificationInterpreters.Scope.ALL
-        ? interpreters.findAll(listener)
-        : List.of(interpreters.findTarget(listener));
+    return scope == VerificationPythonFinder.Scope.ALL
+        ? pythonFinder.findAll(listener)
+        : List.of(pythonFinder.findTarget(listener));
   }
 
   PythonDiscovery hostDiscovery() {
@@ -275,8 +280,8 @@ public final class TargetSystemFactory {
     return List.copyOf(interpretersByPath.values());
   }
 
-  /// Resolves an interpreter by name. In a root file system, `python3` falls back to the newest
-  /// stable Python, because manylinux images have no `python3` on `PATH`.
+  /// Finds an interpreter by name or path. manylinux images have no `python3` on `PATH`, so inside
+  /// an image that name falls back to the newest stable Python.
   private Interpreter resolveInterpreter(String python, Optional<RootfsExecutionContext> rootfs) {
     PythonDiscovery discovery =
         new PythonDiscovery(context.environment(), context.hostFileCache(), rootfs);
@@ -290,7 +295,8 @@ public final class TargetSystemFactory {
     }
   }
 
-  /// Returns every Python on the host that is outside virtual environments and the checkout.
+  /// Returns all Pythons on this machine, except those inside a virtual environment or the current
+  /// project.
   public List<Interpreter> findInstalledPythons() {
     Map<String, String> trustedEnvironment =
         new ProjectPythonFinder(List.of(), context.environment()).trustedEnvironment();

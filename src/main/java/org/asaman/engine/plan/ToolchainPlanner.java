@@ -28,11 +28,12 @@ import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 
-/// Decides which conda-forge toolchain a run uses: the one in its build locks, or else the one that
-/// its options request. Downloads nothing.
+/// Decides which compilers and Python to take from conda-forge. Uses those in asaman's lock files,
+/// or else follows the command-line options. Downloads nothing.
 record ToolchainPlanner(
     BuildRequest request, List<InputFileCache.LazyLock> locks, PythonDiscovery pythonDiscovery) {
-  /// The oldest Python that the wheel repair tools support.
+  /// The oldest Python for hermetic builds. Their wheel repair tools, such as auditwheel, need at
+  /// least this version.
   private static final String MIN_PYTHON = "3.10";
 
   private static final String MIN_FREE_THREADED_PYTHON = "3.13t";
@@ -148,8 +149,8 @@ record ToolchainPlanner(
         .collect(Collectors.joining(" "));
   }
 
-  /// Returns the toolchain pinned by the plan's build locks or build records, or else the one that
-  /// its options request. Throws if the pinned toolchains differ.
+  /// Returns the toolchain that the plan's packages are pinned to, or else the one from
+  /// `--toolchain`. Throws if two packages are pinned to different toolchains.
   static Optional<ToolchainRequest> selectForPlan(BuildPlan plan) {
     Optional<ToolchainRequest> fallback =
         plan.system()
@@ -158,7 +159,7 @@ record ToolchainPlanner(
             .or(() -> plan.request().settings().toolchain().spec().map(ToolchainRequest::of));
     List<Optional<PinnedToolchain>> pinnedToolchains =
         Stream.concat(
-                plan.packages().stream().map(PackagePlan::toolchain),
+                plan.packages().stream().map(PackageBuildPlan::toolchain),
                 plan.projects().stream()
                     .map(project -> project.lock().flatMap(BuildLock::toolchain)))
             .filter(toolchain -> toolchain.isPresent() || fallback.isEmpty())
@@ -175,9 +176,11 @@ record ToolchainPlanner(
         .or(() -> fallback);
   }
 
-  /// Returns the toolchains for a new build lock, one per hermetic target. The old lock's
-  /// toolchains are kept unless others are requested. Upgrading a toolchain keeps only its spec,
-  /// and a full upgrade also moves to the newest build rules.
+  /// Returns the toolchains to write into a new lock file. Hermetic builds get one for each Python
+  /// and platform.
+  ///
+  /// The old lock's conda packages are kept, unless the user requests another toolchain or an
+  /// upgrade. An upgrade resolves the old spec again.
   List<ToolchainRequest> selectForLock(LockUpdateOptions updateOptions) {
     ToolchainOptions options = request.settings().toolchain();
     InputFileCache.LazyLock lockFile = locks.getFirst();
@@ -228,8 +231,11 @@ record ToolchainPlanner(
         .toList();
   }
 
-  /// Returns the options for a new build lock: the command line overrides the settings or, without
-  /// settings, the old lock. A full upgrade moves to the newest build rules.
+  /// Returns the options for a new lock file, such as its Pythons and platforms. Starts from the
+  /// project's settings, or from the old lock if there are none. Command-line options override
+  /// both.
+  ///
+  /// Upgrading all packages also switches to the newest [HermeticBuildRules].
   LockOptions resolveLockOptions(LockUpdateOptions updateOptions) {
     LockOptions baseOptions =
         request

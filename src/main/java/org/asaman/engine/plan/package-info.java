@@ -1,6 +1,6 @@
 /// Turns a build request into one immutable plan per Python and platform. Planning finds the
-/// interpreter and toolchain, selects the requirements that apply, and matches them against the
-/// build lock. It builds nothing.
+/// interpreter and compilers, selects the requirements that apply, and looks them up in asaman's
+/// lock file. It builds nothing.
 ///
-/// Start at [BuildPlanner]. [LockStatus] decides whether a build lock is outdated.
+/// Start at [BuildPlanner]. [LockFreshness] decides whether a lock file is outdated.
 package org.asaman.engine.plan;

@@ -14,9 +14,9 @@ import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.PinnedBuildToolValidator;
 import org.asaman.engine.build.frontend.RustCrateProvider;
-import org.asaman.engine.build.loadtest.CompletedWheels;
-import org.asaman.engine.build.loadtest.LoadTestActionFactory;
-import org.asaman.engine.build.loadtest.WheelLoadTester;
+import org.asaman.engine.build.loadtest.AvailableDependencyWheels;
+import org.asaman.engine.build.loadtest.WheelLoadActionFactory;
+import org.asaman.engine.build.loadtest.WheelLoadChecker;
 import org.asaman.engine.build.output.IncompleteWheelCheck;
 import org.asaman.engine.build.output.OutputFolder;
 import org.asaman.engine.build.output.ReusableWheelTracker;
@@ -33,7 +33,7 @@ import org.asaman.engine.build.repair.AuditwheelDownloader;
 import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.build.scheduler.BuildRunner;
 import org.asaman.engine.build.scheduler.BuildToolPrefetcher;
-import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.wheel.BuildRecordFactory;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuiltWheel;
@@ -62,9 +62,9 @@ import org.asaman.engine.lock.ProjectLocker;
 import org.asaman.engine.lock.RequirementsLocker;
 import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.IndexClients;
-import org.asaman.engine.plan.LockPlan;
-import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.TargetSystemFactory;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressListener;
@@ -89,7 +89,7 @@ final class BuildComponentFactory {
   private final CacheStore store;
   private final TargetSystem system;
   private final BuildSettings settings;
-  private final IndexClients indexes;
+  private final PackageIndexClients indexes;
   private final SourceFetcher sourceFetcher;
   private final BuildToolDownloader toolDownloader;
   private final BuildActionRunner actionRunner;
@@ -112,7 +112,7 @@ final class BuildComponentFactory {
     this(
         context,
         plan,
-        IndexClients.of(plan, context, listener),
+        PackageIndexClients.of(plan, context, listener),
         cluster,
         CachePolicy.USE,
         listener);
@@ -124,7 +124,7 @@ final class BuildComponentFactory {
   BuildComponentFactory(
       ProcessWideBuildContext context,
       BuildPlan plan,
-      IndexClients indexes,
+      PackageIndexClients indexes,
       Optional<RemoteCluster> cluster,
       CachePolicy cachePolicy,
       ProgressListener listener) {
@@ -141,7 +141,7 @@ final class BuildComponentFactory {
 
     sourceFetcher =
         new SourceFetcher(
-            store, indexes.sdistIndex(), plan::prereleasePolicy, Version.parse(python.version()));
+            store, indexes.sdistIndex(), plan::prereleaseMode, Version.parse(python.version()));
     toolDownloader = new BuildToolDownloader(store, indexes.toolIndex(), python);
     LockedDistributionVerifier sdistPinCheck = new LockedDistributionVerifier(store, indexes.sdistIndex(), listener);
     LockedDistributionVerifier toolPinCheck =
@@ -250,7 +250,7 @@ final class BuildComponentFactory {
   /// wheel.
   private final class DelegatingToolBuilder implements BuildDependencyBuilder.BuildCallback {
     @Override
-    public BuiltWheel build(PackagePlan tool) throws InterruptedException {
+    public BuiltWheel build(PackageBuildPlan tool) throws InterruptedException {
       return wheelBuilder.requireUsableAsTool(wheelBuilder.build(tool));
     }
 
@@ -297,9 +297,9 @@ final class BuildComponentFactory {
 
   /// Builds the plan's packages and the wheels of the given projects, with at most `jobs`
   /// concurrent builds.
-  <T> List<T> buildAll(List<ProjectSdist> projects, int jobs, WheelHandler<T> handler)
+  <T> List<T> buildAll(List<ProjectSdist> projects, int jobs, BuildResultHandler<T> handler)
       throws InterruptedException {
-    List<PackagePlan> packages =
+    List<PackageBuildPlan> packages =
         Stream.concat(plan.packages().stream(), projects.stream().map(ProjectSdist::wheelPlan))
             .toList();
     if (settings.isolation() && !plan.isLocked()) {
@@ -379,15 +379,15 @@ final class BuildComponentFactory {
         wheelDownloader,
         new WheelWarningReporter(indexes.sdistIndex(), system.rules(), locked, listener),
         new YankedReleaseCheck(indexes.sdistIndex(), listener),
-        new WheelLoadTester(
+        new WheelLoadChecker(
             store,
             system,
-            new LoadTestActionFactory(store, system, actionFactory),
+            new WheelLoadActionFactory(store, system, actionFactory),
             actionRunner,
             logs,
             plan.configs(),
             listener),
-        new CompletedWheels(store, plan.python().markers()),
+        new AvailableDependencyWheels(store, plan.python().markers()),
         reusableWheels,
         new Lazy<>(() -> Set.copyOf(plan.python().tags())),
         listener);
@@ -428,7 +428,7 @@ final class BuildComponentFactory {
   }
 
   private LockAndBuildResult lockAndBuild(
-      LockPlan lockPlan, BuildRequirementPinner.RequestedBuilds builds, int jobs)
+      LockUpdatePlan lockPlan, BuildRequirementPinner.RequestedBuilds builds, int jobs)
       throws InterruptedException {
     if (!plan.projects().isEmpty()) {
       ProjectLocker locker =
@@ -444,7 +444,7 @@ final class BuildComponentFactory {
     }
   }
 
-  private LockEntryFactory newLockEntryFactory(LockPlan lockPlan) {
+  private LockEntryFactory newLockEntryFactory(LockUpdatePlan lockPlan) {
     return new LockEntryFactory(
         lockPlan.file().path().toAbsolutePath().resolveSibling(""),
         sourceFetcher,

@@ -23,8 +23,8 @@ import org.asaman.engine.build.output.WheelOutputHandler;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -37,18 +37,18 @@ import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.LockPlan;
-import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.ProjectPlan;
-import org.asaman.engine.plan.PublishedWheelPlan;
-import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.LockUpdatePlan;
+import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.LocalProjectBuildPlan;
+import org.asaman.engine.plan.WheelDownloadPlan;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.plan.TargetSystemFactory;
-import org.asaman.engine.plan.VerificationInterpreters;
+import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
-import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
@@ -116,7 +116,7 @@ public final class BuildService implements AutoCloseable {
   public LockAndBuildResult build(TargetBuildPlan target, BuildPlanner planner)
       throws InterruptedException {
     ProgressListener listener = planner.listener();
-    BuildPlan plan = target.lock().map(LockPlan::unlockedPlan).orElse(target.buildPlan());
+    BuildPlan plan = target.lock().map(LockUpdatePlan::unlockedPlan).orElse(target.buildPlan());
     boolean mustBuildLocally =
         target.destination() instanceof TargetBuildPlan.ToVerifier
             || (target.lock().isPresent() && !plan.projects().isEmpty());
@@ -130,7 +130,7 @@ public final class BuildService implements AutoCloseable {
             .filter(RemoteServerOptions.Server::executes)
             .map(RemoteServerOptions.Server::jobs)
             .orElse(plan.request().settings().jobs());
-    CachePolicy cachePolicy = target.lock().map(LockPlan::cachePolicy).orElse(CachePolicy.USE);
+    CachePolicy cachePolicy = target.lock().map(LockUpdatePlan::cachePolicy).orElse(CachePolicy.USE);
     try (BuildServerConnections connections =
         BuildServerConnections.open(server.stream().toList(), CachePolicy.USE, context, listener)) {
       LockAndBuildResult result =
@@ -165,7 +165,7 @@ public final class BuildService implements AutoCloseable {
         planner.createDrafts(request).stream()
             .filter(plan -> hasWork(plan, "build", planner.listener()))
             .toList();
-    List<RequirementsInput> inputs =
+    List<ApplicableRequirements> inputs =
         draftPlans.stream().flatMap(plan -> plan.inputs().stream()).toList();
     Optional<LastBuildResultCache> lastBuildCache =
         draftPlans.size() == 1 && selectServer(draftPlans.getFirst()).isEmpty()
@@ -175,7 +175,7 @@ public final class BuildService implements AutoCloseable {
                 context,
                 planner.listener())
             : Optional.empty();
-    Optional<List<PackageOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildResultCache::restore);
+    Optional<List<PackageBuildOutcome>> cachedOutcomes = lastBuildCache.flatMap(LastBuildResultCache::restore);
     if (cachedOutcomes.isPresent()) {
       return new BuildResult(
           List.of(
@@ -196,7 +196,7 @@ public final class BuildService implements AutoCloseable {
                 recordingPlanner),
             inputs);
     if (!inputs.isEmpty()
-        && result.outcomes().stream().noneMatch(PackageOutcome.Failed.class::isInstance)) {
+        && result.outcomes().stream().noneMatch(PackageBuildOutcome.Failed.class::isInstance)) {
       result.interpreterResults().stream()
           .flatMap(MissingDependencyCheck::warnings)
           .forEach(listener::warn);
@@ -239,7 +239,7 @@ public final class BuildService implements AutoCloseable {
       BuildPlan plan, List<ProjectSdist> existingSdists, ProgressListener listener)
       throws InterruptedException {
     List<ProjectSdist> sdists = new ArrayList<>();
-    for (ProjectPlan project : plan.projects()) {
+    for (LocalProjectBuildPlan project : plan.projects()) {
       sdists.add(
           newLocalComponents(plan, listener)
               .newProjectSdistBuilder()
@@ -257,7 +257,7 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<StressTestRebuilder, List<RemoteCluster>, WheelHandler<T>> handlerFactory,
+      BiFunction<StressTestRebuilder, List<RemoteCluster>, BuildResultHandler<T>> handlerFactory,
       ProgressListener progress)
       throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
@@ -281,13 +281,13 @@ public final class BuildService implements AutoCloseable {
     try (BuildServerConnections connections =
         BuildServerConnections.open(servers, CachePolicy.REFRESH, context, listener)) {
       List<ProjectSdist> sdists = buildSdists(plan, List.of(), listener);
-      for (PublishedWheelPlan wheel : plan.publishedWheels()) {
+      for (WheelDownloadPlan wheel : plan.publishedWheels()) {
         listener.note(wheel.subject() + " is not built, because of only-binary");
       }
       BuildComponentFactory components =
           new BuildComponentFactory(
               context, plan, connections.firstCluster().filter(_ -> servers.size() > 1), listener);
-      WheelHandler<T> handler =
+      BuildResultHandler<T> handler =
           handlerFactory.apply(
               components.newVariantRebuilder(sdists, cachePolicy), connections.clusters());
       int jobs = request.settings().jobs();
@@ -299,9 +299,9 @@ public final class BuildService implements AutoCloseable {
       List<T> results =
           new ArrayList<>(
               components.buildAll(sdists, jobs, outputHandler.andThen(handler, pendingWheels)));
-      for (PackageOutcome outcome :
+      for (PackageBuildOutcome outcome :
           outputHandler.finish(pendingWheels, plan.publishedWheels(), jobs)) {
-        if (outcome instanceof PackageOutcome.Failed failure) {
+        if (outcome instanceof PackageBuildOutcome.Failed failure) {
           results.add(handler.onFailure(failure));
         }
       }
@@ -314,8 +314,8 @@ public final class BuildService implements AutoCloseable {
   /// @param batch wheels that share the same build options and toolchain
   /// @return a list that starts with one result per wheel, in the order of `batch`
   public <T> List<T> rebuild(
-      List<RecordedWheelRebuild> batch,
-      Function<StressTestRebuilder, WheelHandler<T>> handlerFactory,
+      List<WheelRebuildRequest> batch,
+      Function<StressTestRebuilder, BuildResultHandler<T>> handlerFactory,
       ProgressListener listener)
       throws InterruptedException {
     BuildRequest request = batch.getFirst().request();
@@ -326,11 +326,11 @@ public final class BuildService implements AutoCloseable {
             .planRebuild(
                 request,
                 batch.getFirst().inputs(),
-                batch.stream().map(RecordedWheelRebuild::plan).toList(),
+                batch.stream().map(WheelRebuildRequest::plan).toList(),
                 expectedInputs
                     .lockedPins()
                     .filter(_ -> expectedInputs.isLocalProject())
-                    .map(PinSource.Locked::lock));
+                    .map(BuildPinSource.Locked::lock));
     BuildComponentFactory components = newLocalComponents(plan, listener);
     return components.buildAll(
         buildSdists(plan, List.of(), listener),
@@ -354,7 +354,7 @@ public final class BuildService implements AutoCloseable {
       throws InterruptedException {
     InputFileCache.LazyLock previousLock = planner.inputFiles().locks(request).getFirst();
     List<BuildLock> targets = new ArrayList<>();
-    for (LockPlan plan : planner.planLock(request, updateOptions)) {
+    for (LockUpdatePlan plan : planner.planLock(request, updateOptions)) {
       targets.add(build(TargetBuildPlan.forLock(plan, _ -> false, Map.of()), planner).lockOrThrow());
     }
     MultiTargetBuildLock lock = new MultiTargetBuildLock(targets);
@@ -373,7 +373,7 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request, Path output, ProgressListener progress) throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
     BuildPlan plan = requireSinglePlan(newPlanner(request, listener), request);
-    List<PinSource.Locked> entries =
+    List<BuildPinSource.Locked> entries =
         plan.packages().stream().flatMap(packagePlan -> packagePlan.lockedPins().stream()).toList();
     List<Release> releases = entries.stream().map(pin -> pin.entry().release()).toList();
     BuildLock lock =
@@ -393,7 +393,7 @@ public final class BuildService implements AutoCloseable {
 
   /// Returns the client for the indexes in which this request looks up sdists.
   public PackageIndexClient sdistIndex(BuildRequest request, ProgressListener listener) {
-    return IndexClients.of(
+    return PackageIndexClients.of(
             newPlanner(request, listener).planWithoutPackages(requireSinglePython(request)),
             context,
             listener)
@@ -406,7 +406,7 @@ public final class BuildService implements AutoCloseable {
   /// @param inputs the requirements files, with markers evaluated for the default Python
   /// @param rebuilders one rebuilder per Python interpreter, starting with the default
   public record RebuildSession(
-      List<RequirementsInput> inputs,
+      List<ApplicableRequirements> inputs,
       List<PublishedWheelRebuilder> rebuilders,
       PackageIndexClient index,
       BuildServerConnections connections)
@@ -428,7 +428,7 @@ public final class BuildService implements AutoCloseable {
   public RebuildSession openRebuildSession(
       BuildRequest request,
       GroupAndExtraSelection selection,
-      VerificationInterpreters.Scope pythonScope,
+      VerificationPythonFinder.Scope pythonScope,
       ProgressListener listener)
       throws InterruptedException {
     warnAboutUnsafeSetup(request, listener);
@@ -440,8 +440,8 @@ public final class BuildService implements AutoCloseable {
   /// requirements file.
   public RebuildSession openRebuildSession(
       BuildRequest request,
-      RequirementsInput input,
-      VerificationInterpreters.Scope pythonScope,
+      ApplicableRequirements input,
+      VerificationPythonFinder.Scope pythonScope,
       ProgressListener listener)
       throws InterruptedException {
     BuildPlanner planner = newPlanner(request, deduplicateMessages(listener));
@@ -468,7 +468,7 @@ public final class BuildService implements AutoCloseable {
                 new BuildComponentFactory(context, plan, connections.firstCluster(), listener)
                     .newRecipeRebuilder(planner.systemFactory()))
             .toList(),
-        IndexClients.of(firstPlan, context, listener).sdistIndex(),
+        PackageIndexClients.of(firstPlan, context, listener).sdistIndex(),
         connections);
   }
 
@@ -577,13 +577,13 @@ public final class BuildService implements AutoCloseable {
 
   /// Returns a finder for the user's build lock files. Verification checks that wheels built by the
   /// user match those locks.
-  public UserLockFinder newUserLockFinder(BuildRequest request, ProgressListener listener) {
-    return new UserLockFinder(
+  public ExpectedBuildInputsFinder newUserLockFinder(BuildRequest request, ProgressListener listener) {
+    return new ExpectedBuildInputsFinder(
         request,
         new TargetSystemFactory(context, listener)
             .findVerificationPythons(
                 request.withRequirementsAndSettings(List.of(), request.settings()),
-                VerificationInterpreters.Scope.ALL),
+                VerificationPythonFinder.Scope.ALL),
         context.environment());
   }
 

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import org.asaman.engine.build.output.ReusableWheelTracker;
 import org.asaman.engine.build.project.ProjectSdist;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.LockPlan;
+import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
@@ -22,7 +22,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param buildPlan the packages to build and the published wheels to download
 /// @param lock present if the build lock must be updated too. Each package is then locked and built
 ///   in a single run of its build backend
-public record TargetBuildPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Destination destination) {
+public record TargetBuildPlan(BuildPlan buildPlan, Optional<LockUpdatePlan> lock, Destination destination) {
   /// Determines where the target's wheels go once they are built.
   public sealed interface Destination {}
 
@@ -44,13 +44,13 @@ public record TargetBuildPlan(BuildPlan buildPlan, Optional<LockPlan> lock, Dest
       implements Destination {}
 
   /// Passes the wheels to a verifier, which may rebuild them. All builds run locally.
-  public record ToVerifier(Function<StressTestRebuilder, WheelHandler<PackageOutcome>> handlerFactory)
+  public record ToVerifier(Function<StressTestRebuilder, BuildResultHandler<PackageBuildOutcome>> handlerFactory)
       implements Destination {}
 
   /// Returns a plan that locks the build tools of every package. Wheels are built only for the
   /// requirements that match `shouldBuild`.
   public static TargetBuildPlan forLock(
-      LockPlan lock, Predicate<RequirementLine> shouldBuild, Map<Release, Path> existingWheels) {
+      LockUpdatePlan lock, Predicate<RequirementLine> shouldBuild, Map<Release, Path> existingWheels) {
     return new TargetBuildPlan(
         lock.planEarlyBuilds(shouldBuild), Optional.of(lock), new ToCache(existingWheels));
   }

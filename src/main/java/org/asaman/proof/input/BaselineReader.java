@@ -22,7 +22,7 @@ import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
@@ -72,12 +72,12 @@ public final class BaselineReader {
     this.listener = listener;
   }
 
-  public LockDiff compare(List<RequirementsInput> inputs, CacheStore store) {
+  public LockDiff compare(List<ApplicableRequirements> inputs, CacheStore store) {
     List<Dependency> known = new ArrayList<>();
     Set<Release> renewed = new HashSet<>();
     Map<Path, Set<List<?>>> byProject = new HashMap<>();
     ProgressListener withoutRepeats = BuildService.deduplicateMessages(listener);
-    for (RequirementsInput input : inputs) {
+    for (ApplicableRequirements input : inputs) {
       try (ScratchFolder scratch = store.createScratchFolder("since")) {
         Path absolute = input.path().toAbsolutePath();
         Path today =
@@ -102,7 +102,7 @@ public final class BaselineReader {
       }
     }
     // Another project may have accepted what is new in this one.
-    for (RequirementsInput input : inputs) {
+    for (ApplicableRequirements input : inputs) {
       onAllPlatforms(input)
           .filter(one ->
               byProject.size() > 1
@@ -114,13 +114,13 @@ public final class BaselineReader {
         new Since(baseline.reference(), List.copyOf(loosened)), known, lines, direct);
   }
 
-  private static Path project(RequirementsInput input) {
+  private static Path project(ApplicableRequirements input) {
     return AcceptedFindingsFile.pathFor(ProjectDependencyFiles.settingsLookupPath(input.path()))
         .toAbsolutePath()
         .normalize();
   }
 
-  private Stream<Dependency> onAllPlatforms(RequirementsInput input) {
+  private Stream<Dependency> onAllPlatforms(ApplicableRequirements input) {
     List<RequirementLine> others =
         behindMarkers.isEmpty()
             ? List.of()
@@ -129,10 +129,10 @@ public final class BaselineReader {
         dependencies(input), others.stream().flatMap(line -> Dependency.of(line).stream()));
   }
 
-  private List<Dependency> ofFile(RequirementsInput input, Path older) throws IOException {
+  private List<Dependency> ofFile(ApplicableRequirements input, Path older) throws IOException {
     listener.note(
         "settings are not compared, as " + baseline + " is a file and not a git revision");
-    RequirementsInput old =
+    ApplicableRequirements old =
         read(
             older,
             UnixFileOwnership.readConfigBeside(ProjectDependencyFiles.settingsLookupPath(input.path())).verify());
@@ -149,7 +149,7 @@ public final class BaselineReader {
         : allNew(input, "the indexes changed");
   }
 
-  private List<Dependency> ofRevision(RequirementsInput input, Path today, Baseline.Earlier earlier)
+  private List<Dependency> ofRevision(ApplicableRequirements input, Path today, Baseline.Earlier earlier)
       throws IOException {
     ProjectConfig now = UnixFileOwnership.readVerifyConfig(ProjectDependencyFiles.settingsLookupPath(today));
     ProjectConfig before;
@@ -168,7 +168,7 @@ public final class BaselineReader {
       }
       earlier.completeIncludes(
           new DependencyFileReader(baseline.environment(), python::markers, selection));
-      RequirementsInput old = read(earlier.file(), before.verify());
+      ApplicableRequirements old = read(earlier.file(), before.verify());
       if (!compareIndexes(
           input,
           indexes(earlier.file(), indexOptions(old)).map(earlier::relocate).toList(),
@@ -213,16 +213,16 @@ public final class BaselineReader {
     return settings;
   }
 
-  private RequirementsInput read(Path file, VerificationConfig settings) {
+  private ApplicableRequirements read(Path file, VerificationConfig settings) {
     GroupAndExtraSelection chosen =
         selection.withAll(
             settings.isEnabled(VerificationFlag.ALL_GROUPS), settings.isEnabled(VerificationFlag.ALL_EXTRAS));
-    RequirementsInput input =
+    ApplicableRequirements input =
         new InputFileCache(baseline.environment(), chosen)
             .selectAllowingUnhashed(file, python.markers());
     lines.addAll(input.lines());
     return !behindMarkers.isEmpty()
-        ? new RequirementsInput(
+        ? new ApplicableRequirements(
             input.path(),
             input.file(),
             Stream.concat(
@@ -240,18 +240,18 @@ public final class BaselineReader {
     return Dependency.of(old).filter(one -> behindMarkers.contains(one.release())).isPresent();
   }
 
-  private static Stream<Dependency> dependencies(RequirementsInput input) {
+  private static Stream<Dependency> dependencies(ApplicableRequirements input) {
     return input.lines().stream().flatMap(line -> Dependency.of(line).stream());
   }
 
   /// Under `no-binary`, nobody verified the wheels of a dependency.
-  private static Stream<Dependency> withWheels(RequirementsInput input) {
+  private static Stream<Dependency> withWheels(ApplicableRequirements input) {
     Predicate<ProjectName> noBinary = PackageManagerSettings.noBinary(input.file());
     return dependencies(input).filter(one -> !noBinary.test(one.release().name()));
   }
 
   /// Notes a change, and returns whether they are the same.
-  private boolean compareIndexes(RequirementsInput input, List<String> before, List<String> after) {
+  private boolean compareIndexes(ApplicableRequirements input, List<String> before, List<String> after) {
     if (!before.equals(after)) {
       loosened.add(
           new SettingChange(
@@ -280,7 +280,7 @@ public final class BaselineReader {
                     .stream()));
   }
 
-  private static Stream<String> indexOptions(RequirementsInput input) {
+  private static Stream<String> indexOptions(ApplicableRequirements input) {
     Set<RequirementsOption> places =
         Set.of(
             RequirementsOption.INDEX_URL,
@@ -313,7 +313,7 @@ public final class BaselineReader {
   }
 
   private List<Dependency> unreadable(
-      RequirementsInput input, Baseline.Earlier earlier, AsamanException cause) {
+      ApplicableRequirements input, Baseline.Earlier earlier, AsamanException cause) {
     return allNew(
         input,
         baseline
@@ -322,7 +322,7 @@ public final class BaselineReader {
             + ")");
   }
 
-  private List<Dependency> allNew(RequirementsInput input, String why) {
+  private List<Dependency> allNew(ApplicableRequirements input, String why) {
     listener.warn("all of " + input.path() + " counts as new: " + why);
     return List.of();
   }

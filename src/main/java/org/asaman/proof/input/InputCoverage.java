@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.applock.DependencyFileReader;
@@ -25,12 +25,12 @@ import org.asaman.proof.model.VerificationResult;
 
 /// Collects what an installer may take from the input files and a run does not verify.
 public record InputCoverage(
-    List<RequirementsInput> inputs,
+    List<ApplicableRequirements> inputs,
     Interpreter python,
     HostedWheels hosted,
     ProgressListener listener) {
   /// Refuses files that list nothing, as a failed export leaves them.
-  static void requireContent(List<RequirementsInput> inputs) {
+  static void requireContent(List<ApplicableRequirements> inputs) {
     if (lackContent(inputs)) {
       throw AsamanException.badFile(
           inputs.getFirst().path(),
@@ -40,7 +40,7 @@ public record InputCoverage(
   }
 
   /// A lock file, or a file with a resolver's header, can state that a project has no dependencies.
-  private static boolean lackContent(List<RequirementsInput> inputs) {
+  private static boolean lackContent(List<ApplicableRequirements> inputs) {
     return !inputs.isEmpty()
         && inputs.stream()
             .allMatch(input ->
@@ -69,7 +69,7 @@ public record InputCoverage(
     Set<Coverage.LeftOut> leftOut = new LinkedHashSet<>(wheels);
     warnOfHashes(leftOut);
     Set<String> groups = new TreeSet<>();
-    for (RequirementsInput input : inputs) {
+    for (ApplicableRequirements input : inputs) {
       UnselectedPackages omitted = input.omissions();
       leftOut.addAll(entries(Coverage.Reason.MARKER, omitted.byMarker()));
       leftOut.addAll(entries(Coverage.Reason.GROUP, omitted.byGroup()));

@@ -3,8 +3,8 @@ package org.asaman.proof.input;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
@@ -14,12 +14,12 @@ import org.asaman.proof.stress.Verdict;
 ///
 /// @param input names the indexes
 public record SyncedWheels(
-    BuildRequest request, RequirementsInput input, List<Own> built, List<Published> published) {
+    BuildRequest request, ApplicableRequirements input, List<Own> built, List<Published> published) {
   /// A wheel that the project builds.
   ///
   /// @param verdict how it compares with its rebuild; empty if none has run yet
   /// @param hint what the user should do if somebody has changed the wheel
-  public record Own(RecordedWheelRebuild build, Optional<Verdict> verdict, String hint) {}
+  public record Own(WheelRebuildRequest build, Optional<Verdict> verdict, String hint) {}
 
   /// A wheel that `only-binary` takes.
   ///

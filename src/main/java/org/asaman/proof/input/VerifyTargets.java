@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FolderArgumentExpander;
-import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.BuildService;
@@ -192,7 +192,7 @@ public final class VerifyTargets {
       originals.add(new Original.ByRecipe(path, Recipe.read(path)));
     } else if (VirtualEnvironment.isEnvironment(path)) {
       throwUsageIf(
-          UserLockFinder.isOutputFolder(path),
+          ExpectedBuildInputsFinder.isOutputFolder(path),
           path + " is both a folder of your wheels and a virtual environment",
           "see who put pyvenv.cfg or the wheels there, and remove them");
       environment(VirtualEnvironment.of(path));
@@ -230,7 +230,7 @@ public final class VerifyTargets {
     boolean here = folder.toAbsolutePath().normalize().equals(Path.of("").toAbsolutePath());
     // Whoever built the wheels must not bring the files that judge them.
     if (VirtualEnvironment.isEnvironment(folder)
-        || (!here && UserLockFinder.isOutputFolder(folder))) {
+        || (!here && ExpectedBuildInputsFinder.isOutputFolder(folder))) {
       return List.of();
     }
     List<Path> found = DependencyFileFinder.find(folder);
@@ -339,7 +339,7 @@ public final class VerifyTargets {
                 && isReleaseFolder(wheel.path().resolveSibling(""))
             ? unpublished.withSource(wheel)
             : original);
-    List<RequirementsInput> inputs = builds.inputs();
+    List<ApplicableRequirements> inputs = builds.inputs();
     inputs.stream()
         .filter(input -> pipes.contains(input.path()))
         .forEach(input -> InputCoverage.requireContent(List.of(input)));
@@ -353,10 +353,10 @@ public final class VerifyTargets {
   }
 
   /// A wheel is left out only if no target leads to it.
-  private void findNoBinary(List<RequirementsInput> inputs, PublishedWheelRebuilder builds) {
+  private void findNoBinary(List<ApplicableRequirements> inputs, PublishedWheelRebuilder builds) {
     Set<ProjectName> withWheels = new HashSet<>();
     dependencies.forEach(one -> withWheels.add(one.release().name()));
-    for (RequirementsInput input : inputs) {
+    for (ApplicableRequirements input : inputs) {
       List<ProjectName> names =
           input.file().lines().stream().flatMap(line -> line.target().name().stream()).toList();
       List<ProjectName> built =
@@ -374,7 +374,7 @@ public final class VerifyTargets {
   }
 
   /// pip joins the options of all files that it gets, so one can undo the `--no-binary` of another.
-  private static boolean allowsWheels(RequirementsInput input) {
+  private static boolean allowsWheels(ApplicableRequirements input) {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
         .anyMatch(use ->
@@ -382,7 +382,7 @@ public final class VerifyTargets {
   }
 
   /// Adds the packages whose markers do not hold here.
-  public void addOtherPlatforms(List<RequirementsInput> inputs, GroupAndExtraSelection selection) {
+  public void addOtherPlatforms(List<ApplicableRequirements> inputs, GroupAndExtraSelection selection) {
     Set<Release> here = dependencies.stream().map(Dependency::release).collect(Collectors.toSet());
     inputs.forEach(input -> addLines(input, OtherPlatforms.lines(input, selection)));
     dropRepeated();
@@ -392,7 +392,7 @@ public final class VerifyTargets {
         .forEach(behindMarkers::add);
   }
 
-  private void addLines(RequirementsInput input, List<RequirementLine> lines) {
+  private void addLines(ApplicableRequirements input, List<RequirementLine> lines) {
     Map<String, List<RequirementLine>> byName =
         listed.computeIfAbsent(input.path(), _ -> new HashMap<>());
     for (RequirementLine line : lines) {
@@ -415,7 +415,7 @@ public final class VerifyTargets {
     dependencies.removeIf(one -> !seen.add(one.permitted()));
   }
 
-  private void warnOfUnreadFiles(List<RequirementsInput> inputs, ProgressListener listener) {
+  private void warnOfUnreadFiles(List<ApplicableRequirements> inputs, ProgressListener listener) {
     inputs.stream()
         .flatMap(input -> input.file().files().stream())
         .forEach(file -> read.add(file.toAbsolutePath().normalize()));

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
 import org.asaman.engine.build.rebuild.StressTestRebuilder.RebuildResult;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.remote.RemoteCluster;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
@@ -40,10 +40,10 @@ public record Rebuilder(
     Map<Release, WheelWithBuildRecord> given,
     List<RemoteCluster> clusters,
     ProgressListener listener)
-    implements WheelHandler<List<Verdict>> {
+    implements BuildResultHandler<List<Verdict>> {
 
   @Override
-  public List<Verdict> onFailure(PackageOutcome.Failed why) {
+  public List<Verdict> onFailure(PackageBuildOutcome.Failed why) {
     return List.of(Verdict.of(why));
   }
 

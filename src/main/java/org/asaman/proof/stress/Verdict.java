@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.Problem;
 
@@ -32,7 +32,7 @@ public record Verdict(
     Optional<Problem> problem,
     Duration time) {
   /// The verdict on a package whose build failed. A bug of asaman is thrown instead.
-  public static Verdict of(PackageOutcome.Failed failure) {
+  public static Verdict of(PackageBuildOutcome.Failed failure) {
     if (failure.problem() instanceof Problem.Bug bug) {
       throw bug.cause();
     }

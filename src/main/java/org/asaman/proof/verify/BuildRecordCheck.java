@@ -17,7 +17,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
@@ -57,7 +57,7 @@ record BuildRecordCheck(
     PackageIndexClient index,
     Optional<Witnesses> witnesses,
     RebuildMode rebuild,
-    IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> synced,
+    IdentityHashMap<WheelRebuildRequest, SyncedWheels.Own> synced,
     ProgressListener progress) {
   private static final String NO_SOURCE =
       "the index lacks the source distribution that its build record names; pass the folder that"
@@ -65,12 +65,12 @@ record BuildRecordCheck(
 
   private static final int MOST_SHOWN = 20;
 
-  IdentityHashMap<RecordedWheelRebuild, VerificationResult> rebuild(
-      List<RecordedWheelRebuild> builds) throws InterruptedException {
-    IdentityHashMap<RecordedWheelRebuild, VerificationResult> results = new IdentityHashMap<>();
-    IdentityHashMap<RecordedWheelRebuild, Votes> votes = new IdentityHashMap<>();
-    Map<RecordedWheelRebuild.BatchKey, List<RecordedWheelRebuild>> batches = new LinkedHashMap<>();
-    for (RecordedWheelRebuild build : builds) {
+  IdentityHashMap<WheelRebuildRequest, VerificationResult> rebuild(
+      List<WheelRebuildRequest> builds) throws InterruptedException {
+    IdentityHashMap<WheelRebuildRequest, VerificationResult> results = new IdentityHashMap<>();
+    IdentityHashMap<WheelRebuildRequest, Votes> votes = new IdentityHashMap<>();
+    Map<WheelRebuildRequest.BatchKey, List<WheelRebuildRequest>> batches = new LinkedHashMap<>();
+    for (WheelRebuildRequest build : builds) {
       WheelWithBuildRecord wheel = build.wheel();
       Optional<Verdict> finished =
           Optional.ofNullable(synced.get(build)).flatMap(SyncedWheels.Own::verdict);
@@ -88,9 +88,9 @@ record BuildRecordCheck(
               result -> results.put(build, result),
               () -> batches.computeIfAbsent(build.batchKey(), _ -> new ArrayList<>()).add(build));
     }
-    for (List<RecordedWheelRebuild> batch : batches.values()) {
+    for (List<WheelRebuildRequest> batch : batches.values()) {
       Iterator<List<Verdict>> verdicts = verdicts(batch).iterator();
-      for (RecordedWheelRebuild build : batch) {
+      for (WheelRebuildRequest build : batch) {
         results.put(build, withVotes(build, verdicts.next().getFirst(), votes));
       }
     }
@@ -99,9 +99,9 @@ record BuildRecordCheck(
   }
 
   private VerificationResult withVotes(
-      RecordedWheelRebuild build,
+      WheelRebuildRequest build,
       Verdict verdict,
-      IdentityHashMap<RecordedWheelRebuild, Votes> all) {
+      IdentityHashMap<WheelRebuildRequest, Votes> all) {
     VerificationResult result = rebuilt(build, verdict);
     Votes votes = all.get(build);
     return votes == null
@@ -110,7 +110,7 @@ record BuildRecordCheck(
   }
 
   /// The outcome of a wheel whose record or lock contradicts the user's files.
-  private static Optional<WheelOutcome> refusal(RecordedWheelRebuild build) {
+  private static Optional<WheelOutcome> refusal(WheelRebuildRequest build) {
     ExpectedBuildInputs expected = build.expected();
     WheelWithBuildRecord wheel = build.wheel();
     boolean pinned = expected.isPinned();
@@ -149,7 +149,7 @@ record BuildRecordCheck(
   }
 
   /// What trusted builders signed, if that takes the place of a rebuild.
-  private Optional<VerificationResult> signed(RecordedWheelRebuild build, Votes said) {
+  private Optional<VerificationResult> signed(WheelRebuildRequest build, Votes said) {
     Hash sdist = Hash.sha256(build.wheel().record().inputs().sdist().sha256());
     boolean known =
         build
@@ -173,11 +173,11 @@ record BuildRecordCheck(
         : Optional.empty();
   }
 
-  private List<List<Verdict>> verdicts(List<RecordedWheelRebuild> batch)
+  private List<List<Verdict>> verdicts(List<WheelRebuildRequest> batch)
       throws InterruptedException {
     Map<Release, WheelWithBuildRecord> given =
         batch.stream()
-            .map(RecordedWheelRebuild::wheel)
+            .map(WheelRebuildRequest::wheel)
             .collect(
                 Collectors.toMap(
                     WheelWithBuildRecord::release,
@@ -230,7 +230,7 @@ record BuildRecordCheck(
     }
   }
 
-  private VerificationResult rebuilt(RecordedWheelRebuild build, Verdict verdict) {
+  private VerificationResult rebuilt(WheelRebuildRequest build, Verdict verdict) {
     boolean same =
         verdict.isReproducible() && verdict.sha256().equals(build.wheel().digest().hash());
     List<String> detail =
@@ -293,7 +293,7 @@ record BuildRecordCheck(
   }
 
   private VerificationResult result(
-      RecordedWheelRebuild build,
+      WheelRebuildRequest build,
       WheelOutcome outcome,
       RebuildAttempt attempt,
       Optional<BuildRecord> rebuilt) {

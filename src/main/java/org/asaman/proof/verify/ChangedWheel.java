@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.proof.model.Cause;
@@ -25,7 +25,7 @@ final class ChangedWheel {
   private ChangedWheel() {}
 
   /// Two rebuilds agree, and no other compiler or Python can explain the difference.
-  static boolean isShownBy(RecordedWheelRebuild build, Verdict verdict) {
+  static boolean isShownBy(WheelRebuildRequest build, Verdict verdict) {
     return verdict.differsFromEqualRebuilds()
         && (build.plan().toolchain().filter(pinned -> pinned.spec().isHermetic()).isPresent()
             || verdict.causes().stream().allMatch(cause -> cause.inputs().isEmpty()));

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.problem.AsamanException;
@@ -104,7 +104,7 @@ record CheckSequence(
 
     // Then check both links. A quick run does so at once, and any other shows all screens before it
     // builds.
-    IdentityHashMap<RecordedWheelRebuild, VerificationResult> rebuilt = new IdentityHashMap<>();
+    IdentityHashMap<WheelRebuildRequest, VerificationResult> rebuilt = new IdentityHashMap<>();
     ParallelTasks.InterruptibleFunction<ReleasePlan, List<VerificationResult>> check =
         plan -> progress.finished(plan, check(plan, screened, rebuilt, depth));
     if (options.quick()) {
@@ -118,7 +118,7 @@ record CheckSequence(
     }
 
     // Wheels with a build record are rebuilt together, as `asaman build` built them.
-    List<RecordedWheelRebuild> recorded =
+    List<WheelRebuildRequest> recorded =
         plans.stream().flatMap(plan -> plan.recorded().stream()).toList();
     if (!recorded.isEmpty()) {
       rebuilt.putAll(records.rebuild(recorded));
@@ -147,7 +147,7 @@ record CheckSequence(
   private List<VerificationResult> check(
       ReleasePlan plan,
       Map<Original, VerificationResult> screened,
-      Map<RecordedWheelRebuild, VerificationResult> rebuilt,
+      Map<WheelRebuildRequest, VerificationResult> rebuilt,
       Function<Original, Depth> depth)
       throws InterruptedException {
     List<VerificationResult> results = new ArrayList<>();
@@ -156,7 +156,7 @@ record CheckSequence(
       // Without a published wheel, the lock or the build record names the sdist.
       boolean fromSdist =
           result.has(Cause.NO_WHEEL)
-              || (plan.recorded().filter(RecordedWheelRebuild::isFromIndex).isPresent()
+              || (plan.recorded().filter(WheelRebuildRequest::isFromIndex).isPresent()
                   && !result.has(Cause.OTHER_INPUTS));
       results.add(
           fromSdist && sources.isPresent()

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -26,7 +26,7 @@ import org.asaman.proof.model.VerificationResult;
 record ReleasePlan(
     Dependency dependency,
     List<Original> wheels,
-    Optional<RecordedWheelRebuild> recorded,
+    Optional<WheelRebuildRequest> recorded,
     List<VerificationResult> settled,
     List<Coverage.LeftOut> leftOut,
     Map<String, String> yanked) {
@@ -35,7 +35,7 @@ record ReleasePlan(
     return new ReleasePlan(any, List.of(wheel), Optional.empty(), List.of(), List.of(), Map.of());
   }
 
-  static ReleasePlan of(RecordedWheelRebuild build) {
+  static ReleasePlan of(WheelRebuildRequest build) {
     WheelWithBuildRecord wheel = build.wheel();
     Dependency sdist = Dependency.of(wheel.release(), wheel.record().inputs().sdist().sha256());
     return new ReleasePlan(sdist, List.of(), Optional.of(build), List.of(), List.of(), Map.of());

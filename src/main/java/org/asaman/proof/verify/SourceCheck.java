@@ -14,7 +14,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -74,7 +74,7 @@ final class SourceCheck {
             service.environment(),
             listener);
     config =
-        builds.inputs().stream().map(RequirementsInput::config).findFirst().orElse(ProjectConfig.NONE);
+        builds.inputs().stream().map(ApplicableRequirements::config).findFirst().orElse(ProjectConfig.NONE);
     pythons =
         options.quick() || options.rebuild() == RebuildMode.NEVER ? List.of() : builds.rebuilders();
   }

@@ -18,9 +18,9 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.plan.VerificationInterpreters;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
-import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.plan.VerificationPythonFinder;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
@@ -79,7 +79,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
         "leave out --all-platforms, or name a lock file");
     List<VerificationResult> results = new ArrayList<>();
     Coverage coverage = synced.coverage();
-    Lazy<UserLockFinder> locks = new Lazy<>(() -> service.newUserLockFinder(request, listener));
+    Lazy<ExpectedBuildInputsFinder> locks = new Lazy<>(() -> service.newUserLockFinder(request, listener));
     List<UnrecordedWheel> unrecorded = unrecorded(targets, locks);
     unrecorded.forEach(one ->
         one.refusal()
@@ -94,7 +94,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
       }
       try (BuildService.RebuildSession builds =
           builds(
-              VerificationInterpreters.Scope.allIf(
+              VerificationPythonFinder.Scope.allIf(
                   !options.quick() || !targets.environments.isEmpty()))) {
         targets.resolve(builds, listener);
         if (options.allPlatforms()) {
@@ -132,14 +132,14 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   private List<VerificationResult> verifySynced(SyncedWheels wheels) throws InterruptedException {
     OnlyBinaryChecks onlyBinary = new OnlyBinaryChecks(wheels.published(), options);
     // The project's own wheels are already rebuilt, so they need no search for other Pythons.
-    VerificationInterpreters.Scope pythonScope =
-        VerificationInterpreters.Scope.allIf(
+    VerificationPythonFinder.Scope pythonScope =
+        VerificationPythonFinder.Scope.allIf(
             options.policy().requiresRepository() || onlyBinary.rebuildsAny());
     try (BuildService.RebuildSession builds =
         service.openRebuildSession(wheels.request(), wheels.input(), pythonScope, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans = new ArrayList<>();
-      IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own = new IdentityHashMap<>();
+      IdentityHashMap<WheelRebuildRequest, SyncedWheels.Own> own = new IdentityHashMap<>();
       for (SyncedWheels.Own wheel : wheels.built()) {
         plans.add(ReleasePlan.of(wheel.build()));
         own.put(wheel.build(), wheel);
@@ -169,7 +169,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   public List<DecidedWheel> screen(SyncedWheels wheels) throws InterruptedException {
     try (BuildService.RebuildSession builds =
         service.openRebuildSession(
-            wheels.request(), wheels.input(), VerificationInterpreters.Scope.TARGET, listener)) {
+            wheels.request(), wheels.input(), VerificationPythonFinder.Scope.TARGET, listener)) {
       WheelSelector selector = selector(builds);
       List<ReleasePlan> plans =
           ParallelTasks.mapIo(
@@ -184,13 +184,13 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   private static List<UnrecordedWheel> unrecorded(
-      VerifyTargets targets, Supplier<UserLockFinder> locks) {
+      VerifyTargets targets, Supplier<ExpectedBuildInputsFinder> locks) {
     Map<Path, Boolean> outputs = new HashMap<>();
     List<UnrecordedWheel> found = new ArrayList<>();
     for (Original original : targets.originals) {
       if (original instanceof Original.OnDisk wheel
           && outputs.computeIfAbsent(
-              wheel.path().resolveSibling(""), UserLockFinder::containsBuiltWheels)
+              wheel.path().resolveSibling(""), ExpectedBuildInputsFinder::containsBuiltWheels)
           && !locks.get().isEmpty()) {
         found.add(
             new UnrecordedWheel(wheel, locks.get().expectedInputs(wheel.name(), Optional.empty())));
@@ -200,9 +200,9 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   }
 
   private List<VerificationResult> verifyRecorded(
-      List<WheelWithBuildRecord> wheels, UserLockFinder locks) throws InterruptedException {
+      List<WheelWithBuildRecord> wheels, ExpectedBuildInputsFinder locks) throws InterruptedException {
     try (BuildService.RebuildSession builds =
-        builds(VerificationInterpreters.Scope.allIf(options.policy().requiresRepository()))) {
+        builds(VerificationPythonFinder.Scope.allIf(options.policy().requiresRepository()))) {
       return checks(builds)
           .run(
               wheels.stream().map(wheel -> ReleasePlan.of(locks.planRebuild(wheel))).toList(),
@@ -295,10 +295,10 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   /// Reads the input files and finds the interpreters. Index pages are remembered until it is
   /// closed.
   public BuildService.RebuildSession builds() throws InterruptedException {
-    return builds(VerificationInterpreters.Scope.ALL);
+    return builds(VerificationPythonFinder.Scope.ALL);
   }
 
-  private BuildService.RebuildSession builds(VerificationInterpreters.Scope pythonScope)
+  private BuildService.RebuildSession builds(VerificationPythonFinder.Scope pythonScope)
       throws InterruptedException {
     return service.openRebuildSession(options.request(), selection(), pythonScope, listener);
   }
@@ -317,7 +317,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
 
   private CheckSequence checks(
       BuildService.RebuildSession builds,
-      IdentityHashMap<RecordedWheelRebuild, SyncedWheels.Own> own) {
+      IdentityHashMap<WheelRebuildRequest, SyncedWheels.Own> own) {
     HostedWheels hosted = new HostedWheels(service.store(), builds.index());
     return new CheckSequence(
         hosted,

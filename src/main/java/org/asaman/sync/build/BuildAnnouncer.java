@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.build.frontend.BuildDurationCache;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -110,10 +110,10 @@ final class BuildAnnouncer implements ProgressListener {
 
   /// Remembers the long builds that a failed sync finished, so the next sync does not announce
   /// them.
-  void rememberFinished(List<PackageOutcome> outcomes) {
+  void rememberFinished(List<PackageBuildOutcome> outcomes) {
     Set<String> done =
-        PackageOutcome.builtWheels(outcomes).stream()
-            .map(PackageOutcome.Wheel::name)
+        PackageBuildOutcome.builtWheels(outcomes).stream()
+            .map(PackageBuildOutcome.Wheel::name)
             .collect(Collectors.toSet());
     plan.wheels(PlannedWheel.Action.BUILD).stream()
         .filter(planned ->

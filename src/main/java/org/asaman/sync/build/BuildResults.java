@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.buildrecord.BuildRecord;
@@ -20,13 +20,13 @@ import org.asaman.sync.read.WheelFile;
 /// @param failedOn each failed package, with the target for which it first failed. It is not built
 ///   again for other Pythons or platforms
 public record BuildResults(
-    SyncPlan plan, List<PackageOutcome> outcomes, Map<ProjectName, PythonBuildTarget> failedOn) {
+    SyncPlan plan, List<PackageBuildOutcome> outcomes, Map<ProjectName, PythonBuildTarget> failedOn) {
   public static BuildResults start(SyncPlan plan) {
     return new BuildResults(plan, List.of(), Map.of());
   }
 
-  public List<PackageOutcome.Failed> failures() {
-    return PackageOutcome.failures(outcomes);
+  public List<PackageBuildOutcome.Failed> failures() {
+    return PackageBuildOutcome.failures(outcomes);
   }
 
   boolean hasFailed(RequirementLine line) {
@@ -34,18 +34,18 @@ public record BuildResults(
   }
 
   /// Returns a copy that includes the finished and failed builds of one Python and platform.
-  BuildResults with(PythonBuildTarget target, List<PackageOutcome> added, CacheStore store) {
+  BuildResults with(PythonBuildTarget target, List<PackageBuildOutcome> added, CacheStore store) {
     Map<ProjectName, PythonBuildTarget> failed = new HashMap<>(failedOn);
     List<WheelFile> wheels = new ArrayList<>();
-    for (PackageOutcome outcome : added) {
+    for (PackageBuildOutcome outcome : added) {
       switch (outcome) {
-        case PackageOutcome.Failed failure ->
+        case PackageBuildOutcome.Failed failure ->
             failure.project().ifPresent(name -> failed.putIfAbsent(name, target));
-        case PackageOutcome.Published wheel ->
+        case PackageBuildOutcome.Published wheel ->
             wheels.add(
                 new WheelFile(
                     wheel.file(), wheel.digest(), Optional.empty(), WheelFile.Origin.DOWNLOADED));
-        case PackageOutcome.Wheel wheel ->
+        case PackageBuildOutcome.Wheel wheel ->
             wheels.add(
                 new WheelFile(
                     wheel.file(),

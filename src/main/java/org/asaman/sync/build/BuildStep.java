@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PublishedWheelPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -59,8 +59,8 @@ public record BuildStep(BuildService engine, BuildPlanner planner, BuildPurpose 
     if (missing.isEmpty()) {
       return results;
     }
-    Map<Release, PackagePlan> packages = new LinkedHashMap<>();
-    List<PublishedWheelPlan> published = new ArrayList<>();
+    Map<Release, PackageBuildPlan> packages = new LinkedHashMap<>();
+    List<WheelDownloadPlan> published = new ArrayList<>();
     for (PlannedWheel planned : missing) {
       if (planned.action() == PlannedWheel.Action.BUILD) {
         packages.putIfAbsent(planned.lockedRelease(), planned.toBuild(plan.request().verifies()));

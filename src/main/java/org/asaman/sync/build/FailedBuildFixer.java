@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.loadtest.LoadTestResult;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.loadtest.WheelLoadResult;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.ConfigReader;
@@ -36,7 +36,7 @@ final class FailedBuildFixer {
   private final Attempts attempts;
   private final SyncLog log;
   private final Map<ProjectName, List<SuggestedBuildSettings>> tried = new TreeMap<>();
-  private final Map<ProjectName, PackageOutcome.Failed> givenUp = new TreeMap<>();
+  private final Map<ProjectName, PackageBuildOutcome.Failed> givenUp = new TreeMap<>();
   private final Map<ProjectName, PythonBuildTarget> failedOn = new TreeMap<>();
 
   /// Builds the project again with changed settings, and skips the packages that failed for good.
@@ -51,7 +51,7 @@ final class FailedBuildFixer {
     this.log = log;
   }
 
-  static Optional<SuggestedBuildSettings> adviceFor(PackageOutcome.Failed failed) {
+  static Optional<SuggestedBuildSettings> adviceFor(PackageBuildOutcome.Failed failed) {
     return failed.problem().rootCause() instanceof Problem.BuildFailed build
             && failed.project().isPresent()
         ? build.suggestedSettings()
@@ -76,27 +76,27 @@ final class FailedBuildFixer {
     if (!tried.isEmpty()) {
       SettingsWriter.save(file, edits(), log);
     }
-    List<PackageOutcome> outcomes = new ArrayList<>(givenUp.values());
+    List<PackageBuildOutcome> outcomes = new ArrayList<>(givenUp.values());
     last.outcomes().stream()
         .filter(outcome ->
-            !(outcome instanceof PackageOutcome.Failed failed && failed.project().isPresent()))
+            !(outcome instanceof PackageBuildOutcome.Failed failed && failed.project().isPresent()))
         .forEach(outcomes::add);
     return new BuildResults(last.plan(), outcomes, failedOn);
   }
 
   /// Returns the failed builds, and the wheels that a suggested fix built but that fail to import.
-  private List<PackageOutcome.Failed> failures(BuildResults attempt) {
+  private List<PackageBuildOutcome.Failed> failures(BuildResults attempt) {
     failedOn.putAll(attempt.failedOn());
-    List<PackageOutcome.Failed> all = new ArrayList<>(attempt.failures());
-    for (PackageOutcome.Wheel wheel : PackageOutcome.builtWheels(attempt.outcomes())) {
+    List<PackageBuildOutcome.Failed> all = new ArrayList<>(attempt.failures());
+    for (PackageBuildOutcome.Wheel wheel : PackageBuildOutcome.builtWheels(attempt.outcomes())) {
       if (tried.containsKey(ProjectName.of(wheel.name()))) {
         wheel
             .checks()
             .load()
-            .filter(load -> load.status() == LoadTestResult.Status.FAILS)
+            .filter(load -> load.status() == WheelLoadResult.Status.FAILS)
             .ifPresent(load ->
                 all.add(
-                    new PackageOutcome.Failed(
+                    new PackageBuildOutcome.Failed(
                         wheel.subject(),
                         Optional.of(ProjectName.of(wheel.name())),
                         new Problem.BuildFailed(
@@ -115,7 +115,7 @@ final class FailedBuildFixer {
 
   private static Set<ProjectName> withWheels(BuildResults attempt) {
     return Stream.concat(
-            PackageOutcome.builtWheels(attempt.outcomes()).stream()
+            PackageBuildOutcome.builtWheels(attempt.outcomes()).stream()
                 .map(wheel -> ProjectName.of(wheel.name())),
             attempt.plan().wheels(PlannedWheel.Action.KEEP).stream()
                 .flatMap(planned -> planned.release().stream())
@@ -124,8 +124,8 @@ final class FailedBuildFixer {
   }
 
   /// Queues the suggested fix of each failure for the next attempt, or gives up on the package.
-  private void follow(List<PackageOutcome.Failed> failures) {
-    Map<ProjectName, PackageOutcome.Failed> pending = new TreeMap<>();
+  private void follow(List<PackageBuildOutcome.Failed> failures) {
+    Map<ProjectName, PackageBuildOutcome.Failed> pending = new TreeMap<>();
     failures.forEach(failed ->
         failed
             .project()

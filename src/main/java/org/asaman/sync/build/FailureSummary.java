@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.problem.AsamanException;
@@ -29,15 +29,15 @@ record FailureSummary(
   private static final int LONGEST_CAUSE = 100;
   private static final String FIX = "--fix";
 
-  AsamanException of(List<PackageOutcome.Failed> all) {
-    Map<String, PackageOutcome.Failed> failures = new TreeMap<>();
+  AsamanException of(List<PackageBuildOutcome.Failed> all) {
+    Map<String, PackageBuildOutcome.Failed> failures = new TreeMap<>();
     all.forEach(failed -> failures.putIfAbsent(failed.subject(), failed));
-    List<Problem> problems = all.stream().map(PackageOutcome.Failed::problem).distinct().toList();
+    List<Problem> problems = all.stream().map(PackageBuildOutcome.Failed::problem).distinct().toList();
     List<String> lines = new ArrayList<>();
     Set<OnlyBinaryEntry> published = new TreeSet<>();
     boolean fix = false;
     boolean retry = false;
-    for (PackageOutcome.Failed failed : failures.values()) {
+    for (PackageBuildOutcome.Failed failed : failures.values()) {
       Optional<SuggestedBuildSettings> advice =
           FailedBuildFixer.adviceFor(failed).filter(_ -> request.mode() != SyncRequest.Mode.FIX);
       Optional<OnlyBinaryEntry> unbuildable =
@@ -90,7 +90,7 @@ record FailureSummary(
     };
   }
 
-  private static String cause(PackageOutcome.Failed failed) {
+  private static String cause(PackageBuildOutcome.Failed failed) {
     Problem problem = failed.problem().rootCause();
     String text =
         switch (problem) {

@@ -15,7 +15,7 @@ import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.WheelhouseClient;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
@@ -32,7 +32,7 @@ public final class FetchStep {
   private final SyncPlan plan;
   private final CacheStore store;
   private final ProgressListener listener;
-  private final Lazy<IndexClients> indexes;
+  private final Lazy<PackageIndexClients> indexes;
   private final List<WheelhouseClient> wheelhouses;
 
   public FetchStep(SyncPlan plan, BuildPlanner planner) {

@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.lock.LockAndBuildResult;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.LockPlan;
+import org.asaman.engine.plan.LockUpdatePlan;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -40,7 +40,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
   public SyncPlan preview(SyncPlan plan) throws InterruptedException {
     BuildResults results = run(BuildResults.start(plan), _ -> {}, false);
     AsamanException.throwIfAny(
-        results.failures().stream().map(PackageOutcome.Failed::problem).toList());
+        results.failures().stream().map(PackageBuildOutcome.Failed::problem).toList());
     return results.plan();
   }
 
@@ -54,7 +54,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
     ProgressListener log = planner.listener();
     PythonFinder pythons = new PythonFinder(project.request(), planner);
     log.onEvent(new ProgressEvent.Stage("getting Python"));
-    List<LockPlan> plans =
+    List<LockUpdatePlan> plans =
         planner.planLock(
             pythons.buildRequest(project.targets().stream().map(SyncTarget::python).toList()),
             upgrade);
@@ -67,7 +67,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
 
     BuildResults results = before;
     List<BuildLock> locks = new ArrayList<>();
-    for (LockPlan plan : plans) {
+    for (LockUpdatePlan plan : plans) {
       LockedInterpreter python = LockedInterpreter.of(plan.unlockedPlan().python());
       log.onEvent(new ProgressEvent.Stage("building for Python " + python.target()));
       LockAndBuildResult result =
@@ -91,7 +91,7 @@ public record LockUpdater(BuildService engine, BuildPlanner planner) {
 
   /// Decides what to lock and build for one Python. If a package already has a wheel that might be
   /// reused, it is locked but not built.
-  private static TargetBuildPlan target(LockPlan lock, LockedInterpreter python, BuildResults results) {
+  private static TargetBuildPlan target(LockUpdatePlan lock, LockedInterpreter python, BuildResults results) {
     SyncPlan plan = results.plan();
     Set<Path> outdated =
         plan.wheels().stream()

@@ -16,7 +16,7 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.fetch.SdistRequest;
@@ -95,7 +95,7 @@ final class Prefetch implements AutoCloseable {
     private final SyncTarget target;
     private final List<PlannedWheel> wheels;
     private final CacheStore store;
-    private final IndexClients indexes;
+    private final PackageIndexClients indexes;
     private final SourceFetcher sources;
     private final CondaToolchainProvider channel;
     private final Supplier<PinnedToolchain> shared;

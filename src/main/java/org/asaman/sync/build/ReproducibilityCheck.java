@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.plan.PlannedWheel;
@@ -19,8 +19,8 @@ import org.asaman.sync.read.WheelFile;
 final class ReproducibilityCheck {
   private ReproducibilityCheck() {}
 
-  static List<PackageOutcome.Failed> failures(SyncPlan plan) {
-    List<PackageOutcome.Failed> failures = new ArrayList<>();
+  static List<PackageBuildOutcome.Failed> failures(SyncPlan plan) {
+    List<PackageBuildOutcome.Failed> failures = new ArrayList<>();
     for (PlannedWheel planned : plan.wheels(PlannedWheel.Action.KEEP)) {
       WheelFile wheel = planned.chosenWheel();
       VerifiedFileIndex listed = plan.project().listed();
@@ -44,7 +44,7 @@ final class ReproducibilityCheck {
                         plan.request().input(),
                         release.name()));
         failures.add(
-            new PackageOutcome.Failed(
+            new PackageBuildOutcome.Failed(
                 release.displayName(), Optional.of(release.name()), problem, Duration.ZERO));
       }
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlan;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
@@ -24,9 +24,9 @@ import org.asaman.sync.read.WheelFile;
 /// Checks that a wheel with the stable ABI loads in each Python that shares it.
 record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
   /// Returns a failure for each wheel that a Python cannot load.
-  List<PackageOutcome.Failed> run(BuildResults results) throws InterruptedException {
+  List<PackageBuildOutcome.Failed> run(BuildResults results) throws InterruptedException {
     SyncPlan plan = results.plan();
-    List<PackageOutcome.Failed> failures = new ArrayList<>();
+    List<PackageBuildOutcome.Failed> failures = new ArrayList<>();
     for (SyncTarget target : plan.project().targets()) {
       List<WheelFile> shared =
           plan.wheels(target).stream()
@@ -55,7 +55,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
     return failures;
   }
 
-  private static Optional<PackageOutcome.Failed> checkModuleNames(
+  private static Optional<PackageBuildOutcome.Failed> checkModuleNames(
       WheelFile wheel, SyncTarget target) {
     String python = target.key().python();
     if (PythonVersionName.OLDEST_FIRST.compare(python, "3.15") >= 0) {
@@ -65,7 +65,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
         .filter(WheelContents::needsPython315)
         .findFirst()
         .map(path ->
-            new PackageOutcome.Failed(
+            new PackageBuildOutcome.Failed(
                 wheel.release().displayName(),
                 Optional.of(wheel.name().name()),
                 new Problem.BadFile(
@@ -79,7 +79,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
                 Duration.ZERO));
   }
 
-  private List<PackageOutcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels)
+  private List<PackageBuildOutcome.Failed> load(SyncPlan plan, SyncTarget target, List<Path> wheels)
       throws InterruptedException {
     BuildPlan system =
         planner.planSync(
@@ -89,7 +89,7 @@ record SharedWheelCheck(BuildService engine, BuildPlanner planner) {
             List.of(),
             List.of());
     TargetBuildPlan.Destination test = new TargetBuildPlan.ToLoadTest(plan.finished(target), wheels);
-    return PackageOutcome.failures(
+    return PackageBuildOutcome.failures(
         engine.build(new TargetBuildPlan(system, Optional.empty(), test), planner).outcomes());
   }
 }

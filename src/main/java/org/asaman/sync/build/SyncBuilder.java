@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.config.ProjectConfig;
@@ -49,7 +49,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
               .run(results);
     }
     SyncProject project = results.plan().project();
-    List<PackageOutcome.Failed> unloadable =
+    List<PackageBuildOutcome.Failed> unloadable =
         project.needsNewLock()
             ? List.of()
             : new SharedWheelCheck(engine, engine.newPlanner(project.files(), log)).run(results);
@@ -63,7 +63,7 @@ public record SyncBuilder(BuildService engine, SyncLog log, List<String> command
           replanner.plan(SettingsWriter.saveAndRead(project, project.request().oldestFirst(), log)),
           replanner);
     }
-    List<PackageOutcome.Failed> failures =
+    List<PackageBuildOutcome.Failed> failures =
         Stream.of(results.failures(), unloadable, ReproducibilityCheck.failures(results.plan()))
             .flatMap(List::stream)
             .toList();

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
-import org.asaman.engine.plan.IndexClients;
-import org.asaman.engine.plan.OutputFolderGuard;
+import org.asaman.engine.plan.PackageIndexClients;
+import org.asaman.engine.plan.OutputFolderInputFilter;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -115,7 +115,7 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
   }
 
   /// Installs the user's own projects as uv or Poetry would: with their settings, and no sandbox.
-  void installLocal(List<LocalFolder> folders, IndexClients indexes) {
+  void installLocal(List<LocalFolder> folders, PackageIndexClients indexes) {
     SyncRequest request = environment.request();
     boolean searchesOutput = searchesOutputFolder(request);
     boolean usesUvIndexes =
@@ -224,7 +224,7 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
         });
     UV_INDEX_VARIABLES.forEach(name ->
         locations.addAll(List.of(host.environment().getOrDefault(name, "").split("[, =]"))));
-    OutputFolderGuard folder = new OutputFolderGuard(request.output(), List.of());
+    OutputFolderInputFilter folder = new OutputFolderInputFilter(request.output(), List.of());
     return locations.stream().anyMatch(location -> folder.contains(location, request.root()));
   }
 

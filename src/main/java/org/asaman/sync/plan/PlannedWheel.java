@@ -10,10 +10,10 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.PublishedWheelCheck;
-import org.asaman.engine.plan.PublishedWheelPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.PinnedWheelValidator;
+import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -110,20 +110,20 @@ public record PlannedWheel(
   /// Returns the instructions to build this wheel.
   ///
   /// @param strict whether to fail if the index does not list the file of a pinned build tool
-  public PackagePlan toBuild(boolean strict) {
+  public PackageBuildPlan toBuild(boolean strict) {
     InstallerConfig installer = target.input().installer();
-    return PackagePlan.of(line, installer.config(), Optional.of(pins(strict)), installer);
+    return PackageBuildPlan.of(line, installer.config(), Optional.of(pins(strict)), installer);
   }
 
   /// Returns the instructions to download the published wheel.
-  public PublishedWheelPlan toDownload() {
-    return new PublishedWheelPlan(line, published(), Optional.of(lockFile(false)));
+  public WheelDownloadPlan toDownload() {
+    return new WheelDownloadPlan(line, published(), Optional.of(lockFile(false)));
   }
 
   /// Throws unless asaman's lock pins the published wheel that a sync would choose.
   public void requireBestPublished(
       Supplier<List<Interpreter>> pythons, Supplier<PackageIndexClient> index) {
-    new PublishedWheelCheck(target.lock(), line, published().orElseThrow())
+    new PinnedWheelValidator(target.lock(), line, published().orElseThrow())
         .requireBestMatch(lockFile(true), pythons, index);
   }
 
@@ -134,8 +134,8 @@ public record PlannedWheel(
         line, file.file(), file.name(), file.digest().hash(), stated, rebuilds);
   }
 
-  private PinSource.Locked pins(boolean strict) {
-    return new PinSource.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
+  private BuildPinSource.Locked pins(boolean strict) {
+    return new BuildPinSource.Locked(lockFile(strict), target.lock(), entry().orElseThrow());
   }
 
   /// Whether asaman's lock agrees with the current build settings of pip and uv for this package.

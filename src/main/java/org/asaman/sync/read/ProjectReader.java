@@ -14,7 +14,7 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.plan.LockFreshness;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
@@ -139,21 +139,21 @@ public final class ProjectReader {
         Optional.of(lock));
   }
 
-  private static List<LockStatus.Difference> lockDifferences(
+  private static List<LockFreshness.Difference> lockDifferences(
       SyncRequest request, List<SyncTarget> targets, InputFileCache.LazyLock lock) {
     try {
       if (lock.content().get().isEmpty()) {
-        return List.of(new LockStatus.Difference(LockStatus.Reason.UNREADABLE, "it is missing"));
+        return List.of(new LockFreshness.Difference(LockFreshness.Reason.UNREADABLE, "it is missing"));
       }
     } catch (AsamanException e) {
       if (request.locked() || (lock.tryRead().isEmpty() && !request.upgrade().upgradeAll())) {
         throw e;
       }
       return List.of(
-          new LockStatus.Difference(
-              LockStatus.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
+          new LockFreshness.Difference(
+              LockFreshness.Reason.UNREADABLE, ProblemFormatter.oneLine(e.problem())));
     }
-    Set<LockStatus.Difference> differences = new LinkedHashSet<>();
+    Set<LockFreshness.Difference> differences = new LinkedHashSet<>();
     PackageSelection recorded = lock.header().get().selection();
     PackageSelection chosen = request.build().packages();
     // Compare the groups and extras only if the lock records them, which the oldest locks do not.
@@ -165,7 +165,7 @@ public final class ProjectReader {
       String options =
           recorded.options().isEmpty() ? "no options" : String.join(" ", recorded.options());
       differences.add(
-          new LockStatus.Difference(LockStatus.Reason.CHOICES, "it records " + options));
+          new LockFreshness.Difference(LockFreshness.Reason.LOCK_OPTIONS, "it records " + options));
     }
     targets.forEach(target -> differences.addAll(target.status().orElseThrow().differences()));
     return List.copyOf(differences);
@@ -182,7 +182,7 @@ public final class ProjectReader {
     for (SyncTarget target : targets) {
       target
           .status()
-          .map(LockStatus::entries)
+          .map(LockFreshness::entries)
           .orElse(Map.of())
           .forEach((line, entry) -> {
             Release release = entry.release();

@@ -12,7 +12,7 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ProjectPythonFinder;
-import org.asaman.engine.plan.VerificationInterpreters;
+import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -106,7 +106,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   Interpreter defaultPython() {
     return planner
         .systemFactory()
-        .findVerificationPythons(request.build(), VerificationInterpreters.Scope.TARGET)
+        .findVerificationPythons(request.build(), VerificationPythonFinder.Scope.TARGET)
         .getFirst();
   }
 

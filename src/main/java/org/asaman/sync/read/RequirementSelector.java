@@ -9,9 +9,9 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.plan.OutputFolderGuard;
-import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.LockFreshness;
+import org.asaman.engine.plan.OutputFolderInputFilter;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -35,13 +35,13 @@ record RequirementSelector(
     for (LinuxTargetPlatform platform : request.kind().platforms()) {
       for (String version : request.kind().pythons()) {
         LockedInterpreter python = interpreter(request, version, platform);
-        RequirementsInput input = requirements(request, python);
+        ApplicableRequirements input = requirements(request, python);
         targets.add(
             new SyncTarget(
                 python,
                 input,
                 python.markers(host),
-                lock.map(pins -> LockStatus.of(pins, python, input, request.build()))));
+                lock.map(pins -> LockFreshness.of(pins, python, input, request.build()))));
       }
     }
     return List.copyOf(targets);
@@ -103,10 +103,10 @@ record RequirementSelector(
         .findFirst();
   }
 
-  private RequirementsInput requirements(SyncRequest request, LockedInterpreter python) {
-    RequirementsInput input =
+  private ApplicableRequirements requirements(SyncRequest request, LockedInterpreter python) {
+    ApplicableRequirements input =
         files.select(request.input(), request.build().noHash(), python.markers(host));
-    OutputFolderGuard folder = new OutputFolderGuard(request.output(), input.lines());
+    OutputFolderInputFilter folder = new OutputFolderInputFilter(request.output(), input.lines());
     for (RequirementLine line : input.lines()) {
       if (request.usesTable()
           && line.hashes().isEmpty()

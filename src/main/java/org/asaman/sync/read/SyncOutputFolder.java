@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.lock.file.BuildLockFile;
-import org.asaman.engine.plan.buildrecord.UserLockFinder;
+import org.asaman.engine.plan.buildrecord.ExpectedBuildInputsFinder;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.formats.config.ProjectConfig;
@@ -47,7 +47,7 @@ public record SyncOutputFolder(
   /// or a plain file, so that a pull request cannot skip the check by replacing the folder.
   public static List<SyncOutputFolder> find(Path path) {
     Path folder = path.normalize();
-    boolean isLikelyOutput = folder.endsWith("wheels") || UserLockFinder.hasBuildRecords(folder);
+    boolean isLikelyOutput = folder.endsWith("wheels") || ExpectedBuildInputsFinder.hasBuildRecords(folder);
     try {
       // Trust the settings first, as edited generated files could otherwise select a weaker check.
       Optional<SyncOutputFolder> found = findByTable(folder, isLikelyOutput);
@@ -168,7 +168,7 @@ public record SyncOutputFolder(
             || synced.stream()
                 .anyMatch(project ->
                     isSamePath(project.output(), folder)
-                        || (UserLockFinder.hasBuildRecords(folder)
+                        || (ExpectedBuildInputsFinder.hasBuildRecords(folder)
                             && hasAllWheels(folder, project.verifiedFile())))
         ? Optional.of(
             new SyncOutputFolder(

@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.plan.LockStatus;
+import org.asaman.engine.plan.LockFreshness;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -29,7 +29,7 @@ public record SyncProject(
     List<SyncTarget> targets,
     Optional<MultiTargetBuildLock> committedLock,
     Optional<MultiTargetBuildLock> newLock,
-    List<LockStatus.Difference> outdated,
+    List<LockFreshness.Difference> outdated,
     VerifiedFileIndex listed,
     Map<Release, List<WheelFile>> wheels) {
 
@@ -54,7 +54,7 @@ public record SyncProject(
 
   /// Explains why asaman's lock is out of date, with one message for each reason.
   public List<String> lockDifferences() {
-    return outdated.stream().map(LockStatus.Difference::message).distinct().toList();
+    return outdated.stream().map(LockFreshness.Difference::message).distinct().toList();
   }
 
   public List<WheelFile> allWheels() {
@@ -74,7 +74,7 @@ public record SyncProject(
   }
 
   /// The indexes that its builds use. A page that is read before them is not fetched again.
-  public IndexClients indexesOfBuilds(BuildPlanner planner) {
+  public PackageIndexClients indexesOfBuilds(BuildPlanner planner) {
     return request.kind().hermetic()
         ? planner.hermeticIndexClients(
             request.build(),
@@ -84,7 +84,7 @@ public record SyncProject(
   }
 
   /// The package indexes from the application's lock and the command line.
-  public IndexClients indexes(BuildPlanner planner) {
+  public PackageIndexClients indexes(BuildPlanner planner) {
     return planner.indexClients(request.build(), targets.stream().map(SyncTarget::input).toList());
   }
 }

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
@@ -96,7 +96,7 @@ final class WheelRebuilds implements BuildPurpose {
     }
     PythonVersionName locked = target.lock().interpreter().name();
     return build.withPython(
-        RecordedWheelRebuild.closestPython(
+        WheelRebuildRequest.closestPython(
                 planner.findVerificationPythons(build), locked, locked.version())
             .executable());
   }
@@ -104,21 +104,21 @@ final class WheelRebuilds implements BuildPurpose {
   @Override
   public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
     return new TargetBuildPlan.ToVerifier(engine ->
-        new WheelHandler<>() {
+        new BuildResultHandler<>() {
           @Override
-          public PackageOutcome onBuilt(BuiltWheel wheel) throws InterruptedException {
+          public PackageBuildOutcome onBuilt(BuiltWheel wheel) throws InterruptedException {
             return compare(new Key(target.key(), wheel.source().release()), wheel, engine);
           }
 
           @Override
-          public PackageOutcome onFailure(PackageOutcome.Failed failure) {
+          public PackageBuildOutcome onFailure(PackageBuildOutcome.Failed failure) {
             addFailure(failure, plan.wheels(target));
             return failure;
           }
         });
   }
 
-  private void addFailure(PackageOutcome.Failed failure, List<PlannedWheel> wheels) {
+  private void addFailure(PackageBuildOutcome.Failed failure, List<PlannedWheel> wheels) {
     failure.project().ifPresent(name -> problems.put(name, failure.problem()));
     for (PlannedWheel planned : wheels) {
       if (planned.lockedRelease().displayName().equals(failure.subject())) {
@@ -133,7 +133,7 @@ final class WheelRebuilds implements BuildPurpose {
 
   /// Compares a rebuilt wheel with the project's wheel. Returns the one whose hash belongs in the
   /// verified file.
-  private PackageOutcome compare(Key key, BuiltWheel built, StressTestRebuilder engine)
+  private PackageBuildOutcome compare(Key key, BuiltWheel built, StressTestRebuilder engine)
       throws InterruptedException {
     CacheStore store = engine.store();
     WheelWithBuildRecord rebuilt =
@@ -154,7 +154,7 @@ final class WheelRebuilds implements BuildPurpose {
     }
     rebuilds.put(key, new Rebuild(tested, verdict));
     WheelWithBuildRecord wheel = isListed(tested) ? tested : rebuilt;
-    return PackageOutcome.Wheel.unchecked(
+    return PackageBuildOutcome.Wheel.unchecked(
         built.name(),
         built.version(),
         wheel.wheel(),

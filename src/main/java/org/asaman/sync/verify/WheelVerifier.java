@@ -15,7 +15,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
-import org.asaman.engine.plan.buildrecord.RecordedWheelRebuild;
+import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -197,7 +197,7 @@ final class WheelVerifier {
         request.build().withRequirementsAndSettings(List.of(), request.build().settings());
     return Optional.of(
         new SyncedWheels.Own(
-            RecordedWheelRebuild.of(
+            WheelRebuildRequest.of(
                 wheel.get(), expected, build, pythons.get(), List.of(planned.target().input())),
             rebuild.flatMap(WheelRebuilds.Rebuild::verdict),
             "find out who changed it, delete it"

@@ -16,8 +16,8 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.plan.LockStatus;
-import org.asaman.engine.plan.OutputFolderGuard;
+import org.asaman.engine.plan.LockFreshness;
+import org.asaman.engine.plan.OutputFolderInputFilter;
 import org.asaman.engine.service.BuildService;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
@@ -38,7 +38,7 @@ public final class WheelOwnership {
   private final SyncRequest request;
   private final VerifiedFileIndex listed;
   private final List<BuildLock> locks;
-  private final OutputFolderGuard folder;
+  private final OutputFolderInputFilter folder;
   private final CacheStore store;
   private final ProjectGit git;
   private final Map<String, Boolean> inHistory = new HashMap<>();
@@ -56,9 +56,9 @@ public final class WheelOwnership {
                 project.committedLock().stream().flatMap(lock -> lock.locks().stream()),
                 project.targets().stream()
                     .flatMap(target -> target.status().stream())
-                    .map(LockStatus::lock))
+                    .map(LockFreshness::lock))
             .toList();
-    this.folder = new OutputFolderGuard(request.output(), project.buildableLines());
+    this.folder = new OutputFolderInputFilter(request.output(), project.buildableLines());
     this.store = engine.store();
     this.git = new ProjectGit(request.root(), engine.environment());
     this.key =

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests planning with the build locks in `src/test/frozen`. Nothing is downloaded or built.
+/// Tests planning with the sample lock files in `src/test/frozen`. Nothing is downloaded or built.
 final class BuildPlannerTest {
   private static final String TINY_REQUIREMENT =
       "tiny==1.0 --hash=sha256:e88c649ad85bbd553313d3abec939fba2aa542aa9d232cbb9b3755382b8fd582\n";
@@ -127,7 +127,7 @@ final class BuildPlannerTest {
                     writeRequirements(
                         "plain", TINY_REQUIREMENT + "old==1; python_version < '3'\n")))
             .getFirst();
-    assertThat(plan.packages()).extracting(PackagePlan::pins).containsExactly(new PinSource.None());
+    assertThat(plan.packages()).extracting(PackageBuildPlan::pins).containsExactly(new BuildPinSource.None());
     assertThat(plan.system().toolchain()).isEmpty();
     assertThat(plan.system().rootfs()).isEmpty();
   }
@@ -161,13 +161,13 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void readsEachFileOnce() throws IOException {
+  void readsRequirementsAndLockOnlyOnce() throws IOException {
     Path file = writeLockedRequirements("host", TINY_REQUIREMENT);
-    List<PackagePlan> originalPlans = planner.planBuild(request(file)).getFirst().packages();
+    List<PackageBuildPlan> originalPlans = planner.planBuild(request(file)).getFirst().packages();
     Files.writeString(file, "no requirement");
     Files.writeString(BuildLockFile.pathFor(file), "no lock");
     assertThat(planner.planBuild(request(file)).getFirst().packages())
-        .extracting(PackagePlan::pins)
+        .extracting(PackageBuildPlan::pins)
         .containsExactly(originalPlans.getFirst().pins());
   }
 
@@ -178,7 +178,7 @@ final class BuildPlannerTest {
             writeLockedRequirements(
                 "host", TINY_REQUIREMENT + "more==1 --hash=sha256:" + "0".repeat(64)));
     assertThatThrownBy(() -> planner.planBuild(request)).hasMessageContaining("more");
-    LockPlan plan = planner.planLock(request, LockUpdateOptions.DEFAULT).getFirst();
+    LockUpdatePlan plan = planner.planLock(request, LockUpdateOptions.DEFAULT).getFirst();
     assertThat(plan.lockedPackages())
         .extracting(packagePlan -> packagePlan.sdistRequest().project().orElseThrow().value())
         .containsExactly("tiny");
@@ -188,7 +188,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void infersHermeticBuildFromLock() throws IOException {
+  void buildsHermeticallyWithoutFlagIfLockPinsPython() throws IOException {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     assertThat(toolchainPlanner(request(file)).selectHermetic(Optional.empty()))
         .containsExactly(ToolchainRequest.exactly(lockedToolchain(file)));
@@ -206,7 +206,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void hermeticOptionCreatesOnlyMissingLocks() throws IOException {
+  void hermeticFlagDoesNotReplaceExistingLockFiles() throws IOException {
     Path unlockedFile = writeRequirements("plain", TINY_REQUIREMENT);
     BuildRequest request =
         request(HERMETIC, unlockedFile, writeLockedRequirements("host", TINY_REQUIREMENT));
@@ -232,7 +232,7 @@ final class BuildPlannerTest {
   }
 
   @Test
-  void keepsLockHermeticAfterMergeConflict() throws IOException {
+  void recoversToolchainSpecFromLockWithMergeConflict() throws IOException {
     Path file = writeLockedRequirements("hermetic", TINY_REQUIREMENT);
     ToolchainSpec spec = lockedToolchain(file).spec();
     Files.writeString(BuildLockFile.pathFor(file), "<<<<<<< ours\n", StandardOpenOption.APPEND);

@@ -64,7 +64,7 @@ final class ProjectPythonFinderTest {
   }
 
   @Test
-  void probingDoesNotRunPthFiles() throws IOException {
+  void inspectingVenvPythonDoesNotRunPthFiles() throws IOException {
     Path venvPython = createVenv(".venv");
     Path sitePackages =
         Files.createDirectories(folder.resolve(".venv").resolve(python.sitePackages()));

@@ -38,7 +38,7 @@ class PythonDiscoveryTest {
   }
 
   @Test
-  void ignoresHomeRelativeToWorkingDirectory(@TempDir Path folder) throws IOException {
+  void ignoresRelativePathInHomeVariable(@TempDir Path folder) throws IOException {
     Files.createSymbolicLink(
         Files.createDirectories(folder.resolve(".pyenv/versions/3.11.7/bin")).resolve("python3"),
         Interpreter.probe("python3", System.getenv()).binary());

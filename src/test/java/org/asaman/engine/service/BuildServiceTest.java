@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.BuildResult;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -163,8 +163,8 @@ final class BuildServiceTest {
     }
     List<Boolean> cacheHits = new ArrayList<>();
     for (Future<BuildResult> run : runs) {
-      PackageOutcome outcome = run.get().outcomes().getFirst();
-      cacheHits.add(outcome instanceof PackageOutcome.Wheel wheel && wheel.cached());
+      PackageBuildOutcome outcome = run.get().outcomes().getFirst();
+      cacheHits.add(outcome instanceof PackageBuildOutcome.Wheel wheel && wheel.cached());
     }
     assertThat(cacheHits).containsExactlyInAnyOrder(false, true, true);
   }
@@ -225,7 +225,7 @@ final class BuildServiceTest {
   }
 
   private static Path firstWheel(BuildResult result) {
-    if (result.outcomes().getFirst() instanceof PackageOutcome.Wheel wheel) {
+    if (result.outcomes().getFirst() instanceof PackageBuildOutcome.Wheel wheel) {
       return wheel.file();
     }
     throw new AssertionError(result.outcomes().toString());

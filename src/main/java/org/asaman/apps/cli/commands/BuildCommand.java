@@ -13,7 +13,7 @@ import org.asaman.apps.cli.terminal.ReleaseText;
 import org.asaman.apps.cli.terminal.ResultFiles;
 import org.asaman.apps.cli.terminal.VerdictReport;
 import org.asaman.engine.build.output.BuildResult;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.OutputFolderLayout;
@@ -140,7 +140,7 @@ public final class BuildCommand extends ProgramCommand {
 
   /// Beside each wheel, unless there is a folder for it.
   private void sign(BuildResult result, Author author) {
-    for (PackageOutcome.Wheel wheel : PackageOutcome.builtWheels(result.outcomes())) {
+    for (PackageBuildOutcome.Wheel wheel : PackageBuildOutcome.builtWheels(result.outcomes())) {
       BuildRecord record = record(wheel);
       if (evidence.folder.isPresent()) {
         new EvidenceFolder(evidence.folder(), author).add(record, wheel.file());
@@ -176,11 +176,11 @@ public final class BuildCommand extends ProgramCommand {
         : keepSources ? OutputFolderLayout.WITH_SOURCES : OutputFolderLayout.WHEELS;
   }
 
-  private Path amongRecords(PackageOutcome.Wheel wheel) {
+  private Path amongRecords(PackageBuildOutcome.Wheel wheel) {
     return layout().recordsFolder(output()).resolve(String.valueOf(wheel.file().getFileName()));
   }
 
-  private BuildRecord record(PackageOutcome.Wheel wheel) {
+  private BuildRecord record(PackageBuildOutcome.Wheel wheel) {
     return BuildRecord.read(Path.of(amongRecords(wheel) + BuildRecord.SUFFIX));
   }
 
@@ -188,7 +188,7 @@ public final class BuildCommand extends ProgramCommand {
     return ReleaseText.of(
         output(),
         result.outcomes().stream()
-            .map(PackageOutcome.Wheel.class::cast)
+            .map(PackageBuildOutcome.Wheel.class::cast)
             .map(this::record)
             .toList());
   }

@@ -19,7 +19,7 @@ import org.asaman.apps.serve.Jobs;
 import org.asaman.apps.serve.ServePolicy;
 import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.host.cache.CacheStore;
@@ -376,15 +376,15 @@ final class ServeRun implements Jobs {
                           file.uploadTime(), Optional.empty(), listed.python(), Instant.now())
                       .getFirst());
       return switch (service.run(request, _ -> {}).outcomes().getFirst()) {
-        case PackageOutcome.Published _ ->
+        case PackageBuildOutcome.Published _ ->
             throw new IllegalStateException("only a source was asked for");
-        case PackageOutcome.Wheel wheel -> {
+        case PackageBuildOutcome.Wheel wheel -> {
           String subject = source.project() + " " + source.version();
           shown.onEvent(
               new ProgressEvent.Finished(subject, ProgressEvent.Outcome.BUILT, "from source"));
           yield wheel.file();
         }
-        case PackageOutcome.Failed failed -> throw new AsamanException(failed.problem());
+        case PackageBuildOutcome.Failed failed -> throw new AsamanException(failed.problem());
       };
     }
   }

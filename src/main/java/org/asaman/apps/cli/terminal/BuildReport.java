@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.apps.report.ReportJson;
-import org.asaman.engine.build.loadtest.LoadTestResult;
+import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.engine.build.output.BuildResult;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -26,7 +26,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     List<Problem> problems =
         result.outcomes().stream()
             .flatMap(
-                o -> o instanceof PackageOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
+                o -> o instanceof PackageBuildOutcome.Failed f ? Stream.of(f.problem()) : Stream.empty())
             .distinct()
             .toList();
     problems.forEach(problem -> console.problem(problem));
@@ -43,26 +43,26 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  private void summarize(List<PackageOutcome> outcomes) {
+  private void summarize(List<PackageBuildOutcome> outcomes) {
     outcomes.stream()
         .flatMap(one ->
             switch (one) {
-              case PackageOutcome.Wheel wheel ->
+              case PackageBuildOutcome.Wheel wheel ->
                   lacks(wheel)
                       .map(paths ->
                           wheel.subject()
                               + " lacks files of its published wheel: "
                               + ProblemFormatter.abbreviateList(paths, 3))
                       .stream();
-              case PackageOutcome.Published wheel ->
+              case PackageBuildOutcome.Published wheel ->
                   Stream.of(wheel.subject() + " is the published wheel, not built from source");
-              case PackageOutcome.Failed _ -> Stream.empty();
+              case PackageBuildOutcome.Failed _ -> Stream.empty();
             })
         .distinct()
         .forEach(console::line);
   }
 
-  private static Optional<List<String>> lacks(PackageOutcome.Wheel wheel) {
+  private static Optional<List<String>> lacks(PackageBuildOutcome.Wheel wheel) {
     return wheel.checks().lacks().filter(paths -> !paths.isEmpty());
   }
 
@@ -79,9 +79,9 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     console.table(rows);
   }
 
-  private static List<String> row(String python, PackageOutcome outcome) {
+  private static List<String> row(String python, PackageBuildOutcome outcome) {
     return switch (outcome) {
-      case PackageOutcome.Wheel wheel ->
+      case PackageBuildOutcome.Wheel wheel ->
           List.of(
               python,
               wheel.name(),
@@ -103,7 +103,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
                             case FAILS -> ", does not load";
                           })
                       .orElse(""));
-      case PackageOutcome.Published(Release release, Path file, Digest digest, Duration time) ->
+      case PackageBuildOutcome.Published(Release release, Path file, Digest digest, Duration time) ->
           List.of(
               python,
               release.name().value(),
@@ -112,7 +112,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
               digest.hash().substring(0, 12),
               LiveProgress.time(time.toNanos()),
               "published");
-      case PackageOutcome.Failed failed -> {
+      case PackageBuildOutcome.Failed failed -> {
         String[] words = failed.subject().split(" ", 2);
         yield List.of(
             python,
@@ -138,10 +138,10 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
   }
 
   private static Map<String, Object> entry(
-      BuildResult.InterpreterResult run, PackageOutcome outcome) {
+      BuildResult.InterpreterResult run, PackageBuildOutcome outcome) {
     Map<String, Object> entry = new LinkedHashMap<>();
     switch (outcome) {
-      case PackageOutcome.Wheel wheel -> {
+      case PackageBuildOutcome.Wheel wheel -> {
         entry.put("name", wheel.name());
         entry.put("version", wheel.version());
         entry.put("result", wheel.cached() ? "cached" : "built");
@@ -151,13 +151,13 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
         entry.put("copied", wheel.checks().copied());
         wheel.checks().load().ifPresent(load -> describe(entry, load));
       }
-      case PackageOutcome.Published wheel -> {
+      case PackageBuildOutcome.Published wheel -> {
         entry.put("name", wheel.release().name().value());
         entry.put("version", wheel.release().version().toString());
         entry.put("result", "published");
         describe(entry, wheel.file(), wheel.digest());
       }
-      case PackageOutcome.Failed failed -> {
+      case PackageBuildOutcome.Failed failed -> {
         entry.put("subject", failed.subject());
         entry.put("result", "failed");
         entry.put("problem", ProblemFormatter.lines(failed.problem()));
@@ -175,7 +175,7 @@ public record BuildReport(Console console, boolean quiet, Optional<Path> json) {
     entry.put("size", digest.size());
   }
 
-  private static void describe(Map<String, Object> entry, LoadTestResult load) {
+  private static void describe(Map<String, Object> entry, WheelLoadResult load) {
     entry.put(
         "load",
         new TreeMap<>(

@@ -1,5 +1,5 @@
-/// Imports a wheel in a sandbox to find crashes, missing libraries and undefined symbols before the
-/// wheel is delivered. "Load" refers to loading modules, not to performance testing.
+/// Checks that a wheel's modules load, by importing them in a sandbox. This finds crashes, missing
+/// libraries and undefined symbols before the user installs the wheel.
 ///
-/// Start at [WheelLoadTester].
+/// Start at [WheelLoadChecker].
 package org.asaman.engine.build.loadtest;

@@ -1,27 +1,27 @@
 package org.asaman.engine.build.output;
 
 import java.util.List;
-import org.asaman.engine.build.scheduler.PackageOutcome;
-import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.toolchain.python.Interpreter;
 
 /// The results of `asaman build`, grouped by Python interpreter. An interpreter that had nothing to
 /// build is omitted.
 public record BuildResult(
-    List<InterpreterResult> interpreterResults, List<RequirementsInput> inputs) {
+    List<InterpreterResult> interpreterResults, List<ApplicableRequirements> inputs) {
   public BuildResult {
     interpreterResults = List.copyOf(interpreterResults);
   }
 
   /// Each package's wheel or error for one Python interpreter, in the order in which the packages
   /// were requested.
-  public record InterpreterResult(Interpreter interpreter, List<PackageOutcome> outcomes) {
+  public record InterpreterResult(Interpreter interpreter, List<PackageBuildOutcome> outcomes) {
     public InterpreterResult {
       outcomes = List.copyOf(outcomes);
     }
   }
 
-  public List<PackageOutcome> outcomes() {
+  public List<PackageBuildOutcome> outcomes() {
     return interpreterResults.stream().flatMap(result -> result.outcomes().stream()).toList();
   }
 }

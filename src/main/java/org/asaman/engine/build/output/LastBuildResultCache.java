@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.loadtest.LoadTestResult;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.loadtest.WheelLoadResult;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.plan.BuildPlan;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -77,8 +77,8 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
                         + requirement.configSettings())
                 .toList(),
             Stream.concat(
-                    plan.inputs().stream().map(RequirementsInput::installer),
-                    plan.packages().stream().map(PackagePlan::installer))
+                    plan.inputs().stream().map(ApplicableRequirements::installer),
+                    plan.packages().stream().map(PackageBuildPlan::installer))
                 .map(InstallerConfig::fingerprint)
                 .toList());
     LastRunCache runCache = new LastRunCache(context, key, listener);
@@ -101,7 +101,7 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
 
   /// If an earlier build had the same inputs, copies its wheels and their `*.build.json` files from
   /// the cache to the output folder. Returns one result per wheel, or empty on a cache miss.
-  public Optional<List<PackageOutcome>> restore() {
+  public Optional<List<PackageBuildOutcome>> restore() {
     long startNanos = System.nanoTime();
     return runCache
         .find(json ->
@@ -112,7 +112,7 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
         .map(wheels -> {
           runCache.onEvent(new ProgressEvent.WorkPlanned(wheels.size()));
           OutputFolder folder = new OutputFolder(output, store);
-          List<PackageOutcome> outcomes = new ArrayList<>();
+          List<PackageBuildOutcome> outcomes = new ArrayList<>();
           for (CachedWheel wheel : wheels) {
             folder.replacementEvent(wheel.fileName(), wheel.wheel()).ifPresent(runCache::onEvent);
             Path file = folder.write(wheel.fileName(), wheel.wheel(), wheel.record());
@@ -122,7 +122,7 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
                     ProgressEvent.Outcome.CACHED,
                     file.toString()));
             outcomes.add(
-                new PackageOutcome.Wheel(
+                new PackageBuildOutcome.Wheel(
                     wheel.name(),
                     wheel.version(),
                     file,
@@ -138,10 +138,10 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
 
   /// Saves this build's list of wheels for the next run. Saves nothing if a package failed or was
   /// downloaded instead of built, or if an input file changed during the build.
-  public void save(List<PackageOutcome> outcomes) {
+  public void save(List<PackageBuildOutcome> outcomes) {
     List<CachedWheel> wheels = new ArrayList<>();
-    for (PackageOutcome outcome : outcomes) {
-      if (!(outcome instanceof PackageOutcome.Wheel wheel)) {
+    for (PackageBuildOutcome outcome : outcomes) {
+      if (!(outcome instanceof PackageBuildOutcome.Wheel wheel)) {
         return;
       }
       String fileName = String.valueOf(wheel.file().getFileName());
@@ -168,8 +168,8 @@ public record LastBuildResultCache(LastRunCache runCache, CacheStore store, Path
         Optional.of(node.required("load"))
             .filter(JsonNode::isObject)
             .map(load ->
-                new LoadTestResult(
-                    LoadTestResult.Status.valueOf(load.required("status").stringValue()),
+                new WheelLoadResult(
+                    WheelLoadResult.Status.valueOf(load.required("status").stringValue()),
                     load.required("reason").stringValue(),
                     parseStrings(load.required("imported")))));
   }

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
@@ -24,10 +24,10 @@ public final class ReusableWheelTracker {
     }
   }
 
-  private final Map<SourceKey, List<PackageOutcome.Wheel>> wheels = new ConcurrentHashMap<>();
+  private final Map<SourceKey, List<PackageBuildOutcome.Wheel>> wheels = new ConcurrentHashMap<>();
 
   /// Remembers a built wheel, so that builds for other Python versions can reuse it.
-  void add(SourcePackage source, PackageOutcome.Wheel wheel) {
+  void add(SourcePackage source, PackageBuildOutcome.Wheel wheel) {
     wheels.merge(
         SourceKey.of(source),
         List.of(wheel),
@@ -39,7 +39,7 @@ public final class ReusableWheelTracker {
   ///
   /// @param supportedTags the current Python's wheel tags; evaluated only if there is a wheel to
   ///   check
-  Optional<PackageOutcome.Wheel> find(SourcePackage source, Supplier<Set<WheelTag>> supportedTags) {
+  Optional<PackageBuildOutcome.Wheel> find(SourcePackage source, Supplier<Set<WheelTag>> supportedTags) {
     return wheels.getOrDefault(SourceKey.of(source), List.of()).stream()
         .filter(wheel ->
             WheelName.of(wheel.file()).tags().stream().anyMatch(supportedTags.get()::contains))

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.build.loadtest.CompletedWheels;
-import org.asaman.engine.build.loadtest.LoadTestResult;
-import org.asaman.engine.build.loadtest.WheelLoadTester;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.loadtest.AvailableDependencyWheels;
+import org.asaman.engine.build.loadtest.WheelLoadResult;
+import org.asaman.engine.build.loadtest.WheelLoadChecker;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.WheelCheckResults;
-import org.asaman.engine.build.scheduler.WheelHandler;
+import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.PublishedWheelDownloader;
 import org.asaman.engine.build.wheel.WheelBuilder;
@@ -21,7 +21,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.plan.PublishedWheelPlan;
+import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.OutputFolderLayout;
@@ -48,23 +48,23 @@ public record WheelOutputHandler(
     PublishedWheelDownloader wheelDownloader,
     WheelWarningReporter warnings,
     YankedReleaseCheck yankedCheck,
-    WheelLoadTester loadTester,
-    CompletedWheels completedWheels,
+    WheelLoadChecker loadTester,
+    AvailableDependencyWheels completedWheels,
     ReusableWheelTracker reusableWheels,
     Supplier<Set<WheelTag>> supportedTags,
     ProgressListener listener)
-    implements WheelHandler<WheelOutputHandler.PendingOutcome> {
+    implements BuildResultHandler<WheelOutputHandler.PendingOutcome> {
   /// A package's build result, which may still need an import test. That test has to wait until the
   /// package's runtime dependencies are built. [#finish] runs it and returns the final result.
   public interface PendingOutcome {
-    PackageOutcome finish() throws InterruptedException;
+    PackageBuildOutcome finish() throws InterruptedException;
   }
 
   /// Chains two handlers: each built wheel goes first to this handler, and then to `next`. The
   /// chain returns the results of `next`, and collects this handler's results in `pendingOutcomes`.
-  public <T> WheelHandler<T> andThen(
-      WheelHandler<T> next, Collection<PendingOutcome> pendingOutcomes) {
-    return new WheelHandler<>() {
+  public <T> BuildResultHandler<T> andThen(
+      BuildResultHandler<T> next, Collection<PendingOutcome> pendingOutcomes) {
+    return new BuildResultHandler<>() {
       @Override
       public T onBuilt(BuiltWheel wheel) throws InterruptedException {
         pendingOutcomes.add(WheelOutputHandler.this.onBuilt(wheel));
@@ -72,7 +72,7 @@ public record WheelOutputHandler(
       }
 
       @Override
-      public T onFailure(PackageOutcome.Failed failure) {
+      public T onFailure(PackageBuildOutcome.Failed failure) {
         return next.onFailure(failure);
       }
     };
@@ -80,8 +80,8 @@ public record WheelOutputHandler(
 
   /// Completes a run after all builds have ended. Downloads the `only-binary` wheels, and runs the
   /// import tests that were waiting for dependencies. Returns each package's wheel or error.
-  public List<PackageOutcome> finish(
-      List<PendingOutcome> buildOutcomes, List<PublishedWheelPlan> publishedPlans, int jobs)
+  public List<PackageBuildOutcome> finish(
+      List<PendingOutcome> buildOutcomes, List<WheelDownloadPlan> publishedPlans, int jobs)
       throws InterruptedException {
     List<PendingOutcome> outcomes = new ArrayList<>(buildOutcomes);
     downloadPublished(publishedPlans)
@@ -91,22 +91,22 @@ public record WheelOutputHandler(
 
   /// Tests that the current Python can import wheels built with another Python version, such as
   /// `abi3` wheels. Returns the failures.
-  public List<PackageOutcome> loadTestShared(List<Path> files) throws InterruptedException {
-    List<PackageOutcome> failures = new ArrayList<>();
+  public List<PackageBuildOutcome> loadTestShared(List<Path> files) throws InterruptedException {
+    List<PackageBuildOutcome> failures = new ArrayList<>();
     for (Path file : files) {
       Release release = WheelName.of(file).release();
       loadTester
-          .testShared(release, HostFileCache.put(RealPath.of(file), store), completedWheels)
+          .testOnOtherPython(release, HostFileCache.put(RealPath.of(file), store), completedWheels)
           .ifPresent(problem ->
               failures.add(
-                  new PackageOutcome.Failed(
+                  new PackageBuildOutcome.Failed(
                       release.displayName(), Optional.of(release.name()), problem, Duration.ZERO)));
     }
     return failures;
   }
 
-  private PackageOutcome loadTestPublished(PackageOutcome outcome) throws InterruptedException {
-    if (outcome instanceof PackageOutcome.Published wheel) {
+  private PackageBuildOutcome loadTestPublished(PackageBuildOutcome outcome) throws InterruptedException {
+    if (outcome instanceof PackageBuildOutcome.Published wheel) {
       try {
         loadTester.testPublished(WheelName.of(wheel.file()), wheel.digest(), completedWheels);
       } catch (AsamanException e) {
@@ -116,7 +116,7 @@ public record WheelOutputHandler(
     return outcome;
   }
 
-  private List<PackageOutcome> downloadPublished(List<PublishedWheelPlan> publishedPlans)
+  private List<PackageBuildOutcome> downloadPublished(List<WheelDownloadPlan> publishedPlans)
       throws InterruptedException {
     return ParallelTasks.mapIo(
         publishedPlans,
@@ -127,7 +127,7 @@ public record WheelOutputHandler(
             Digest content = wheel.digest().orElseThrow();
             completedWheels.add(WheelName.parse(wheel.filename()).release(), content);
             output.replacementEvent(wheel.filename(), content).ifPresent(listener::onEvent);
-            return new PackageOutcome.Published(
+            return new PackageBuildOutcome.Published(
                 WheelName.parse(wheel.filename()).release(),
                 output.writeWithoutRecord(wheel.filename(), content),
                 content,
@@ -138,12 +138,12 @@ public record WheelOutputHandler(
         });
   }
 
-  public static PackageOutcome downloadFailure(PublishedWheelPlan plan, Problem problem) {
-    return new PackageOutcome.Failed(plan.subject(), plan.line().project(), problem, Duration.ZERO);
+  public static PackageBuildOutcome downloadFailure(WheelDownloadPlan plan, Problem problem) {
+    return new PackageBuildOutcome.Failed(plan.subject(), plan.line().project(), problem, Duration.ZERO);
   }
 
   @Override
-  public PendingOutcome onFailure(PackageOutcome.Failed failure) {
+  public PendingOutcome onFailure(PackageBuildOutcome.Failed failure) {
     return () -> failure;
   }
 
@@ -172,24 +172,24 @@ public record WheelOutputHandler(
     WheelCheckResults checks = incompleteCheck.check(builtWheel);
     completedWheels.add(builtWheel.release(), builtWheel.digest());
     boolean needsLoadTest =
-        WheelLoadTester.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
+        WheelLoadChecker.needsTest(builtWheel, incompleteCheck.publishedPaths(builtWheel.source()));
     if (needsLoadTest && !completedWheels.resolveDependencies(builtWheel).missing().isEmpty()) {
       long elapsedNanos = System.nanoTime() - builtWheel.startNanos();
       listener.onEvent(new ProgressEvent.Waiting(builtWheel.subject()));
       return () -> loadTestAndWrite(builtWheel, checks, System.nanoTime() - elapsedNanos);
     }
-    PackageOutcome outcome =
+    PackageBuildOutcome outcome =
         needsLoadTest
             ? loadTestAndWrite(builtWheel, checks, builtWheel.startNanos())
             : writeWheel(builtWheel, checks, builtWheel.startNanos());
     return () -> outcome;
   }
 
-  private PackageOutcome loadTestAndWrite(
+  private PackageBuildOutcome loadTestAndWrite(
       BuiltWheel builtWheel, WheelCheckResults checks, long startNanos)
       throws InterruptedException {
     try {
-      WheelLoadTester.Verdict loadTest =
+      WheelLoadChecker.Verdict loadTest =
           loadTester.testBuilt(
               builtWheel,
               completedWheels.resolveDependencies(builtWheel),
@@ -199,20 +199,20 @@ public record WheelOutputHandler(
           .map(problem ->
               reportFailure(builtWheel, problem, startNanos, Optional.of(loadTest.result())))
           .orElseGet(
-              () -> writeWheel(builtWheel, checks.withLoadTest(loadTest.result()), startNanos));
+              () -> writeWheel(builtWheel, checks.withLoadResult(loadTest.result()), startNanos));
     } catch (AsamanException e) {
       return reportFailure(builtWheel, e.problem(), startNanos, Optional.empty());
     }
   }
 
-  private PackageOutcome reportFailure(
+  private PackageBuildOutcome reportFailure(
       BuiltWheel builtWheel,
       Problem problem,
       long startNanos,
-      Optional<LoadTestResult> loadResult) {
+      Optional<WheelLoadResult> loadResult) {
     listener.onEvent(
         new ProgressEvent.Finished(builtWheel.subject(), ProgressEvent.Outcome.FAILED, ""));
-    return new PackageOutcome.Failed(
+    return new PackageBuildOutcome.Failed(
         builtWheel.subject(),
         Optional.of(builtWheel.release().name()),
         problem,
@@ -220,7 +220,7 @@ public record WheelOutputHandler(
         loadResult);
   }
 
-  private PackageOutcome writeWheel(
+  private PackageBuildOutcome writeWheel(
       BuiltWheel builtWheel, WheelCheckResults checks, long startNanos) {
     SourcePackage source = builtWheel.source();
     Digest record = store.put(builder.createRecord(builtWheel).toBytes());
@@ -234,8 +234,8 @@ public record WheelOutputHandler(
     ProgressEvent.Outcome outcome =
         builtWheel.cached() ? ProgressEvent.Outcome.CACHED : ProgressEvent.Outcome.BUILT;
     listener.onEvent(new ProgressEvent.Finished(source.subject(), outcome, file.toString()));
-    PackageOutcome.Wheel wheel =
-        new PackageOutcome.Wheel(
+    PackageBuildOutcome.Wheel wheel =
+        new PackageBuildOutcome.Wheel(
             builtWheel.name(),
             builtWheel.version(),
             file,

@@ -12,9 +12,9 @@ import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.ProjectPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.event.ProgressEvent;
@@ -70,7 +70,7 @@ public record ProjectSdistBuilder(
 
   /// Builds the project's sdist, or reuses `existingSdist`. A run for several Python versions needs
   /// to build the sdist only once.
-  public ProjectSdist buildOrReuse(ProjectPlan plan, Optional<ProjectSdist> existingSdist)
+  public ProjectSdist buildOrReuse(LocalProjectBuildPlan plan, Optional<ProjectSdist> existingSdist)
       throws InterruptedException {
     ProjectSnapshot snapshot = readProject(plan.folder());
     ExcludeNewerCutoff cutoff =
@@ -79,7 +79,7 @@ public record ProjectSdistBuilder(
       return new ProjectSdist(
           existingSdist.get().buildResult(),
           existingSdist.get().file(),
-          new PinSource.Project(
+          new BuildPinSource.Project(
               plan, cutoff, sourcePreparer.withPins(plan, snapshot.source()).pins()));
     }
     ProjectSdist sdist = build(plan, snapshot, cutoff);
@@ -92,10 +92,10 @@ public record ProjectSdistBuilder(
 
   /// Builds the project's sdist with the build tools in its lock file. Without a lock file, uses
   /// the newest tools published before `cutoff`.
-  public ProjectSdist build(ProjectPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
+  public ProjectSdist build(LocalProjectBuildPlan plan, ProjectSnapshot snapshot, ExcludeNewerCutoff cutoff)
       throws InterruptedException {
     SourcePackage source = sourcePreparer.withPins(plan, snapshot.source());
-    PinSource.Project pins = new PinSource.Project(plan, cutoff, source.pins());
+    BuildPinSource.Project pins = new BuildPinSource.Project(plan, cutoff, source.pins());
     BuiltWheel buildResult =
         sdistBuilder.build(source, selectTools(pins, source), BuildVariant.NONE);
     listener.onEvent(new ProgressEvent.Waiting(source.subject()));
@@ -112,8 +112,8 @@ public record ProjectSdistBuilder(
   /// dependency.
   public BuiltWheel buildToolWheel(Path projectFolder, InstallerConfig installerConfig)
       throws InterruptedException {
-    ProjectPlan plan =
-        ProjectPlan.unlocked(
+    LocalProjectBuildPlan plan =
+        LocalProjectBuildPlan.unlocked(
             projectFolder,
             installerConfig.withSourcesOf(
                 InstallerConfigReader.readForProject(
@@ -123,16 +123,16 @@ public record ProjectSdistBuilder(
     return wheelBuilder.build(
         source,
         selectTools(
-            new PinSource.Project(
+            new BuildPinSource.Project(
                 plan, chooseCutoff(plan, snapshot, Optional.empty()), source.pins()),
             source),
         WheelRepairSettings.NONE);
   }
 
-  private BuildRequirementProvider selectTools(PinSource.Project pins, SourcePackage source) {
-    ProjectPlan plan = pins.plan();
+  private BuildRequirementProvider selectTools(BuildPinSource.Project pins, SourcePackage source) {
+    LocalProjectBuildPlan plan = pins.plan();
     return toolSelector.select(
-        new PackagePlan(
+        new PackageBuildPlan(
             new SdistRequest.LocalFile(plan.folder(), ProjectConfig.NONE, source.kind()),
             pins,
             plan.installer()),
@@ -146,7 +146,7 @@ public record ProjectSdistBuilder(
   /// Returns the cutoff date (as in uv's `exclude-newer`) for resolving the build tools of a
   /// project without a lock file.
   private ExcludeNewerCutoff chooseCutoff(
-      ProjectPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
+      LocalProjectBuildPlan plan, ProjectSnapshot snapshot, Optional<ProjectSdist> existingSdist) {
     ExcludeNewerCutoff cutoff =
         settings
             .cutoff()

@@ -19,7 +19,7 @@ import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
-import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
@@ -28,7 +28,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 
 /// Builds the packages of one run concurrently, each after its build requirements. A failure stops
 /// only the packages that depend on the failed one.
-public final class BuildRunner<T> implements PackagePipeline.Steps {
+public final class BuildRunner<T> implements PackageBuildPipeline.Steps {
 
   private final BuildTaskGraph taskGraph;
   private final Map<Integer, TaskResult<T>> resultsByTask = new ConcurrentHashMap<>();
@@ -36,16 +36,16 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
   private final BuildToolPrefetcher prefetcher;
   private final BuildSettings settings;
   private final WheelBuilder builder;
-  private final WheelHandler<T> handler;
+  private final BuildResultHandler<T> handler;
   private final ProgressListener listener;
 
   public BuildRunner(
       BuildToolPrefetcher prefetcher,
       BuildSettings settings,
       WheelBuilder builder,
-      WheelHandler<T> handler,
+      BuildResultHandler<T> handler,
       ProgressListener listener,
-      List<PackagePlan> packages) {
+      List<PackageBuildPlan> packages) {
     this.prefetcher = prefetcher;
     this.settings = settings;
     this.builder = builder;
@@ -57,21 +57,21 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
             : BuildTaskGraph.independent(packages);
   }
 
-  /// The result of one task. A task that only provides a build tool has no outcome for the caller,
-  /// unless it fails.
+  /// The result of building one package. `outcome` is the value that the [BuildResultHandler]
+  /// returned. It is empty for a package that was built only as a build tool.
   private sealed interface TaskResult<T> {
     record Built<T>(BuiltWheel wheel, Optional<T> outcome) implements TaskResult<T> {}
 
     record Reused<T>(T outcome) implements TaskResult<T> {}
 
-    record Failed<T>(PackageOutcome.Failed failure) implements TaskResult<T> {}
+    record Failed<T>(PackageBuildOutcome.Failed failure) implements TaskResult<T> {}
   }
 
   /// Builds the packages, at most `jobs` at a time, and passes each to the handler. Returns the
   /// handler's results in plan order, followed by the results for failed build requirements.
   public List<T> run(int jobs) throws InterruptedException {
     int taskCount = taskGraph.plans().size();
-    new PackagePipeline(
+    new PackageBuildPipeline(
             builder.sourcePreparer(),
             taskGraph.plans(),
             taskGraph.prerequisites(),
@@ -98,11 +98,11 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     return Objects.requireNonNull(resultsByTask.get(task), "the task did not run");
   }
 
-  /// Reuses the wheel built for an earlier interpreter if possible, and otherwise starts
-  /// prefetching the package's build tools.
+  /// Returns false if the package needs no build, because a wheel built for another Python can be
+  /// reused. Otherwise starts downloading its build tools, and returns true.
   @Override
   public boolean prepare(int task, SourcePackage source) {
-    PackagePlan plan = taskGraph.plans().get(task);
+    PackageBuildPlan plan = taskGraph.plans().get(task);
     Optional<T> existingOutcome =
         task < taskGraph.requestedCount() && !taskGraph.hasDependents(task)
             ? handler.findExisting(source)
@@ -120,8 +120,8 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     return true;
   }
 
-  /// Reports how many build tools were built from source and which were downloaded, because the
-  /// final table lists only the requested packages.
+  /// Prints how many build tools were built from source, and which were downloaded as wheels. The
+  /// summary at the end of the build does not list build tools.
   private void reportBuildTools(List<TaskResult<T>> results) {
     Set<String> binaryTools = new LinkedHashSet<>();
     for (TaskResult<T> result : results) {
@@ -145,10 +145,10 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
   @Override
   public void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)
       throws InterruptedException {
-    PackagePlan plan = taskGraph.plans().get(task);
+    PackageBuildPlan plan = taskGraph.plans().get(task);
     boolean isBuildToolOnly = taskGraph.isBuildToolOnly(task);
     requirePrerequisitesBuilt(task, source);
-    // A wheel that only serves as a build tool is not repaired.
+    // Skip auditwheel for a wheel that is used only to build other packages.
     BuiltWheel wheel =
         builder.buildExclusively(
             source,
@@ -178,14 +178,14 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
   }
 
   @Override
-  public void onFailure(int task, PackageOutcome.Failed failure) {
+  public void onFailure(int task, PackageBuildOutcome.Failed failure) {
     resultsByTask.put(task, new TaskResult.Failed<>(failure));
   }
 
   private void requirePrerequisitesBuilt(int task, SourcePackage source) {
     List<String> failedPackages = new ArrayList<>();
     for (int prerequisite : taskGraph.prerequisites().get(task)) {
-      if (resultOf(prerequisite) instanceof TaskResult.Failed<T>(PackageOutcome.Failed failure)) {
+      if (resultOf(prerequisite) instanceof TaskResult.Failed<T>(PackageBuildOutcome.Failed failure)) {
         failedPackages.add(failure.subject());
       }
     }
@@ -197,10 +197,10 @@ public final class BuildRunner<T> implements PackagePipeline.Steps {
     }
   }
 
-  /// Returns the provider of wheels for a package's build requirements. With `--build-deps=source`
-  /// they come from earlier tasks, and only tools locked with `--seed` or `--allow-binary` come
-  /// from an index.
-  private BuildToolWheelProvider toolWheelProvider(PackagePlan plan, SourcePackage source) {
+  /// Returns the provider of a package's build tool wheels. Normally it downloads them from the
+  /// index. With `--build-deps=source` it returns the wheels that earlier tasks built, except for
+  /// tools that the user exempted.
+  private BuildToolWheelProvider toolWheelProvider(PackageBuildPlan plan, SourcePackage source) {
     BuildToolWheelProvider indexProvider = builder.toolSelector().wheelProviderFor(plan);
     return taskGraph
         .dependencyGraph(plan)

@@ -10,19 +10,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.asaman.engine.lock.file.BuildDependencyGraph;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.formats.requirements.Release;
 
-/// The packages that a run builds, and the dependencies between those builds. A task is an index
-/// into `plans`.
+/// The packages to build, and which builds must wait for which. A task is an index into `plans`.
 ///
-/// @param plans the requested packages, followed by the build requirements that are built from
-///   source
-/// @param prerequisites for each task, the tasks that must be built first
-/// @param taskIndexes the task that builds each release of each build lock
+/// @param plans the requested packages, followed by the build tools to build from source
+/// @param prerequisites for each task, the tasks that must finish first
+/// @param taskIndexes looks up a task by lock file and package version
 record BuildTaskGraph(
-    List<PackagePlan> plans,
+    List<PackageBuildPlan> plans,
     int requestedCount,
     List<Set<Integer>> prerequisites,
     Map<TaskKey, Integer> taskIndexes,
@@ -30,24 +28,24 @@ record BuildTaskGraph(
   private record TaskKey(Path lock, Release release) {}
 
   /// Creates a graph in which no build waits for another.
-  static BuildTaskGraph independent(List<PackagePlan> plans) {
+  static BuildTaskGraph independent(List<PackageBuildPlan> plans) {
     return new BuildTaskGraph(
         plans, plans.size(), Collections.nCopies(plans.size(), Set.of()), Map.of(), Map.of());
   }
 
-  /// Creates a graph that also builds the transitive build requirements from source. Each plan must
-  /// have a build lock that lists them all.
-  static BuildTaskGraph withBuildRequirements(List<PackagePlan> requestedPlans) {
-    List<PackagePlan> plans = new ArrayList<>(requestedPlans);
+  /// Creates a graph that also builds all build tools from source, recursively. Every requested
+  /// package must be locked, because the tools are read from its lock file.
+  static BuildTaskGraph withBuildRequirements(List<PackageBuildPlan> requestedPlans) {
+    List<PackageBuildPlan> plans = new ArrayList<>(requestedPlans);
     List<Set<Integer>> prerequisites = new ArrayList<>();
     Map<TaskKey, Integer> taskIndexes = new HashMap<>();
     Map<Path, BuildDependencyGraph> graphsByLock = new HashMap<>();
     for (int task = 0; task < requestedPlans.size(); task++) {
-      PinSource.Locked pins = requestedPlans.get(task).lockedPins().orElseThrow();
+      BuildPinSource.Locked pins = requestedPlans.get(task).lockedPins().orElseThrow();
       Integer _ = taskIndexes.putIfAbsent(new TaskKey(pins.file(), pins.entry().release()), task);
     }
     for (int task = 0; task < plans.size(); task++) { // The loop appends to `plans`.
-      PinSource.Locked pins = plans.get(task).lockedPins().orElseThrow();
+      BuildPinSource.Locked pins = plans.get(task).lockedPins().orElseThrow();
       BuildDependencyGraph graph =
           graphsByLock.computeIfAbsent(pins.file(), _ -> new BuildDependencyGraph(pins.lock()));
       Set<Integer> taskPrerequisites = new TreeSet<>();
@@ -75,14 +73,14 @@ record BuildTaskGraph(
     return prerequisites.stream().anyMatch(taskPrerequisites -> taskPrerequisites.contains(task));
   }
 
-  /// Returns the dependency graph of the plan's build lock, or empty if build requirements are
-  /// downloaded as wheels.
-  Optional<BuildDependencyGraph> dependencyGraph(PackagePlan plan) {
+  /// Returns the dependency graph of the build tools in the package's lock file. Returns empty
+  /// unless build tools are built from source.
+  Optional<BuildDependencyGraph> dependencyGraph(PackageBuildPlan plan) {
     return plan.lockedPins().flatMap(pins -> Optional.ofNullable(graphsByLock.get(pins.file())));
   }
 
   /// Returns the task that builds `release` as a build requirement of `dependent`.
-  int findTask(PackagePlan dependent, Release release) {
+  int findTask(PackageBuildPlan dependent, Release release) {
     return dependent
         .lockedPins()
         .map(pins -> taskIndexes.get(new TaskKey(pins.file(), release)))

@@ -9,17 +9,18 @@ import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.wheel.BuildToolSelector;
 import org.asaman.engine.build.wheel.BuildDependencyBuilder.OnMissingWheel;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.source.fetch.SourcePackage;
 
 /// Downloads and extracts build tools while their package waits to be built. Errors are ignored,
 /// because the build repeats any missing step and reports the failure itself.
 public final class BuildToolPrefetcher implements AutoCloseable {
-  /// Uses platform threads, because virtual threads would be starved while sdists are being read.
+  /// Uses platform threads, because reading sdists keeps the carriers of virtual threads busy,
+  /// which would delay the downloads.
   private final ExecutorService downloadExecutor = Executors.newFixedThreadPool(4);
 
-  /// Extracts one environment at a time, so that each can reuse the files and bytecode of the
-  /// previous one.
+  /// Extracts one build environment at a time, so that each can reuse the files and `.pyc` files of
+  /// the previous one.
   private final ExecutorService extractionExecutor = Executors.newSingleThreadExecutor();
 
   private final ExecutorService backgroundExecutor =
@@ -36,7 +37,7 @@ public final class BuildToolPrefetcher implements AutoCloseable {
     this.extractsEnvironments = extractsEnvironments;
   }
 
-  public void prefetch(PackagePlan plan, SourcePackage source) {
+  public void prefetch(PackageBuildPlan plan, SourcePackage source) {
     Future<?> _ =
         downloadExecutor.submit(() -> {
           List<BuildToolWheel> initialTools =
@@ -56,7 +57,7 @@ public final class BuildToolPrefetcher implements AutoCloseable {
         });
   }
 
-  /// Starts a background task that mostly waits for an index.
+  /// Runs an I/O-bound task, such as a request to a package index, on a virtual thread.
   public void runInBackground(Runnable task) {
     Future<?> _ = backgroundExecutor.submit(task);
   }

@@ -58,7 +58,7 @@ final class TaskScheduler {
   /// Allows a task to start once its prerequisites have finished. Every task must be passed to this
   /// method or to [#skip].
   ///
-  /// @param cost breaks ties between chains of equal length; the highest cost starts first
+  /// @param cost the estimated duration. Among tasks of equal priority, the costliest starts first
   /// @param isMultiCore true if the task uses all cores
   synchronized void markReady(int task, long cost, boolean isMultiCore) {
     if (isMultiCore) {

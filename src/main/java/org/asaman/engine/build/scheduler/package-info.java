@@ -1,4 +1,4 @@
-/// Fetches, pins and builds the packages of a run concurrently, each after the build tools that it
+/// Downloads and builds packages concurrently. Each package is built after the build tools that it
 /// needs. A failure stops only the packages that depend on the failed one.
 ///
 /// Start at [BuildRunner].

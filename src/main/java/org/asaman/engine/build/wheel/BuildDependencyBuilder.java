@@ -30,9 +30,9 @@ import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.PublishedWheelPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -108,7 +108,7 @@ public final class BuildDependencyBuilder {
   /// Builds the wheel of a build requirement. This may recurse into [BuildDependencyBuilder],
   /// because that package has build requirements too.
   public interface BuildCallback {
-    BuiltWheel build(PackagePlan plan) throws InterruptedException;
+    BuiltWheel build(PackageBuildPlan plan) throws InterruptedException;
 
     BuiltWheel build(Path folder, InstallerConfig installer) throws InterruptedException;
   }
@@ -213,7 +213,7 @@ public final class BuildDependencyBuilder {
               : build(
                   requester,
                   name,
-                  new PackagePlan(
+                  new PackageBuildPlan(
                       findSdist(missingTool.requirement(), options, constraints)
                           .orElseThrow(missingTool::failure),
                       Optional.empty(),
@@ -299,7 +299,7 @@ public final class BuildDependencyBuilder {
           lockedTool.pinFile(),
           "it does not pin the build of the tool " + pin.release().displayName());
     }
-    return build(requester, name, new PackagePlan(request, lockedTool.entry(), installer)).toPin();
+    return build(requester, name, new PackageBuildPlan(request, lockedTool.entry(), installer)).toPin();
   }
 
   /// Returns true if the sdist at a requirement's URL or path is also published on the package
@@ -324,9 +324,9 @@ public final class BuildDependencyBuilder {
 
   /// Identifies one build tool in a build lock.
   private record LockedTool(PinFile pinFile, BuildLock lock, Release release) {
-    Optional<PinSource.Locked> entry() {
+    Optional<BuildPinSource.Locked> entry() {
       return Optional.ofNullable(lock.packages().get(release))
-          .map(lockedPackage -> new PinSource.Locked(pinFile, lock, lockedPackage));
+          .map(lockedPackage -> new BuildPinSource.Locked(pinFile, lock, lockedPackage));
     }
 
     AsamanException staleLockError() {
@@ -396,23 +396,23 @@ public final class BuildDependencyBuilder {
                     "pin its commit or archive among the dependencies that you build, or name its folder in [tool.uv.sources]"));
     if (line.target().fileName().filter(ArchiveExtensions::isWheel).isPresent()) {
       return downloadWheel(
-          new PublishedWheelPlan(
+          new WheelDownloadPlan(
               line,
               lockedTool.flatMap(tool -> tool.lock().findPublishedWheel(line)),
               lockedTool.map(LockedTool::pinFile)));
     }
-    Optional<PinSource.Locked> entry = lockedTool.flatMap(tool -> tool.entry());
+    Optional<BuildPinSource.Locked> entry = lockedTool.flatMap(tool -> tool.entry());
     return build(
         requester,
         name,
-        new PackagePlan(
+        new PackageBuildPlan(
             new SdistRequest.FromRequirement(
                 line, installer.config(), entry.map(pinSource -> pinSource.entry().sdist())),
             entry,
             installer));
   }
 
-  private BuildToolWheel downloadWheel(PublishedWheelPlan plan) {
+  private BuildToolWheel downloadWheel(WheelDownloadPlan plan) {
     DistributionFile file =
         new PublishedWheelDownloader(sourceFetcher, sdistIndexCheck, interpreter, listener)
             .fetch(plan);
@@ -478,7 +478,7 @@ public final class BuildDependencyBuilder {
                     Optional.of(candidate.file()))));
   }
 
-  private BuildToolWheel build(SourcePackage requester, ProjectName name, PackagePlan plan) {
+  private BuildToolWheel build(SourcePackage requester, ProjectName name, PackageBuildPlan plan) {
     return buildOnce(
         requester,
         name,

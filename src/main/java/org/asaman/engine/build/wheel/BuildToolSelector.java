@@ -19,8 +19,8 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.lock.file.BuildLock;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -59,7 +59,7 @@ public final class BuildToolSelector {
     this.excludeNewerCheck = excludeNewerCheck;
   }
 
-  public BuildRequirementProvider select(PackagePlan plan, SourcePackage source) {
+  public BuildRequirementProvider select(PackageBuildPlan plan, SourcePackage source) {
     return select(plan, source, Optional::empty, wheelProviderFor(plan), OnMissingWheel.BUILD);
   }
 
@@ -68,7 +68,7 @@ public final class BuildToolSelector {
   /// @param newestUploadTime the upload time of the newest sdist among those packages
   /// @param fallbackProvider supplies the wheels of tools that were not built from source
   public BuildRequirementProvider select(
-      PackagePlan plan,
+      PackageBuildPlan plan,
       SourcePackage source,
       Supplier<Optional<Instant>> newestUploadTime,
       BuildToolWheelProvider fallbackProvider,
@@ -79,7 +79,7 @@ public final class BuildToolSelector {
       return new BuildRequirementProvider.Preinstalled(wheelProvider);
     }
     return switch (plan.pins()) {
-      case PinSource.Locked pins ->
+      case BuildPinSource.Locked pins ->
           new BuildRequirementProvider.Locked(
               toolBuilder.buildLockedTools(
                   source,
@@ -92,7 +92,7 @@ public final class BuildToolSelector {
               pins.pinFile(),
               Optional.of(pins.entry().crates()),
               withExcludeNewerCheck(wheelProvider, source, pins, installer));
-      case PinSource.Project pins when pins.plan().lock().isPresent() -> {
+      case BuildPinSource.Project pins when pins.plan().lock().isPresent() -> {
         BuildLock lock = pins.plan().lock().get();
         PinFile pinFile = pins.plan().pinFile();
         yield new BuildRequirementProvider.Locked(
@@ -109,16 +109,16 @@ public final class BuildToolSelector {
             withExcludeNewerCheck(
                 wheelProvider,
                 source,
-                new PinSource.Locked(pinFile, lock, lock.projectEntry()),
+                new BuildPinSource.Locked(pinFile, lock, lock.projectEntry()),
                 installer));
       }
-      case PinSource.Project pins ->
+      case BuildPinSource.Project pins ->
           resolvingProvider(
               source,
               new BuildDependencyBuilder.ResolveOptions(
                   () -> List.of(pins.cutoff()), installer, onMissingWheel),
               wheelProvider);
-      case PinSource.Recorded pins when pins.tools().isPresent() ->
+      case BuildPinSource.Recorded pins when pins.tools().isPresent() ->
           new BuildRequirementProvider.Locked(
               ResolvedBuildRequirements.of(pins.tools().get()),
               pins.dynamicRequires(),
@@ -126,7 +126,7 @@ public final class BuildToolSelector {
               pins.file(),
               Optional.of(pins.crates()),
               wheelProvider);
-      case PinSource.Recorded _, PinSource.None _ ->
+      case BuildPinSource.Recorded _, BuildPinSource.None _ ->
           resolvingProvider(
               source,
               new BuildDependencyBuilder.ResolveOptions(
@@ -138,7 +138,7 @@ public final class BuildToolSelector {
   private BuildToolWheelProvider withExcludeNewerCheck(
       BuildToolWheelProvider wheelProvider,
       SourcePackage source,
-      PinSource.Locked pins,
+      BuildPinSource.Locked pins,
       InstallerConfig installer) {
     return (subject, pin) -> {
       BuildToolWheel tool = wheelProvider.fetch(subject, pin);
@@ -149,7 +149,7 @@ public final class BuildToolSelector {
 
   /// Returns a provider that resolves a package's build tools again, ignoring the versions in the
   /// lock file. If the lock was created with `--exclude-newer`, that date still applies.
-  BuildRequirementProvider selectIgnoringPins(PackagePlan plan, SourcePackage source) {
+  BuildRequirementProvider selectIgnoringPins(PackageBuildPlan plan, SourcePackage source) {
     ExcludeNewerDateCandidates cutoffs =
         plan.lockedPins()
             .flatMap(pins -> pins.entry().explicitCutoff())
@@ -220,16 +220,16 @@ public final class BuildToolSelector {
 
   /// Returns the downloader for a package's build tools. If the tools are pinned, it also checks
   /// that the package index lists each pinned wheel.
-  public BuildToolWheelProvider wheelProviderFor(PackagePlan plan) {
+  public BuildToolWheelProvider wheelProviderFor(PackageBuildPlan plan) {
     return switch (plan.pins()) {
-      case PinSource.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
-      case PinSource.Project pins ->
+      case BuildPinSource.Locked pins -> wheelProviderFor(pins.pinFile(), pins.lock());
+      case BuildPinSource.Project pins ->
           pins.plan()
               .lock()
               .map(lock -> wheelProviderFor(pins.plan().pinFile(), lock))
               .orElse(downloader);
-      case PinSource.Recorded pins -> downloader.withIndexCheck(distributionVerifier, pins.file());
-      case PinSource.None _ -> downloader;
+      case BuildPinSource.Recorded pins -> downloader.withIndexCheck(distributionVerifier, pins.file());
+      case BuildPinSource.None _ -> downloader;
     };
   }
 

@@ -14,7 +14,7 @@ import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.engine.host.concurrent.ValueOrProblem;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
-import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -64,7 +64,7 @@ public record GitDependencyArchiver(
   SourcePackage fetch(
       SdistRequest.FromRequirement request,
       RequirementTarget.Git target,
-      PackagePlan plan,
+      PackageBuildPlan plan,
       CachePolicy cachePolicy)
       throws InterruptedException {
     Optional<Version> version =
@@ -125,7 +125,7 @@ public record GitDependencyArchiver(
       Version lockedVersion,
       SdistRequest.FromRequirement request,
       RequirementTarget.Git target,
-      PackagePlan plan)
+      PackageBuildPlan plan)
       throws InterruptedException {
     // Compare strings: 1.0 and 1.0.0 are equal versions, but produce different wheels.
     String expectedVersion = lockedVersion.toString();
@@ -190,7 +190,7 @@ public record GitDependencyArchiver(
   private Version determineVersion(
       SdistRequest.FromRequirement request,
       RequirementTarget.Git target,
-      PackagePlan plan,
+      PackageBuildPlan plan,
       int hiddenTags)
       throws InterruptedException {
     SourcePackage unversionedSource =

@@ -9,7 +9,7 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedPackage;
-import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.BuildSystemTable;
@@ -28,7 +28,7 @@ public final class LockedBuildTools {
   private LockedBuildTools() {}
 
   static ResolvedBuildRequirements forPackage(
-      SourcePackage source, PinSource.Locked pins, Interpreter interpreter) {
+      SourcePackage source, BuildPinSource.Locked pins, Interpreter interpreter) {
     LockedPackage entry = pins.entry();
     BuildSystemTable buildSystem = source.buildSystem();
     if (!source.release().equals(entry.release())) {
@@ -70,7 +70,7 @@ public final class LockedBuildTools {
     return requirements;
   }
 
-  private static AsamanException staleLockError(PinSource.Locked pins, String reason) {
+  private static AsamanException staleLockError(BuildPinSource.Locked pins, String reason) {
     return new AsamanException(
         new Problem.StaleLock(
             pins.pinFile(),

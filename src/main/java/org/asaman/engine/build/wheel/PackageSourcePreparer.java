@@ -8,9 +8,9 @@ import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
-import org.asaman.engine.plan.ProjectPlan;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
+import org.asaman.engine.plan.LocalProjectBuildPlan;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -43,17 +43,17 @@ public record PackageSourcePreparer(
     ExcludeNewerCheck excludeNewerCheck,
     CachePolicy cachePolicy,
     ProgressListener listener) {
-  public SourcePackage prepare(PackagePlan plan) throws InterruptedException {
+  public SourcePackage prepare(PackageBuildPlan plan) throws InterruptedException {
     return withPins(plan, fetchCompatible(plan));
   }
 
   /// Fetches a package's source and checks its `requires-python`. This is faster than [#prepare],
   /// which also resolves compilers and libraries from conda-forge.
-  public SourcePackage fetchCompatible(PackagePlan plan) throws InterruptedException {
+  public SourcePackage fetchCompatible(PackageBuildPlan plan) throws InterruptedException {
     // Skip the requires-python check when verifying, because the verifier may have a different
     // Python than the original builder. Keep the check if the lock pins the interpreter.
     boolean skipPythonCheck =
-        plan.pins() instanceof PinSource.Recorded
+        plan.pins() instanceof BuildPinSource.Recorded
             || plan.lockedPins()
                 .filter(pins -> pins.pinFile().strict() && !pins.pinsPython())
                 .isPresent();
@@ -61,7 +61,7 @@ public record PackageSourcePreparer(
   }
 
   /// Fetches a package's source and applies its settings, without pinning compilers or libraries.
-  public SourcePackage fetch(PackagePlan plan) throws InterruptedException {
+  public SourcePackage fetch(PackageBuildPlan plan) throws InterruptedException {
 
     SourcePackage source =
         plan.sdistRequest() instanceof SdistRequest.FromRequirement request
@@ -91,17 +91,17 @@ public record PackageSourcePreparer(
     }
   }
 
-  public SourcePackage withPins(PackagePlan plan, SourcePackage source) {
+  public SourcePackage withPins(PackageBuildPlan plan, SourcePackage source) {
     return switch (plan.pins()) {
-      case PinSource.None _ -> withNewPins(source);
-      case PinSource.Project project ->
+      case BuildPinSource.None _ -> withNewPins(source);
+      case BuildPinSource.Project project ->
           applyPins(project.plan().pinFile(), source, project.packagePins());
-      case PinSource.Recorded record ->
+      case BuildPinSource.Recorded record ->
           applyAndCheckPins(
               record.file(),
               requireListedOnIndex(record.file(), plan.sdistRequest(), source),
               record.packagePins());
-      case PinSource.Locked pins -> {
+      case BuildPinSource.Locked pins -> {
         PinFile pinFile = pins.pinFile();
         pins.requireLockedPython(system.python());
         excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
@@ -116,7 +116,7 @@ public record PackageSourcePreparer(
 
   /// Selects the compilers and libraries for building a project folder. They come from the
   /// project's lock file if it has one.
-  public SourcePackage withPins(ProjectPlan plan, SourcePackage folder) {
+  public SourcePackage withPins(LocalProjectBuildPlan plan, SourcePackage folder) {
     SourcePackage source = folder.with(plan.installerSettings());
     return plan.lock()
         .map(lock ->

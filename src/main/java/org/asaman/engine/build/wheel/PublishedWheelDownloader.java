@@ -11,7 +11,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.LockedDistributionVerifier;
-import org.asaman.engine.plan.PublishedWheelPlan;
+import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -37,7 +37,7 @@ public record PublishedWheelDownloader(
 
   /// Downloads wheels into the cache, and returns the name, URL and hash of each for the lock file.
   /// Throws if any download fails.
-  public List<DistributionFile> fetchAll(List<PublishedWheelPlan> plans)
+  public List<DistributionFile> fetchAll(List<WheelDownloadPlan> plans)
       throws InterruptedException {
     List<ValueOrProblem<DistributionFile>> results = fetchEach(plans);
     ValueOrProblem.throwIfAnyFailed(results.stream());
@@ -45,13 +45,13 @@ public record PublishedWheelDownloader(
   }
 
   /// Like [#fetchAll], but returns a result or an error for each wheel instead of throwing.
-  public List<ValueOrProblem<DistributionFile>> fetchEach(List<PublishedWheelPlan> plans)
+  public List<ValueOrProblem<DistributionFile>> fetchEach(List<WheelDownloadPlan> plans)
       throws InterruptedException {
     return ParallelTasks.mapIo(
         plans, plan -> ValueOrProblem.capture(plan.subject(), listener, () -> fetch(plan)));
   }
 
-  public DistributionFile fetch(PublishedWheelPlan plan) {
+  public DistributionFile fetch(WheelDownloadPlan plan) {
     RequirementLine line = plan.line();
     ProjectName name = line.project().orElseThrow();
     try {

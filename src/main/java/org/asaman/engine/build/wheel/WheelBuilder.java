@@ -16,7 +16,7 @@ import org.asaman.engine.build.repair.WheelRepairer;
 import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -41,7 +41,7 @@ public record WheelBuilder(
     boolean keepRawWheels,
     ProgressListener listener) {
   /// Fetches and builds a package that another package needs as a build requirement.
-  public BuiltWheel build(PackagePlan plan) throws InterruptedException {
+  public BuiltWheel build(PackageBuildPlan plan) throws InterruptedException {
     // 1. Fetch the source, check its hash, and apply the user's settings and the lock file.
     SourcePackage source = sourcePreparer.prepare(plan);
 

@@ -41,9 +41,8 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 
-/// Compares the inputs in a build record with the inputs that the user's locks and settings
-/// specify. Properties of the builder's machine, such as the compiler of a non-hermetic build, are
-/// ignored.
+/// Compares a wheel's recorded build inputs (`.build.json`) with the user's lock files and
+/// settings. Ignores inputs that depend on the build machine, such as its system compiler.
 public final class BuildRecordComparison {
   private static final int MAX_VALUE_CHARS = 300;
 
@@ -187,8 +186,9 @@ public final class BuildRecordComparison {
         .orElse(tool.version());
   }
 
-  /// Returns true if the lock permits the recorded wheel of a build tool. For a tool that asaman
-  /// builds itself, only the origin is checked, because no lock has that wheel's hash.
+  /// Returns true if the lock allows the build tool wheel that the recorded build used. A
+  /// downloaded wheel must match a locked file name and hash. A wheel built from source has no
+  /// locked hash, so the lock only has to allow a source build.
   private static boolean matchesLock(
       BuildRecord.Requirement tool, PinnedBuildRequirement pin, BuildLock lock) {
     LockedBuildRequirement lockedTool = lock.requirement(pin.release());
@@ -235,8 +235,9 @@ public final class BuildRecordComparison {
         .isPresent();
   }
 
-  /// Compares the build settings. Skips installer settings that only constrain the choice of build
-  /// tools, because they often come from the builder's own configuration.
+  /// Compares the recorded build settings with the user's. Skips pip and uv settings that only
+  /// restrict tool versions, such as constraints. Those often come from a config file on the build
+  /// machine.
   private void compareSettings() {
     BuildRecord.BuildSystem buildSystem = recorded.buildSystem();
     PackageBuildConfig config = expected.effectiveConfig(recorded);
@@ -263,9 +264,8 @@ public final class BuildRecordComparison {
     }
   }
 
-  /// Returns the recorded options, such as `source-date-epoch` or `strip`, that contradict the
-  /// user's settings. No lock pins these options, so the builder may choose them unless they are
-  /// configured.
+  /// Returns the recorded build options, such as `strip`, that contradict the user's settings. Lock
+  /// files do not pin these options, so any value is accepted if the user has not configured one.
   List<Mismatch> findOverriddenSettings() {
     ProjectConfig config = expected.installer().config();
     BuildSettings.readEpoch(config)
@@ -300,8 +300,8 @@ public final class BuildRecordComparison {
   }
 
   private void compareEnvironment() {
-    // The build folder's name uses the sdist's spelling of the version, which may differ from the
-    // wheel's.
+    // The expected variables contain the build folder, which is named after the sdist's version.
+    // The wheel may spell that version differently, such as `1.0.0` for `1.0`.
     Release release =
         new Release(
             expected.wheel().name(),
@@ -312,8 +312,8 @@ public final class BuildRecordComparison {
                         .getOrDefault("HOME", "")
                         .endsWith("-" + version + "/home"))
                 .orElse(expected.wheel().version()));
-    // An image defines its own environment variables. Accept the recorded ones here, as a rebuild
-    // takes them from the user's image.
+    // A `--root` image adds its own environment variables, which are unknown here. Accept the
+    // recorded values. That is safe, because a rebuild reads them from the image instead.
     SortedMap<String, String> imageVariables =
         new TreeMap<>(recorded.root().isPresent() ? recorded.environment() : Map.of());
     SortedMap<String, String> variables =

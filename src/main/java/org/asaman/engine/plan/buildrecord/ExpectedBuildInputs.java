@@ -9,7 +9,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.lock.file.InstallerSettingsTamperCheck;
-import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PackagePins;
@@ -27,18 +27,20 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 
-/// The inputs that a wheel should have been built from, according to the user's locks and settings.
+/// The inputs that a wheel should have been built from, according to the user's lock files and
+/// settings.
 ///
-/// @param file the application's lock or requirements file, or else the user's `pyproject.toml`
+/// @param file the file that requires the wheel, such as `uv.lock`; `pyproject.toml` if none does
 /// @param line the requirement in `file` that the wheel satisfies
-/// @param lockedPins the wheel's entry in the build lock
+/// @param lockedPins the wheel's entry in asaman's lock file
 public record ExpectedBuildInputs(
     WheelName wheel,
     Path file,
     Optional<RequirementLine> line,
-    Optional<PinSource.Locked> lockedPins,
+    Optional<BuildPinSource.Locked> lockedPins,
     InstallerConfig installer) {
-  /// Looks up a dependency's wheel in the requirements of `file` and in their build lock.
+  /// Returns the expected inputs for a dependency's wheel, by finding its requirement in `lines`
+  /// and its entry in `lock`.
   public static ExpectedBuildInputs forDependency(
       WheelName wheel,
       Path file,
@@ -63,8 +65,8 @@ public record ExpectedBuildInputs(
             .filter(requirement ->
                 entry
                     .map(lockEntry -> lockEntry.matchesName(requirement))
-                    // An unpinned requirement that has a lock entry matches only the locked
-                    // version.
+                    // This wheel's version is not in the lock. Match by name, unless the lock pins
+                    // the requirement to another version.
                     .orElseGet(() ->
                         requirement.project().equals(Optional.of(wheel.name()))
                             && entries.stream()
@@ -79,12 +81,12 @@ public record ExpectedBuildInputs(
         line,
         entry
             .filter(_ -> line.isPresent())
-            .map(lockEntry -> new PinSource.Locked(pinFile, lock.orElseThrow(), lockEntry)),
+            .map(lockEntry -> new BuildPinSource.Locked(pinFile, lock.orElseThrow(), lockEntry)),
         installer);
   }
 
-  /// Returns the expected inputs of a wheel that is not a dependency. If the wheel belongs to the
-  /// project in `folder`, that project's build lock pins its build tools.
+  /// Returns the expected inputs for a wheel that no requirement lists. If it is a wheel of the
+  /// project in `folder`, they come from that project's lock file.
   public static ExpectedBuildInputs forProjectFolder(
       Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
     PinFile pinFile =
@@ -98,13 +100,13 @@ public record ExpectedBuildInputs(
             .flatMap(_ -> BuildLockFile.readProject(folder))
             .map(lock -> lock.bestMatch(wheel, record))
             .filter(lock -> lock.canProduce(wheel))
-            .map(lock -> new PinSource.Locked(pinFile, lock, lock.projectEntry())),
+            .map(lock -> new BuildPinSource.Locked(pinFile, lock, lock.projectEntry())),
         installer);
   }
 
-  /// Ranks the candidates when several files or Pythons list the same wheel. Candidates with a
-  /// build lock come first, and ties go to the one with the fewest differences from the build
-  /// record.
+  /// Orders the candidates for a wheel that appears in several requirements files or for several
+  /// Pythons. Candidates with locked build tools come first. Ties go to the one closest to the
+  /// wheel's recorded inputs.
   public static Comparator<ExpectedBuildInputs> bestMatchFirst(Optional<BuildRecord> record) {
     return Comparator.comparing((ExpectedBuildInputs inputs) -> inputs.lockedPins().isEmpty())
         .thenComparing(inputs ->
@@ -113,15 +115,14 @@ public record ExpectedBuildInputs(
                 .orElse(0));
   }
 
-  /// Returns the recorded inputs that differ from the expected ones, without building. An empty
-  /// list means that the wheel was built from this lock, provided that its record is truthful,
-  /// which only a rebuild can show.
+  /// Returns the recorded inputs that differ from the expected ones. An empty list is no proof: the
+  /// record could be forged, and only a rebuild detects that.
   public List<BuildRecordComparison.Mismatch> findMismatches(BuildRecord.Inputs recorded) {
     return new BuildRecordComparison(this, recorded).findMismatches();
   }
 
-  /// Returns the user's settings, such as `source-date-epoch`, that the builder overrode with an
-  /// option.
+  /// Returns the user's settings that the recorded build did not follow, such as a different
+  /// `source-date-epoch`.
   public List<BuildRecordComparison.Mismatch> findOverriddenSettings(BuildRecord.Inputs recorded) {
     return new BuildRecordComparison(this, recorded).findOverriddenSettings();
   }
@@ -143,15 +144,16 @@ public record ExpectedBuildInputs(
                     : "run this in the project that it was built for"));
   }
 
-  /// Returns true if the wheel belongs to the user's own project, and that project has a build
-  /// lock. The project folder is then the wheel's source.
+  /// Returns true if the wheel is built from the user's project folder, rather than being a
+  /// dependency. Only a project with locked build tools is recognized.
   public boolean isLocalProject() {
     return line.isEmpty() && lockedPins.isPresent();
   }
 
-  /// Returns the build lock if it pins the wheel, and the user's input file otherwise.
+  /// Returns the file that decides how the wheel is built: asaman's lock if it lists the wheel, and
+  /// otherwise the user's requirements or project file.
   public Path authoritativeFile() {
-    return lockedPins.map(PinSource.Locked::file).orElse(file);
+    return lockedPins.map(BuildPinSource.Locked::file).orElse(file);
   }
 
   /// Returns true if the user's requirements or build lock list the wheel.
@@ -159,8 +161,8 @@ public record ExpectedBuildInputs(
     return line.isPresent() || lockedPins.isPresent();
   }
 
-  /// Returns the user's package settings merged over asaman's defaults. The defaults depend on the
-  /// build rules, which come from the lock or else from the build record.
+  /// Returns the user's settings for this package, merged over asaman's built-in defaults. The
+  /// defaults are versioned. The lock says which version applies; without a lock, `recorded` does.
   PackageBuildConfig effectiveConfig(BuildRecord.Inputs recorded) {
     PackageBuildConfig userConfig = installer.config().forDependency(wheel.release(), line);
     PackageBuildConfig config =
@@ -182,14 +184,15 @@ public record ExpectedBuildInputs(
   }
 
   static Optional<ToolchainSpec> recordedToolchain(BuildRecord.Inputs recorded) {
-    // A malformed toolchain can be ignored here, because the rebuild rejects such a record.
+    // Treat a malformed toolchain spec as absent. The rebuild reports it as an error later.
     return recorded
         .pinnedToolchain()
         .flatMap(
             toolchain -> ExceptionTranslator.tryParse(() -> ToolchainSpec.parse(toolchain.spec())));
   }
 
-  /// Returns the pip or uv settings. Locked settings take precedence over the current ones.
+  /// Returns the pip or uv settings: those saved in the lock file if the wheel is locked, and the
+  /// current ones otherwise.
   InstallerBuildSettings installerSettings() {
     return lockedPins
         .map(pins -> pins.entry().installer())
@@ -201,9 +204,9 @@ public record ExpectedBuildInputs(
         installerSettings().variables(), effectiveConfig(recorded).environment());
   }
 
-  /// Returns the environment variables that enable optional extension modules in a hermetic build,
-  /// such as `USE_CYTHON`. Without a lock they come from the build record, and the rebuild checks
-  /// them against the source.
+  /// Returns the names of environment variables that enable optional C extensions, such as
+  /// `USE_CYTHON`. They come from the lock if there is one. Otherwise they come from `recorded`,
+  /// and the rebuild later checks them against the sdist.
   List<String> extensionFlags(BuildRecord.Inputs recorded) {
     return lockedPins
         .map(pins -> pins.entry().pins().switches())

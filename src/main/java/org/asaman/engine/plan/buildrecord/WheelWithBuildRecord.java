@@ -14,8 +14,8 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.PinSource;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.BuildPinSource;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.request.BuildDepsMode;
 import org.asaman.engine.service.request.BuildSettings;
@@ -44,9 +44,9 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
-/// A wheel and the build record next to it. The record is an unverified claim.
+/// A wheel and its build record, the `.build.json` file next to it. The record is untrusted.
 ///
-/// @param explicitlyNamed true if the user passed the wheel itself, rather than its folder
+/// @param explicitlyNamed true if the command line names this wheel file, rather than its folder
 public record WheelWithBuildRecord(
     Path wheel, Digest digest, BuildRecord record, boolean explicitlyNamed) {
   public WheelWithBuildRecord(Path wheel, Digest digest, BuildRecord record) {
@@ -104,8 +104,9 @@ public record WheelWithBuildRecord(
         throw AsamanException.badFile(
             wheel, "has the build record of another release", "build it again");
       }
-      // Validate the record by planning a rebuild, which parses every field that a rebuild can use.
-      PackagePlan _ =
+      // Plan a rebuild and discard the result. Planning parses the record's fields, so a malformed
+      // record fails here.
+      PackageBuildPlan _ =
           result.planRebuild(
               new ExpectedBuildInputs(
                   result.name(),
@@ -122,7 +123,8 @@ public record WheelWithBuildRecord(
     }
   }
 
-  /// Returns true if the user's index lists the recorded sdist, with its hash, for this release.
+  /// Returns true if the index has the sdist that the build record names, with the same hash and
+  /// version.
   public boolean isSdistOnIndex(PackageIndexClient index) {
     return index
         .locateFile(release().name(), recordedSdist())
@@ -144,16 +146,16 @@ public record WheelWithBuildRecord(
     return ExceptionTranslator.read(wheel, () -> Digest.ofFile(wheel));
   }
 
-  /// Returns the plan to rebuild this wheel. The build record supplies only the inputs that the
-  /// user's files do not specify.
-  public PackagePlan planRebuild(ExpectedBuildInputs expected) {
+  /// Returns the plan to rebuild this wheel. The user's lock files and settings take precedence.
+  /// The untrusted build record only fills the gaps.
+  public PackageBuildPlan planRebuild(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
     if (inputs.sourceDateEpoch() < 0 || inputs.sourceDateEpoch() > BuildSettings.MAX_EPOCH) {
       throw new IllegalArgumentException("a time that no wheel has");
     }
     Path recordFile = Path.of(wheel + BuildRecord.SUFFIX);
     InstallerConfig installer = expected.installer();
-    Optional<PinSource.Locked> lockedPins =
+    Optional<BuildPinSource.Locked> lockedPins =
         expected.lockedPins().filter(_ -> expected.line().isPresent());
     RequirementLine line =
         expected
@@ -172,8 +174,8 @@ public record WheelWithBuildRecord(
                     .filter(_ -> line.target() instanceof RequirementTarget.Named));
     List<PinnedBuildRequirement> tools =
         inputs.buildRequirements().stream().map(WheelWithBuildRecord::toPin).toList();
-    // A build record can only pin build tools that are wheels from the index. If any tool is not,
-    // asaman resolves all of them, as in a normal build.
+    // Reuse the recorded build tools only if all of them are wheels from the index. Otherwise
+    // resolve them again, as in a normal build.
     boolean allToolsFromIndex =
         inputs.buildRequirements().stream()
                 .allMatch(tool -> tool.from().equals(BuildToolWheel.Origin.INDEX.toString()))
@@ -182,8 +184,8 @@ public record WheelWithBuildRecord(
                 .noneMatch(name ->
                     installer.nonIndexSources().containsKey(name)
                         || expected.installerSettings().isNoBinary(name));
-    PinSource recordedPins =
-        new PinSource.Recorded(
+    BuildPinSource recordedPins =
+        new BuildPinSource.Recorded(
             new PinFile(recordFile, PinFile.Kind.RECORD_OR_RECIPE),
             Optional.of(tools).filter(_ -> allToolsFromIndex),
             inputs.buildSystem().dynamicRequires(),
@@ -206,13 +208,14 @@ public record WheelWithBuildRecord(
         expected.line().isPresent()
             ? installer.config()
             : installer.config().withAutoBuildTag(name().hasAutoBuildTag());
-    return new PackagePlan(
+    return new PackageBuildPlan(
         new SdistRequest.FromRequirement(line, config, sdist),
         lockedPins.isPresent() ? lockedPins.get() : recordedPins,
         installer);
   }
 
-  /// Returns the run's settings, overridden with the options in the build record.
+  /// Returns a copy of `runSettings` with the options of the original build, such as its
+  /// `SOURCE_DATE_EPOCH`.
   public BuildSettings rebuildSettings(BuildSettings runSettings, ExpectedBuildInputs expected) {
     return runSettings.forRebuild(
         wheel.resolveSibling(""),
@@ -221,8 +224,8 @@ public record WheelWithBuildRecord(
         repairSettings());
   }
 
-  /// Returns the repair options that the builder passed explicitly. The automatic repair of a
-  /// hermetic build does not count.
+  /// Returns the auditwheel options (`--repair`, `--plat`, `--strip`) that were passed to the
+  /// original build. Hermetic builds run auditwheel by default, which does not count as `--repair`.
   public WheelRepairSettings repairSettings() {
     return record
         .inputs()
@@ -238,9 +241,9 @@ public record WheelWithBuildRecord(
         .orElse(WheelRepairSettings.NONE);
   }
 
-  /// Returns `SOURCE` if both the lock and the record say that the build tools are built from
-  /// source. The lock alone is not enough, because it also allows a build with the tools' published
-  /// wheels.
+  /// Returns `SOURCE` if the rebuild must build its build tools from source. The lock must support
+  /// that, and the original build must have done so. Checking only the lock is not enough, because
+  /// the same lock also works with prebuilt tools.
   public BuildDepsMode buildDepsMode(ExpectedBuildInputs expected) {
     return expected
                 .lockedPins()
@@ -252,7 +255,8 @@ public record WheelWithBuildRecord(
         : BuildDepsMode.BINARY;
   }
 
-  /// Returns the recorded `asaman build` options that neither a lock nor a setting pins.
+  /// Returns the command-line options of the original build, such as `--strip`, that appear in
+  /// neither the user's lock nor their settings.
   public List<String> unpinnedOptions(ExpectedBuildInputs expected) {
     BuildRecord.Inputs inputs = record.inputs();
     Optional<String> platform = repairSettings().platform();

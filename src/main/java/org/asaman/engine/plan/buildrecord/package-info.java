@@ -1,6 +1,5 @@
-/// Compares a wheel's build record with the user's locks and settings, and plans the wheel's
-/// rebuild. A record is an unverified claim, so it supplies only the inputs that the user's files
-/// do not specify.
+/// Compares a wheel's build record (`.build.json`) with the user's lock files and settings, and
+/// plans the wheel's rebuild. The record is untrusted, so the user's files always take precedence.
 ///
-/// Start at [UserLockFinder] and [ExpectedBuildInputs].
+/// Start at [ExpectedBuildInputsFinder] and [ExpectedBuildInputs].
 package org.asaman.engine.plan.buildrecord;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MissingDependencyCheckTest {
   @TempDir Path folder;
 
-  private PackageOutcome wheel(String name, String... requirements) throws IOException {
+  private PackageBuildOutcome wheel(String name, String... requirements) throws IOException {
     StringBuilder metadata = new StringBuilder("Name: " + name + "\n");
     for (String requirement : requirements) {
       metadata.append("Requires-Dist: " + requirement + "\n");
@@ -30,12 +30,12 @@ final class MissingDependencyCheckTest {
                 name + "-1.0.dist-info/METADATA", CanonicalZipWriter.Content.of(content))),
         1_600_000_000);
     Digest digest = Digest.ofFile(file);
-    return PackageOutcome.Wheel.unchecked(name, "1.0", file, digest, digest);
+    return PackageBuildOutcome.Wheel.unchecked(name, "1.0", file, digest, digest);
   }
 
   @Test
   void reportsMissingDependenciesWhoseMarkersApply() throws IOException {
-    List<PackageOutcome> outcomes =
+    List<PackageBuildOutcome> outcomes =
         List.of(
             wheel(
                 "app",

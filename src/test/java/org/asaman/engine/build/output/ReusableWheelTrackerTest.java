@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.asaman.engine.build.scheduler.PackageOutcome;
+import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.source.sdist.CargoFilePaths;
@@ -40,8 +40,8 @@ final class ReusableWheelTrackerTest {
         InstallerBuildSettings.NONE);
   }
 
-  private static PackageOutcome.Wheel wheel(String tags) {
-    return PackageOutcome.Wheel.unchecked(
+  private static PackageBuildOutcome.Wheel wheel(String tags) {
+    return PackageBuildOutcome.Wheel.unchecked(
         "demo",
         "1.0",
         Path.of("wheels/demo-1.0-" + tags + ".whl"),

@@ -30,14 +30,14 @@ final class BuildRunnerTest {
             throw new IllegalStateException("a bug");
           }
         };
-    List<PackageOutcome> outcomes = build(listener, "odd", "good");
+    List<PackageBuildOutcome> outcomes = build(listener, "odd", "good");
     assertThat(outcomes.getFirst())
         .isInstanceOfSatisfying(
-            PackageOutcome.Failed.class,
+            PackageBuildOutcome.Failed.class,
             failure ->
                 assertThat(((Problem.AtLine) failure.problem()).problem())
                     .isInstanceOf(Problem.Bug.class));
-    assertThat(outcomes.getLast()).isInstanceOf(PackageOutcome.Wheel.class);
+    assertThat(outcomes.getLast()).isInstanceOf(PackageBuildOutcome.Wheel.class);
   }
 
   @Test
@@ -55,19 +55,19 @@ final class BuildRunnerTest {
             throw new OutOfMemoryError("as if");
           }
         };
-    List<PackageOutcome> outcomes = build(listener, "huge", "large", "good");
+    List<PackageBuildOutcome> outcomes = build(listener, "huge", "large", "good");
     assertThat(outcomes.subList(0, 2))
         .allSatisfy(outcome ->
             assertThat(outcome)
                 .isInstanceOfSatisfying(
-                    PackageOutcome.Failed.class,
+                    PackageBuildOutcome.Failed.class,
                     failure ->
                         assertThat(ProblemFormatter.oneLine(failure.problem()))
                             .contains("too large")));
-    assertThat(outcomes.getLast()).isInstanceOf(PackageOutcome.Wheel.class);
+    assertThat(outcomes.getLast()).isInstanceOf(PackageBuildOutcome.Wheel.class);
   }
 
-  private List<PackageOutcome> build(ProgressListener listener, String... names) throws Exception {
+  private List<PackageBuildOutcome> build(ProgressListener listener, String... names) throws Exception {
     List<String> lines = new ArrayList<>(List.of("--no-index"));
     for (String name : names) {
       Path sdist = new SdistBuilder(name, "1.0").write(folder);

@@ -95,12 +95,12 @@ final class TaskSchedulerTest {
   }
 
   @Test
-  void returnsImmediatelyWithoutTasks() throws InterruptedException {
+  void returnsImmediatelyIfThereAreNoTasks() throws InterruptedException {
     readyScheduler(List.of(), _ -> 0).run(4, task -> fail("runs " + task));
   }
 
   @Test
-  void breaksTiesByHighestCost() throws InterruptedException {
+  void startsCostliestTaskFirstAtEqualPriority() throws InterruptedException {
     List<Integer> order = new CopyOnWriteArrayList<>();
     List<Long> costs = List.of(1L, 5L, 0L, 3L, 5L);
 
@@ -137,7 +137,7 @@ final class TaskSchedulerTest {
   }
 
   @Test
-  void limitsMultiCoreTasksWithoutBlockingOthers() throws InterruptedException {
+  void runsSingleCoreTaskWhileMultiCoreTaskWaits() throws InterruptedException {
     TaskScheduler scheduler = new TaskScheduler(Collections.nCopies(3, Set.of()), 1);
     scheduler.markReady(0, 9, /* isMultiCore= */ true);
     scheduler.markReady(1, 8, /* isMultiCore= */ true);

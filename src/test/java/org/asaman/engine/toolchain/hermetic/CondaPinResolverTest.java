@@ -27,7 +27,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.plan.BuildPlanner;
-import org.asaman.engine.plan.IndexClients;
+import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -407,7 +407,7 @@ final class CondaPinResolverTest {
     ProcessWideBuildContext context = new ProcessWideBuildContext("asaman", Needed.uv(), store, System.getenv());
     BuildRequest request =
         BuildRequest.of(Files.writeString(folder.resolve("r.txt"), options), folder);
-    return IndexClients.of(
+    return PackageIndexClients.of(
             new BuildPlanner(context, GroupAndExtraSelection.BUILD_DEFAULTS, _ -> {})
                 .planWithoutPackages(request),
             context,

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
-import org.asaman.engine.plan.VerificationInterpreters;
+import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.source.git.CachedGitClone;
@@ -422,7 +422,7 @@ class SourceComparisonTest {
                 .openRebuildSession(
                     request,
                     GroupAndExtraSelection.BUILD_DEFAULTS,
-                    VerificationInterpreters.Scope.TARGET,
+                    VerificationPythonFinder.Scope.TARGET,
                     _ -> {})
                 .rebuilders()
                 .getFirst());

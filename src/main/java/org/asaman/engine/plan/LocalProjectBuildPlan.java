@@ -13,31 +13,32 @@ import org.asaman.formats.project.FirstPartyProjectDetector;
 
 /// A local project folder to build.
 ///
-/// @param lock the project's build lock, if it is for this Python
-/// @param cutoff the cutoff date of the locked build tools, even if the lock is for another Python
-/// @param strict true if a pin that cannot be checked is an error instead of a warning
-public record ProjectPlan(
+/// @param lock the project's locked build tools; empty if they were locked for another Python
+/// @param cutoff the lock's `--exclude-newer` date, which applies to every Python
+/// @param strict true to fail, rather than warn, when a pin cannot be checked
+public record LocalProjectBuildPlan(
     Path folder,
     InstallerConfig installer,
     Optional<BuildLock> lock,
     Optional<ExcludeNewerCutoff> cutoff,
     boolean strict) {
-  public static ProjectPlan unlocked(Path folder, InstallerConfig installer) {
+  public static LocalProjectBuildPlan unlocked(Path folder, InstallerConfig installer) {
     return forLocking(folder, installer, Optional.empty());
   }
 
-  /// Plans a project that gets a new lock, which may keep the pins of `oldLock`.
-  static ProjectPlan forLocking(
+  /// Creates the plan for running `asaman lock` on a project. Versions in `oldLock` are kept where
+  /// possible.
+  static LocalProjectBuildPlan forLocking(
       Path folder, InstallerConfig installer, Optional<BuildLock> oldLock) {
-    return new ProjectPlan(folder, installer, oldLock, Optional.empty(), /* strict= */ false);
+    return new LocalProjectBuildPlan(folder, installer, oldLock, Optional.empty(), /* strict= */ false);
   }
 
   public PinFile pinFile() {
     return new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK, strict);
   }
 
-  /// Returns the pip or uv settings for the project. Locked settings take precedence over the
-  /// current ones.
+  /// Returns the project's pip or uv settings: those saved in its lock file if it has one, and the
+  /// current ones otherwise.
   public InstallerBuildSettings installerSettings() {
     return lock.map(buildLock -> buildLock.projectEntry().installer())
         .orElseGet(this::currentInstallerSettings);

@@ -13,31 +13,31 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.python.Interpreter;
 
-/// The index clients from which a run gets sdists and build tools. They read pip's configuration on
-/// first use.
+/// The package index clients for downloading sdists and build tools. They read pip's configuration
+/// on first use.
 ///
 /// @param configuration the configuration of `toolIndex`
-public record IndexClients(
+public record PackageIndexClients(
     PackageIndexClient sdistIndex,
     PackageIndexClient toolIndex,
     Lazy<IndexConfiguration> configuration,
     UvRunner uv) {
-  public static IndexClients of(BuildPlan plan, ProcessWideBuildContext context, ProgressListener listener) {
+  public static PackageIndexClients of(BuildPlan plan, ProcessWideBuildContext context, ProgressListener listener) {
     return of(plan, hostPython(plan), context, listener);
   }
 
-  /// Returns the plan's Python if it is installed on the host, in which case its pip configuration
-  /// applies.
+  /// Returns the plan's Python if it is installed on this machine, and empty if it is inside an
+  /// image. pip's per-interpreter configuration is read only for an installed Python.
   static Optional<Interpreter> hostPython(BuildPlan plan) {
     return Optional.of(plan.python()).filter(python -> python.context().isHost());
   }
 
-  static IndexClients of(
+  static PackageIndexClients of(
       BuildPlan plan,
       Optional<Interpreter> python,
       ProcessWideBuildContext context,
       ProgressListener listener) {
-    Function<IndexOptions, IndexClients> clientFactory =
+    Function<IndexOptions, PackageIndexClients> clientFactory =
         options -> {
           Lazy<IndexConfiguration> configuration =
               new Lazy<>(() -> readConfiguration(python, options, context, listener));
@@ -48,7 +48,7 @@ public record IndexClients(
                   .orElseGet(() ->
                       new PackageIndexClient(options, configuration, context.environment())
                           .reportingTo(listener));
-          return new IndexClients(
+          return new PackageIndexClients(
               index,
               index,
               configuration,
@@ -56,18 +56,18 @@ public record IndexClients(
         };
     IndexOptions toolIndexOptions =
         plan.request().index().forBuildRequirements(plan.indexOptions());
-    IndexClients toolClients = clientFactory.apply(toolIndexOptions);
+    PackageIndexClients toolClients = clientFactory.apply(toolIndexOptions);
     return toolIndexOptions.equals(plan.indexOptions())
         ? toolClients
-        : new IndexClients(
+        : new PackageIndexClients(
             clientFactory.apply(plan.indexOptions()).sdistIndex,
             toolClients.toolIndex,
             toolClients.configuration,
             toolClients.uv);
   }
 
-  /// Reads pip's configuration, overrides it with the user's options, and reports the pip settings
-  /// that are ignored.
+  /// Reads pip's configuration, and applies the user's index options on top. Prints a note for each
+  /// pip setting that asaman ignores.
   private static IndexConfiguration readConfiguration(
       Optional<Interpreter> python,
       IndexOptions options,

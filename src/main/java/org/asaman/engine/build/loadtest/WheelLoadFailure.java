@@ -5,13 +5,14 @@ import java.util.stream.Stream;
 import org.asaman.formats.problem.PrintableText;
 import tools.jackson.databind.JsonNode;
 
-/// One reason why a wheel failed to load. The strings come from the sandbox, so they are untrusted.
+/// One reason why importing a wheel failed. The strings come from the sandbox, so they are
+/// untrusted.
 ///
 /// @param location a file in the wheel, or the imported module
 /// @param detail the missing library, symbol or module, or another detail for the message
-record LoadTestFailure(Kind kind, String location, String detail) {
-  /// The type of failure, with a message format that takes `location` and `detail`. The constant
-  /// names must match the kinds that `load.py` reports.
+record WheelLoadFailure(Kind kind, String location, String detail) {
+  /// The type of failure, with its message template. Do not rename the constants: the script
+  /// `load.py` reports failures by these names.
   enum Kind {
     CRASH("import %s crashes with %s"),
     EMBEDS_PYTHON("%s embeds Python (%s)"),
@@ -19,7 +20,8 @@ record LoadTestFailure(Kind kind, String location, String detail) {
     SYMBOL("%s has the undefined symbol %s"),
     /// An undefined symbol that a dependency might define.
     SHARED_SYMBOL("%s has the undefined symbol %s"),
-    /// A missing driver, or a missing library that is listed in `system-libraries`.
+    /// A missing library that the user's system is expected to provide: a GPU driver, or one from
+    /// the `system-libraries` setting.
     SYSTEM_LIBRARY("%s needs %s from your system"),
     /// The dynamic loader rejected an extension module.
     LOADER("import %s fails: %s"),
@@ -46,10 +48,10 @@ record LoadTestFailure(Kind kind, String location, String detail) {
     }
   }
 
-  static LoadTestFailure fromJson(JsonNode json) {
+  static WheelLoadFailure fromJson(JsonNode json) {
     Function<String, String> readField =
         key -> PrintableText.escape(PrintableText.truncate(json.path(key).asString(""), 300));
-    return new LoadTestFailure(
+    return new WheelLoadFailure(
         Stream.of(Kind.values())
             .filter(kind -> kind.name().equalsIgnoreCase(readField.apply("kind")))
             .findFirst()

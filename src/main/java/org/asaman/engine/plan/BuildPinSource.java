@@ -14,13 +14,14 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.PinFile;
 
-/// The source of the pins for one package's build tools, compilers and libraries.
-public sealed interface PinSource {
-  /// Nothing is pinned, so versions are resolved as of a cutoff date.
-  record None() implements PinSource {}
+/// Says where the versions of a package's build tools, compilers and libraries come from, such as a
+/// lock file.
+public sealed interface BuildPinSource {
+  /// Nothing is pinned, so the build resolves the versions.
+  record None() implements BuildPinSource {}
 
-  /// Pins from an entry of the build lock.
-  record Locked(PinFile pinFile, BuildLock lock, LockedPackage entry) implements PinSource {
+  /// The versions come from the package's entry in asaman's lock file.
+  record Locked(PinFile pinFile, BuildLock lock, LockedPackage entry) implements BuildPinSource {
     public Path file() {
       return pinFile.path();
     }
@@ -29,9 +30,10 @@ public sealed interface PinSource {
       return lock.hermeticToolchain().isPresent();
     }
 
-    /// Throws if a hermetic lock declares a different Python than its shared toolchain contains, or
-    /// if this entry pins its own Python. Markers are evaluated for the shared Python, so the build
-    /// must use that one.
+    /// Throws unless the build will run the Python that the lock declares. Markers are evaluated
+    /// for that Python, so no conda pin may replace it.
+    ///
+    /// @param sharedPython the Python that was installed for all packages in the lock
     public void requireLockedPython(Interpreter sharedPython) {
       LockedInterpreter actualPython = LockedInterpreter.of(sharedPython);
       if (pinsPython() && !actualPython.equals(lock.interpreter())) {
@@ -44,7 +46,7 @@ public sealed interface PinSource {
     }
   }
 
-  /// Pins from a build record, which is an unverified claim.
+  /// The versions come from the `.build.json` file of an earlier build. That file is untrusted.
   ///
   /// @param tools empty if asaman must resolve the build tools, as in a normal build
   record Recorded(
@@ -54,12 +56,13 @@ public sealed interface PinSource {
       LockedCrates crates,
       Optional<PinnedToolchain> toolchain,
       PackagePins packagePins)
-      implements PinSource {}
+      implements BuildPinSource {}
 
-  /// Pins for a local project, whose sdist and wheel use the same build tools: either locked, or
-  /// resolved with the same cutoff date.
+  /// The package is a local project. Its wheel must be built with the same tool versions as its
+  /// sdist.
   ///
-  /// @param packagePins the pins that the project's sdist was built with
-  record Project(ProjectPlan plan, ExcludeNewerCutoff cutoff, PackagePins packagePins)
-      implements PinSource {}
+  /// @param cutoff the `--exclude-newer` date for resolving those tools if the project has no lock
+  /// @param packagePins the compilers and libraries that the sdist was built with
+  record Project(LocalProjectBuildPlan plan, ExcludeNewerCutoff cutoff, PackagePins packagePins)
+      implements BuildPinSource {}
 }

@@ -6,18 +6,18 @@ import java.util.Locale;
 import java.util.Optional;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 
-/// The result of importing one wheel in a sandbox. The component names are stored in JSON.
+/// The result of importing one wheel in a sandbox. Do not rename these fields: they are stored as
+/// JSON keys.
 ///
-/// @param reason why the wheel failed to load, or was not tested
+/// @param reason why the import failed or was skipped
 /// @param imported the modules that were imported
-/// @param advice settings that may fix the failure; not stored, so only the run that tested the
-///   wheel has them
-public record LoadTestResult(
+/// @param advice settings that may fix the failure; not saved to JSON
+public record WheelLoadResult(
     Status status,
     String reason,
     List<String> imported,
     @JsonIgnore Optional<SuggestedBuildSettings> advice) {
-  public LoadTestResult(Status status, String reason, List<String> imported) {
+  public WheelLoadResult(Status status, String reason, List<String> imported) {
     this(status, reason, imported, Optional.empty());
   }
 

@@ -13,27 +13,29 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.python.Interpreter;
 import org.asaman.formats.problem.AsamanException;
 
-/// Plans the build of a local project folder, and checks whether its build lock applies to the run.
-record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressListener listener) {
+/// Plans the build of a local project folder. Checks that the project's lock file matches the
+/// current Python and options.
+record LocalProjectBuildPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressListener listener) {
   /// Plans a build, using the project's build lock if it has one.
   ///
   /// @param lockRequiredBy the option or command that makes the lock mandatory, if any
-  ProjectPlan planBuild(Path folder, InstallerConfig installer, Optional<String> lockRequiredBy) {
+  LocalProjectBuildPlan planBuild(Path folder, InstallerConfig installer, Optional<String> lockRequiredBy) {
     return plan(folder, installer, lockRequiredBy, /* strict= */ false);
   }
 
-  /// Plans a rebuild, which requires the project's lock and checks its pins strictly.
-  ProjectPlan planVerification(Path folder, InstallerConfig installer) {
+  /// Plans a rebuild for `asaman verify`. The project must have a lock file, and a pin that cannot
+  /// be checked is an error.
+  LocalProjectBuildPlan planVerification(Path folder, InstallerConfig installer) {
     return plan(folder, installer, Optional.of("asaman verify"), /* strict= */ true);
   }
 
-  private ProjectPlan plan(
+  private LocalProjectBuildPlan plan(
       Path folder, InstallerConfig installer, Optional<String> lockRequiredBy, boolean strict) {
     BuildSettings settings = buildPlan.request().settings();
     Interpreter python = buildPlan.python();
     InputFileCache.LazyLock lockFile = inputFiles.lockOfProject(folder);
     Path file = lockFile.file().path();
-    BuildLock lock = settings.isolation() ? lockFile.nearestTo(python).orElse(null) : null;
+    BuildLock lock = settings.isolation() ? lockFile.bestMatch(python).orElse(null) : null;
     if (lock == null) {
       if (lockRequiredBy.isPresent()) {
         throw AsamanException.badFile(
@@ -41,7 +43,7 @@ record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressLi
             "not found, and " + lockRequiredBy.get() + " needs it",
             "make it with asaman lock " + folder);
       }
-      return ProjectPlan.unlocked(folder, installer);
+      return LocalProjectBuildPlan.unlocked(folder, installer);
     }
     Optional<ExcludeNewerCutoff> lockedCutoff = lock.projectEntry().cutoff();
     throwUsageIf(
@@ -58,8 +60,8 @@ record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressLi
           "does not pin this toolchain",
           "run asaman lock " + folder + " " + settings.toolchain().toCommandLine());
     }
-    ProjectPlan plan =
-        new ProjectPlan(
+    LocalProjectBuildPlan plan =
+        new LocalProjectBuildPlan(
             folder,
             installer,
             Optional.of(lock).filter(buildLock -> buildLock.isFor(python)),
@@ -68,9 +70,9 @@ record ProjectPlanner(BuildPlan buildPlan, InputFileCache inputFiles, ProgressLi
     if (plan.lock().isPresent()) {
       listener.note("using the build tools pinned in " + file);
       lock.pythonMismatchWarning(python).ifPresent(message -> listener.warn(file + " " + message));
-      LockStatus status = LockStatus.of(plan, python, settings);
-      status.requireUsable(lockFile.file());
-      status.warnings(file).forEach(listener::warn);
+      LockFreshness freshness = LockFreshness.of(plan, python, settings);
+      freshness.requireUsable(lockFile.file());
+      freshness.warnings(file).forEach(listener::warn);
     } else if (lockRequiredBy.isPresent() || lock.toolchain().isPresent()) {
       throw AsamanException.staleLock(lockFile.file(), "it is for " + lock.interpreter());
     } else {

@@ -13,8 +13,8 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.plan.ProjectPythonFinder;
-import org.asaman.engine.plan.RequirementsInput;
-import org.asaman.engine.plan.VerificationInterpreters;
+import org.asaman.engine.plan.ApplicableRequirements;
+import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.request.BuildRequest;
@@ -29,18 +29,19 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.wheel.WheelName;
 
-/// Finds the lock and requirements files that specify how the user's own wheels are built: the
-/// files on the command line, or else those of the current project. Files that came with the wheels
-/// are ignored.
-public final class UserLockFinder {
+/// Looks up how a wheel should have been built, in the user's lock and requirements files. Reads
+/// the files named on the command line, or else those of the current project. Never trusts lock
+/// files that were shipped with the wheels.
+public final class ExpectedBuildInputsFinder {
   private final BuildRequest request;
 
   private final List<Interpreter> pythons;
   private final List<InputWithLock> inputs = new ArrayList<>();
   private final Lazy<InstallerConfig> installerConfig;
 
-  /// An application's lock or requirements file, with its build lock for one Python.
-  private record InputWithLock(RequirementsInput input, Optional<BuildLock> lock) {
+  /// The requirements from a file such as `uv.lock`, paired with their locked build tools for one
+  /// Python.
+  private record InputWithLock(ApplicableRequirements input, Optional<BuildLock> lock) {
     ExpectedBuildInputs expectedInputs(WheelName wheel) {
       return ExpectedBuildInputs.forDependency(
           wheel, input.path(), input.lines(), lock, input.installer());
@@ -50,7 +51,7 @@ public final class UserLockFinder {
   /// Finds and reads the user's lock and requirements files.
   ///
   /// @param pythons the interpreters that a verification may run, with the default one first
-  public UserLockFinder(
+  public ExpectedBuildInputsFinder(
       BuildRequest request, List<Interpreter> pythons, Map<String, String> environment) {
     this.request = request;
     this.pythons = pythons;
@@ -76,7 +77,7 @@ public final class UserLockFinder {
             new InputWithLock(
                 readRequirements(
                     file,
-                    VerificationInterpreters.firstCompatible(List.of(file), pythons).markers(),
+                    VerificationPythonFinder.firstCompatible(List.of(file), pythons).markers(),
                     environment),
                 Optional.empty()));
       }
@@ -93,7 +94,8 @@ public final class UserLockFinder {
         .orElse(Path.of(""));
   }
 
-  /// Returns true if `asaman build` has written to the folder, or would do so in this project.
+  /// Returns true if `folder` is an output folder of `asaman build`: it contains `.build.json`
+  /// files, or is the current project's output folder.
   public static boolean isOutputFolder(Path folder) {
     Path projectFolder = findProjectFolder();
     Optional<String> configuredOutput =
@@ -107,8 +109,9 @@ public final class UserLockFinder {
                         .orElse(projectFolder.resolve(ProjectConfig.NONE.output()))));
   }
 
-  /// Like [#isOutputFolder], but also requires build records or a build lock. Without either, the
-  /// folder may just contain downloaded wheels.
+  /// Returns true if the wheels in `folder` appear to be built by asaman, rather than downloaded.
+  /// Either they have `.build.json` files, or this is the output folder of a project with an asaman
+  /// lock file.
   public static boolean containsBuiltWheels(Path folder) {
     return hasBuildRecords(folder)
         || (!BuildLockFile.findLockedInputs(findProjectFolder()).isEmpty()
@@ -127,9 +130,9 @@ public final class UserLockFinder {
         .toList();
   }
 
-  /// Reads the requirements of all groups and extras. Falls back to the user's selection if some of
-  /// them cannot be built.
-  private RequirementsInput readRequirements(
+  /// Reads the requirements of all dependency groups and extras. If that fails, for example on an
+  /// unbuildable requirement, reads only the groups and extras that the user selected.
+  private ApplicableRequirements readRequirements(
       Path file, Map<String, String> markers, Map<String, String> environment) {
     InputFileCache allGroupsCache =
         new InputFileCache(
@@ -144,8 +147,8 @@ public final class UserLockFinder {
     return inputs.isEmpty();
   }
 
-  /// Returns the inputs that the wheel should have been built from, according to the best matching
-  /// file.
+  /// Returns the inputs that the wheel should have been built from. If several requirements files
+  /// list the wheel, uses the one that best matches `record`.
   public ExpectedBuildInputs expectedInputs(WheelName wheel, Optional<BuildRecord> record) {
     return inputs.stream()
         .map(inputWithLock -> inputWithLock.expectedInputs(wheel))
@@ -156,9 +159,9 @@ public final class UserLockFinder {
                 Path.of(""), wheel, record, installerConfig.get()));
   }
 
-  public RecordedWheelRebuild planRebuild(WheelWithBuildRecord wheel) {
+  public WheelRebuildRequest planRebuild(WheelWithBuildRecord wheel) {
     ExpectedBuildInputs expected = expectedInputs(wheel.name(), Optional.of(wheel.record()));
-    return RecordedWheelRebuild.of(
+    return WheelRebuildRequest.of(
         wheel,
         expected,
         request.withRequirementsAndSettings(

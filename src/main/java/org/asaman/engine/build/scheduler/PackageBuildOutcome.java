@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.build.loadtest.LoadTestResult;
+import org.asaman.engine.build.loadtest.WheelLoadResult;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
 /// The result of building or downloading one package.
-public sealed interface PackageOutcome {
+public sealed interface PackageBuildOutcome {
 
   /// Returns the package's display name, such as `six 1.16.0`.
   String subject();
@@ -21,7 +21,7 @@ public sealed interface PackageOutcome {
 
   /// A built wheel in the output folder.
   ///
-  /// @param record the digest of the wheel's build record
+  /// @param record the digest of the wheel's `.build.json` file
   /// @param cached true if the wheel was reused without a build
   record Wheel(
       String name,
@@ -32,7 +32,7 @@ public sealed interface PackageOutcome {
       boolean cached,
       Duration time,
       WheelCheckResults checks)
-      implements PackageOutcome {
+      implements PackageBuildOutcome {
     /// Creates the outcome of a newly built wheel, without a build time or check results.
     public static Wheel unchecked(
         String name, String version, Path file, Digest digest, Digest record) {
@@ -61,7 +61,7 @@ public sealed interface PackageOutcome {
 
   /// A published wheel that was downloaded to the output folder because of `only-binary`.
   record Published(Release release, Path file, Digest digest, Duration time)
-      implements PackageOutcome {
+      implements PackageBuildOutcome {
     @Override
     public String subject() {
       return release.displayName();
@@ -79,9 +79,9 @@ public sealed interface PackageOutcome {
 
   /// Returns the failed outcomes. If one was caused by a bug in asaman, rethrows its exception
   /// instead.
-  static List<Failed> failures(List<PackageOutcome> outcomes) {
+  static List<Failed> failures(List<PackageBuildOutcome> outcomes) {
     List<Failed> failures = new ArrayList<>();
-    for (PackageOutcome outcome : outcomes) {
+    for (PackageBuildOutcome outcome : outcomes) {
       if (outcome instanceof Failed failed) {
         if (failed.problem().rootCause() instanceof Problem.Bug bug) {
           throw bug.cause();
@@ -92,21 +92,21 @@ public sealed interface PackageOutcome {
     return failures;
   }
 
-  static List<Wheel> builtWheels(List<PackageOutcome> outcomes) {
+  static List<Wheel> builtWheels(List<PackageBuildOutcome> outcomes) {
     return outcomes.stream().filter(Wheel.class::isInstance).map(Wheel.class::cast).toList();
   }
 
   /// A package that produced no wheel.
   ///
-  /// @param project empty if the input does not name a project
-  /// @param load the result of the load test, if that test rejected the wheel
+  /// @param project the package name; empty if unknown, as for a bare URL or path
+  /// @param load present if the wheel was built, but could not be imported
   record Failed(
       String subject,
       Optional<ProjectName> project,
       Problem problem,
       Duration time,
-      Optional<LoadTestResult> load)
-      implements PackageOutcome {
+      Optional<WheelLoadResult> load)
+      implements PackageBuildOutcome {
     public Failed(String subject, Optional<ProjectName> project, Problem problem, Duration time) {
       this(subject, project, problem, time, Optional.empty());
     }

@@ -19,9 +19,10 @@ import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Collects the indexes that the projects of a run have configured.
-final class ProjectIndexCollector {
-  private ProjectIndexCollector() {}
+/// Collects the package indexes that the user's projects configure, for example in
+/// `[[tool.uv.index]]`.
+final class ConfiguredIndexCollector {
+  private ConfiguredIndexCollector() {}
 
   static List<ConfiguredPackageIndex> collect(
       BuildRequest request,
@@ -55,8 +56,8 @@ final class ProjectIndexCollector {
         lines);
   }
 
-  /// Returns true if the index is this `asaman serve` process. A project that installs from the
-  /// server configures it as an index, and the server must not query itself.
+  /// Returns true if the index URL points to this `asaman serve` process. Projects list the server
+  /// as their index, and it must not send requests to itself.
   private static boolean isThisServer(ConfiguredPackageIndex configuredIndex, OptionalInt serverPort) {
     return configuredIndex
         .index()

@@ -20,14 +20,15 @@ import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.wheel.WheelName;
 
-/// Checks that the build lock pins the published wheel that a sync would choose for an
-/// `only-binary` package. The hashes in the application's lock are not enough, because they permit
-/// the wheels of all platforms.
-public record PublishedWheelCheck(BuildLock lock, RequirementLine line, DistributionFile wheel) {
-  /// Returns true if the wheel's file name matches its hash and the lock's platform and ABI. Needs
-  /// neither an index nor a Python.
+/// Checks that asaman's lock pins the right wheel for an `only-binary` package: the best match for
+/// the Python and platform. Checking the hash against `uv.lock` is not enough, because that file
+/// lists the wheels of all platforms.
+public record PinnedWheelValidator(BuildLock lock, RequirementLine line, DistributionFile wheel) {
+  /// Returns true if the requirement allows this wheel's name and hash, and the wheel's tags fit
+  /// the locked Python and platform. This quick check needs no network and runs no Python.
   boolean isPlausible() {
-    // A 32-bit Python on Linux reports the platform of its 64-bit kernel.
+    // Allow 32-bit wheels even if the lock names a 64-bit platform. A 32-bit Python on Linux
+    // reports the platform of its 64-bit kernel.
     boolean mayBe32Bit =
         lock.hermeticToolchain().isEmpty() && wheel.filename().matches(".*_(i686|armv7l)\\.whl");
     return wheel.isPermittedBy(line)
@@ -37,10 +38,10 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
             .isPresent();
   }
 
-  /// Throws if the wheel is incompatible with the lock's target, or if the index has a permitted
-  /// wheel whose tags match better.
+  /// Throws if the pinned wheel does not fit the locked Python and platform. Also throws if the
+  /// requirement allows another wheel on the index with better-matching tags.
   ///
-  /// @param pythons the host's interpreters, with the default one first
+  /// @param pythons the interpreters on this machine, with the default one first
   public void requireBestMatch(
       PinFile file, Supplier<List<Interpreter>> pythons, Supplier<PackageIndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
@@ -78,9 +79,9 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
     }
   }
 
-  /// Throws if the index lists the wheel's hash under a different file name. A requirements file
-  /// has hashes without file names, and `--find-links` may offer a renamed wheel from the output
-  /// folder, so only the index knows the real name.
+  /// Throws if the wheel was renamed, meaning that the index lists its hash under another file
+  /// name. Only the index can reveal this. A requirements file has no file names, and
+  /// `--find-links` may serve the renamed copy.
   private void requireFilenameMatchesIndex(PinFile file, Release release, PackageIndexClient index) {
     List<String> filenames =
         index.findProjectOnIndex(release.name()).stream()
@@ -96,8 +97,9 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
     }
   }
 
-  /// Returns true if the requirement pins the hashes of several wheels. Without hashes no
-  /// alternatives are considered, because a better wheel may have been uploaded after locking.
+  /// Returns true if the requirement has hashes for several wheels, so there was a choice when
+  /// locking. Returns false without hashes: a better wheel on the index may have been uploaded
+  /// later.
   private boolean hasAlternatives() {
     return line.target() instanceof RequirementTarget.Named && line.wheelHashes().size() > 1;
   }
@@ -107,9 +109,9 @@ public record PublishedWheelCheck(BuildLock lock, RequirementLine line, Distribu
         && (!line.files().isEmpty() || candidate.hasAnyHash(line.hashes()));
   }
 
-  /// Returns the supported tags of each system that the wheel may have been chosen for. A hermetic
-  /// lock pins one system. Any other lock comes from a machine like this one, but possibly with
-  /// another version of glibc or macOS.
+  /// Returns the supported wheel tags of each system that the lock could be for. For hermetic
+  /// builds, the lock names exactly one system. Otherwise, assume a machine like this one, with any
+  /// version of glibc or macOS.
   private Stream<SupportedTags> candidateTagSets(Supplier<List<Interpreter>> pythons) {
     LockedInterpreter lockedPython = lock.interpreter();
     if (lock.hermeticToolchain().isPresent()) {

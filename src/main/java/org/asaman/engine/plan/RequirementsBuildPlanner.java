@@ -29,22 +29,23 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Finds the build lock of a requirements file, and matches each requirement to its lock entry.
+/// Plans the builds for one requirements file, by looking up each requirement in asaman's lock
+/// file.
 ///
-/// @param lockFile the build lock next to the requirements file
-/// @param bundleLock the build lock in the request's offline bundle, if any
-record PackagePlanner(
-    RequirementsInput input,
+/// @param lockFile asaman's lock file next to the requirements file
+/// @param bundleLock the lock inside the `--bundle` archive, if any
+record RequirementsBuildPlanner(
+    ApplicableRequirements input,
     InputFileCache.LazyLock lockFile,
     Interpreter interpreter,
     BuildRequest request,
     Optional<BuildLock> bundleLock) {
 
-  /// Adds a plan for each requirement to `packages` or `publishedWheels`, and reports which build
-  /// lock is used.
+  /// Adds a plan for each requirement: to `packages` if it is built, or to `publishedWheels` if it
+  /// is downloaded. Tells the user which lock file is used.
   void plan(
-      List<PackagePlan> packages,
-      List<PublishedWheelPlan> publishedWheels,
+      List<PackageBuildPlan> packages,
+      List<WheelDownloadPlan> publishedWheels,
       ProgressListener listener) {
     Path file = BuildLockFile.pathFor(input.path());
     boolean isLockIgnored = !request.settings().isolation();
@@ -55,7 +56,8 @@ record PackagePlanner(
     if (!request.packages().isSynced()) {
       reportUnusedSettings(lock, listener);
     }
-    // Without a `[tool.asaman.sync]` table, the lock may select published wheels too.
+    // If the project has no `[tool.asaman.sync]` table, also treat a package as `only-binary` when
+    // the lock pins a prebuilt wheel for it.
     PackageSelection selection =
         request.packages().syncSettings().isPresent()
             ? request.packages()
@@ -65,7 +67,7 @@ record PackagePlanner(
       Optional<DistributionFile> wheel =
           lock.flatMap(buildLock -> buildLock.findPublishedWheel(line));
       if (input.usesPublishedWheel(line, selection, interpreter.target())) {
-        publishedWheels.add(new PublishedWheelPlan(line, wheel, Optional.of(pinFile())));
+        publishedWheels.add(new WheelDownloadPlan(line, wheel, Optional.of(pinFile())));
       } else {
         linesToBuild.add(line);
       }
@@ -78,7 +80,7 @@ record PackagePlanner(
             "make it with " + lockCommand());
       }
       linesToBuild.forEach(line ->
-          packages.add(PackagePlan.of(line, input.config(), Optional.empty(), input.installer())));
+          packages.add(PackageBuildPlan.of(line, input.config(), Optional.empty(), input.installer())));
       return;
     }
     Path lockPath = pinFile().path();
@@ -99,8 +101,8 @@ record PackagePlanner(
             .isPresent(),
         "--exclude-newer has no effect with the lock file " + lockPath,
         "use it with asaman lock");
-    LockStatus status =
-        LockStatus.of(
+    LockFreshness freshness =
+        LockFreshness.of(
             bundleLock
                 .map(buildLock -> new MultiTargetBuildLock(List.of(buildLock)))
                 .or(lockFile.content())
@@ -108,22 +110,22 @@ record PackagePlanner(
             LockedInterpreter.of(interpreter),
             input,
             request.withPackages(selection));
-    if (status.has(LockStatus.Reason.TOOLCHAIN)) {
+    if (freshness.has(LockFreshness.Reason.TOOLCHAIN)) {
       throw toolchainMismatchError(lockPath, lock.get());
     }
-    status.requireUsable(pinFile());
+    freshness.requireUsable(pinFile());
     if (!request.packages().isSynced()) {
       listener.note("using the build tools pinned in " + lockPath);
     }
     lock.get()
         .pythonMismatchWarning(interpreter)
         .ifPresent(message -> listener.warn(lockPath + " " + message));
-    status.warnings(lockPath).forEach(listener::warn);
+    freshness.warnings(lockPath).forEach(listener::warn);
     for (RequirementLine line : linesToBuild) {
-      PinSource.Locked pins =
-          new PinSource.Locked(
-              pinFile(), lock.get(), Objects.requireNonNull(status.entries().get(line)));
-      packages.add(PackagePlan.of(line, input.config(), Optional.of(pins), input.installer()));
+      BuildPinSource.Locked pins =
+          new BuildPinSource.Locked(
+              pinFile(), lock.get(), Objects.requireNonNull(freshness.entries().get(line)));
+      packages.add(PackageBuildPlan.of(line, input.config(), Optional.of(pins), input.installer()));
     }
   }
 
@@ -138,7 +140,7 @@ record PackagePlanner(
   }
 
   private Optional<BuildLock> selectLock(Path file) {
-    Optional<BuildLock> localLock = lockFile.nearestTo(interpreter);
+    Optional<BuildLock> localLock = lockFile.bestMatch(interpreter);
     if (bundleLock.isEmpty()) {
       return localLock;
     }
@@ -151,8 +153,8 @@ record PackagePlanner(
     return bundleLock;
   }
 
-  /// Throws if a locked package has `allow-network`, because a build from a bundle must stay
-  /// offline.
+  /// Throws if a locked package has the `allow-network` setting, because a build with `--bundle`
+  /// must stay offline.
   private void requireNoNetwork(BuildLock lock) {
     for (Release release : lock.packages().keySet()) {
       if (input.config().forPackage(release.name(), release.version()).allowsNetwork()) {
@@ -191,8 +193,8 @@ record PackagePlanner(
         .orElse(lockFile.file());
   }
 
-  /// Returns true if a sync or a hermetic build created the lock with this cutoff date. Both lock
-  /// and build with the same options, so their `--exclude-newer` must not be rejected.
+  /// Returns true if `--exclude-newer` only repeats the date that the lock was created with. This
+  /// is allowed for `asaman sync` and hermetic builds, which lock and build with the same options.
   private boolean wasLockedWithCutoff(BuildLock lock, ExcludeNewerCutoff cutoff) {
     return (lock.hermeticToolchain().isPresent() || request.packages().isSynced())
         && lock.packages().values().stream()

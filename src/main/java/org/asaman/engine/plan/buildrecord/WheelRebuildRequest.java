@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.plan.PackagePlan;
-import org.asaman.engine.plan.RequirementsInput;
+import org.asaman.engine.plan.PackageBuildPlan;
+import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.Interpreter;
@@ -14,25 +14,26 @@ import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Describes how to rebuild a wheel that has a build record.
+/// A request to rebuild a wheel from the inputs in its `.build.json` file.
 ///
-/// @param inputs the user's lock or requirements files, which configure the indexes
-public record RecordedWheelRebuild(
+/// @param inputs the user's lock or requirements files, which supply the index options
+public record WheelRebuildRequest(
     WheelWithBuildRecord wheel,
     ExpectedBuildInputs expected,
     BuildRequest request,
-    List<RequirementsInput> inputs) {
+    List<ApplicableRequirements> inputs) {
   /// Groups rebuilds: wheels with equal keys can be rebuilt in the same run.
   public record BatchKey(
       BuildRequest request, Path authoritativeFile, Optional<PinnedToolchain> toolchain) {}
 
-  /// Creates a rebuild that uses the interpreter closest to the one that built the wheel.
-  public static RecordedWheelRebuild of(
+  /// Creates a rebuild request. Picks from `pythons` the closest match to the Python that built the
+  /// wheel.
+  public static WheelRebuildRequest of(
       WheelWithBuildRecord wheel,
       ExpectedBuildInputs expected,
       BuildRequest request,
       List<Interpreter> pythons,
-      List<RequirementsInput> inputs) {
+      List<ApplicableRequirements> inputs) {
     BuildRecord.Inputs recordedInputs = wheel.record().inputs();
     String version =
         expected
@@ -41,7 +42,7 @@ public record RecordedWheelRebuild(
             .orElse(recordedInputs.python().version());
     PythonVersionName lockedPython = new PythonVersionName(version, wheel.name().isFreeThreaded());
     Interpreter python = closestPython(pythons, lockedPython, recordedInputs.python().version());
-    return new RecordedWheelRebuild(
+    return new WheelRebuildRequest(
         wheel, expected, request.withPython(python.executable()), inputs);
   }
 
@@ -61,8 +62,8 @@ public record RecordedWheelRebuild(
     return new BatchKey(request, expected.authoritativeFile(), plan().toolchain());
   }
 
-  /// Returns true if the source is a release on an index. A Git, URL or path dependency has no
-  /// release to compare with a repository.
+  /// Returns true if the wheel's source comes from a package index, rather than from Git, a URL or
+  /// a local path.
   public boolean isFromIndex() {
     return expected
         .line()
@@ -70,7 +71,7 @@ public record RecordedWheelRebuild(
         .orElse(!expected.isLocalProject());
   }
 
-  public PackagePlan plan() {
+  public PackageBuildPlan plan() {
     return wheel.planRebuild(expected);
   }
 }

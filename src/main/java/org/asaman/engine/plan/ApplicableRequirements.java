@@ -17,11 +17,12 @@ import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.Version;
 
-/// The requirements that apply to one interpreter, from a requirements file or an application's
-/// lock, together with that file's settings.
+/// The requirements that apply to one Python, read from a file such as `requirements.txt` or
+/// `uv.lock`.
 ///
+/// @param config the asaman settings found next to that file
 /// @param installer the pip or uv settings, which are loaded only for builds
-public record RequirementsInput(
+public record ApplicableRequirements(
     Path path,
     RequirementsFile file,
     List<RequirementLine> lines,
@@ -29,9 +30,8 @@ public record RequirementsInput(
     UnselectedPackages omissions,
     InstallerConfig installer) {
 
-  /// Returns the settings, including all build tools that may be used as published wheels. A
-  /// project without `[tool.asaman.sync]` stores its `--seed` and `--allow-binary` names in the
-  /// build lock.
+  /// Returns the settings, including which build tools are exempt from being built from source. If
+  /// the project has no `[tool.asaman.sync]` table, the exemptions are read from `lock`.
   ProjectConfig configWithBinariesOf(BuildLock lock) {
     return config.findSyncConfig(path).isPresent()
         ? config
@@ -40,8 +40,8 @@ public record RequirementsInput(
             lock.binaryTools(BuildToolWheel.Origin.ALLOWED));
   }
 
-  /// Returns true if the requirement's published wheel is used instead of a build. Throws if such a
-  /// requirement has a patch, which could not be applied.
+  /// Returns true if the package is downloaded as a wheel instead of being built. Throws if the
+  /// user also configured a patch for it, because patches apply only to source builds.
   public boolean usesPublishedWheel(
       RequirementLine line, PackageSelection selection, PythonBuildTarget target) {
     if (!selection.usesPublishedWheel(line, config, target)) {
@@ -69,15 +69,15 @@ public record RequirementsInput(
                 && version.map(entry.versions()::contains).orElse(true));
   }
 
-  RequirementsInput withSourcesOf(List<RequirementsInput> inputs) {
-    return new RequirementsInput(
+  ApplicableRequirements withSourcesOf(List<ApplicableRequirements> inputs) {
+    return new ApplicableRequirements(
         path,
         file,
         lines,
         config,
         omissions,
         inputs.stream()
-            .map(RequirementsInput::installer)
+            .map(ApplicableRequirements::installer)
             .reduce(installer, InstallerConfig::withSourcesOf));
   }
 }

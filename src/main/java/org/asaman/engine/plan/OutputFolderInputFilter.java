@@ -19,12 +19,13 @@ import org.asaman.formats.requirements.LockedIndex;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
-/// Prevents the output folder of a synced project from supplying build inputs. Nobody reviews that
-/// folder, so a file in it is used only if a requirement pins its hash.
-public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) {
+/// Stops `asaman sync` from using files in its own output folder as build inputs, because nobody
+/// reviews that folder. A file there is allowed only if a requirement pins its hash.
+public record OutputFolderInputFilter(Path outputFolder, List<RequirementLine> lines) {
 
-  /// Replaces each extra index or `--find-links` location inside the output folder with its
-  /// hash-pinned files. Throws if the main index is inside the folder.
+  /// Removes the extra indexes and `--find-links` locations that point into the output folder.
+  /// Files there stay available if a requirement pins their hash. Throws if the main index points
+  /// into the folder.
   IndexOptions restrict(IndexOptions options) {
     List<URI> outputLocations =
         Stream.concat(
@@ -106,8 +107,8 @@ public record OutputFolderGuard(Path outputFolder, List<RequirementLine> lines) 
     return IndexOptions.localPath(location).filter(this::contains).isPresent();
   }
 
-  /// Returns true if the path or any ancestor resolves into the output folder. This covers both
-  /// symlinks that point into the folder and symlinks that point out of it.
+  /// Returns true if `path` is inside the output folder. A symlink that points into the folder
+  /// counts as inside. So does a symlink in the folder that points elsewhere.
   public boolean contains(Path path) {
     return Stream.iterate(path.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
         .anyMatch(ancestor -> RealPath.of(ancestor).startsWith(RealPath.of(outputFolder)));

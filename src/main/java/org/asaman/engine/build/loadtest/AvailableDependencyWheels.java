@@ -20,11 +20,11 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.wheel.WheelMetadataReader;
 
-/// The wheels that a run has built or downloaded so far. A load test installs dependencies only
-/// from these wheels.
-public final class CompletedWheels {
-  /// Maps plug-ins to the package that must be imported before them, but that they do not declare
-  /// as a dependency.
+/// The wheels that the current command has built or downloaded so far. When a new wheel is
+/// test-imported, its dependencies are installed only from these.
+public final class AvailableDependencyWheels {
+  /// Maps a plug-in to the package that must be imported first. These plug-ins do not declare that
+  /// package as a dependency.
   private static final Map<String, String> PLUGIN_HOSTS =
       Map.of("psycopg-c", "psycopg", "psycopg-binary", "psycopg");
 
@@ -32,17 +32,18 @@ public final class CompletedWheels {
   private final CacheStore store;
   private final Map<String, String> markers;
 
-  public CompletedWheels(CacheStore store, Map<String, String> markers) {
+  public AvailableDependencyWheels(CacheStore store, Map<String, String> markers) {
     this.store = store;
     this.markers = markers;
   }
 
-  /// The transitive dependencies of a wheel, split by whether the run has a wheel for them.
+  /// The transitive dependencies of a wheel: those with a built or downloaded wheel, and those
+  /// without.
   public record Dependencies(
       SortedMap<ProjectName, Digest> available, SortedSet<ProjectName> missing) {}
 
-  /// Returns the package that must be imported before this release, if it is a known plug-in. The
-  /// package name is also the module name.
+  /// Returns the package to import before a known plug-in, such as `psycopg` for `psycopg-c`. The
+  /// result is both a package name and a module name.
   static Optional<String> pluginHost(Release release) {
     return Optional.ofNullable(PLUGIN_HOSTS.get(release.name().value()));
   }

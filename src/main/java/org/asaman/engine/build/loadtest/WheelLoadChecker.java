@@ -36,27 +36,28 @@ import org.asaman.formats.wheel.PublishedWheelPaths;
 import org.asaman.formats.wheel.WheelName;
 import tools.jackson.databind.JsonNode;
 
-/// Imports a wheel in a sandbox before it is delivered, and decides whether a failure is a defect
-/// of the wheel or a limitation of the test environment.
+/// Checks that a wheel can be imported, in a sandbox. If the import fails, decides whether the
+/// wheel is broken or the sandbox merely lacks something.
 ///
 /// @param configs the user's settings
-public record WheelLoadTester(
+public record WheelLoadChecker(
     CacheStore store,
     TargetSystem system,
-    LoadTestActionFactory actionFactory,
+    WheelLoadActionFactory actionFactory,
     BuildActionRunner runner,
     BuildLogs logs,
     List<ProjectConfig> configs,
     ProgressListener listener) {
-  /// The size limit for testing a published wheel together with its dependencies, because the test
-  /// extracts them into memory.
+  /// A published wheel is not checked if it exceeds this size together with its dependencies. The
+  /// check extracts them all into memory.
   private static final long MAX_TOTAL_WHEEL_BYTES = 300_000_000;
 
   /// The test result, and the error to report if the wheel must be rejected.
-  public record Verdict(LoadTestResult result, Optional<Problem> rejection) {}
+  public record Verdict(WheelLoadResult result, Optional<Problem> rejection) {}
 
-  /// Returns true if the built or the published wheel has native code, or the `imports` setting is
-  /// present. The load test runs only on Linux.
+  /// Returns true if the wheel needs a load test (a trial import), which runs only on Linux. It
+  /// does if the package has native code, in this build or in its published wheel. The `imports`
+  /// setting also turns the check on.
   public static boolean needsTest(BuiltWheel wheel, PublishedWheelPaths publishedPaths) {
     return OperatingSystem.current() == OperatingSystem.LINUX
         && (!wheel.pure()
@@ -66,7 +67,7 @@ public record WheelLoadTester(
 
   public Verdict testBuilt(
       BuiltWheel wheel,
-      CompletedWheels.Dependencies dependencies,
+      AvailableDependencyWheels.Dependencies dependencies,
       PublishedWheelPaths publishedPaths)
       throws InterruptedException {
     SourcePackage source = wheel.source();
@@ -75,8 +76,8 @@ public record WheelLoadTester(
             .defaults(LinuxTargetPlatform.BUILD_HOST)
             .mergeWithUserConfig(source.config(), source.installer(), source.release())
             .get(PackageSettings.IMPORTS);
-    LoadTestActionFactory.WheelUnderTest wheelUnderTest =
-        LoadTestActionFactory.WheelUnderTest.ofBuilt(wheel, system);
+    WheelLoadActionFactory.WheelUnderTest wheelUnderTest =
+        WheelLoadActionFactory.WheelUnderTest.ofBuilt(wheel, system);
     Response response =
         execute(
             wheel.release(),
@@ -89,22 +90,22 @@ public record WheelLoadTester(
           response.logPath().isEmpty() ? Severity.NOTE : Severity.WARNING);
     }
     List<String> importedModules = response.importedModules();
-    List<LoadTestFailure> failures = response.failures();
+    List<WheelLoadFailure> failures = response.failures();
 
     boolean hasAllDependencies =
         dependencies.missing().isEmpty()
             && failures.stream()
-                .noneMatch(failure -> failure.kind() == LoadTestFailure.Kind.SYSTEM_LIBRARY);
+                .noneMatch(failure -> failure.kind() == WheelLoadFailure.Kind.SYSTEM_LIBRARY);
     boolean isDisabled = imports.filter(List::isEmpty).isPresent();
-    Optional<LoadTestFailure> defect =
+    Optional<WheelLoadFailure> defect =
         failures.stream()
             .filter(failure -> isWheelDefect(failure, hasAllDependencies, source, publishedPaths))
             .findFirst();
     if (defect.isPresent()) {
       Optional<BuildFailureHint> settingsHint = suggestSettings(defect.get(), source);
-      LoadTestResult failedResult =
-          new LoadTestResult(
-              LoadTestResult.Status.FAILS,
+      WheelLoadResult failedResult =
+          new WheelLoadResult(
+              WheelLoadResult.Status.FAILS,
               defect.get().toString(),
               importedModules,
               settingsHint.flatMap(BuildFailureHint::suggestedSettings));
@@ -142,7 +143,7 @@ public record WheelLoadTester(
               importedModules,
               Severity.NOTE)
           : new Verdict(
-              new LoadTestResult(LoadTestResult.Status.LOADS, "", importedModules),
+              new WheelLoadResult(WheelLoadResult.Status.LOADS, "", importedModules),
               Optional.empty());
     }
     return reportSkipped(
@@ -152,9 +153,9 @@ public record WheelLoadTester(
         severity(failures.getFirst(), hasAllDependencies));
   }
 
-  /// Tests a published wheel that has native code. A failure is at most a warning, because the user
-  /// cannot fix that wheel.
-  public void testPublished(WheelName name, Digest wheel, CompletedWheels wheels)
+  /// Tries to import a downloaded wheel that has native code. A failure is at most a warning,
+  /// because the user cannot fix that wheel.
+  public void testPublished(WheelName name, Digest wheel, AvailableDependencyWheels wheels)
       throws InterruptedException {
     Release release = name.release();
     Optional<List<String>> imports = configuredImports(release);
@@ -167,7 +168,7 @@ public record WheelLoadTester(
                     .hasMachineCode())) {
       return;
     }
-    CompletedWheels.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
+    AvailableDependencyWheels.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
     if (wheel.size() + dependencies.available().values().stream().mapToLong(Digest::size).sum()
         > MAX_TOTAL_WHEEL_BYTES) {
       Verdict _ =
@@ -180,8 +181,8 @@ public record WheelLoadTester(
               Severity.NOTE);
       return;
     }
-    LoadTestActionFactory.WheelUnderTest wheelUnderTest =
-        LoadTestActionFactory.WheelUnderTest.ofPublished(release, wheel);
+    WheelLoadActionFactory.WheelUnderTest wheelUnderTest =
+        WheelLoadActionFactory.WheelUnderTest.ofPublished(release, wheel);
     Response response =
         execute(
             release,
@@ -204,20 +205,20 @@ public record WheelLoadTester(
         });
   }
 
-  /// Tests a wheel that is reused from another Python version, where it has already passed. Returns
-  /// an error if it crashes or has an undefined symbol on this Python.
-  public Optional<Problem> testShared(Release release, Digest wheel, CompletedWheels wheels)
+  /// Tries to import a wheel that was built with another Python version, such as an abi3 wheel.
+  /// Returns an error if it crashes or has an undefined symbol on this Python.
+  public Optional<Problem> testOnOtherPython(Release release, Digest wheel, AvailableDependencyWheels wheels)
       throws InterruptedException {
     Optional<List<String>> imports = configuredImports(release);
     if (imports.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
     }
-    CompletedWheels.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
+    AvailableDependencyWheels.Dependencies dependencies = wheels.resolveDependencies(release, wheel);
     Response response =
         execute(
             release,
             actionFactory.create(
-                LoadTestActionFactory.WheelUnderTest.ofPublished(release, wheel),
+                WheelLoadActionFactory.WheelUnderTest.ofPublished(release, wheel),
                 dependencies,
                 imports,
                 runner.systemToolchain()));
@@ -226,11 +227,11 @@ public record WheelLoadTester(
         .skipReason()
         .ifPresent(reason -> reportSkipped(release, reason, List.of(), Severity.WARNING));
     String python = "Python " + system.python().target().python();
-    Optional<LoadTestFailure> defect =
+    Optional<WheelLoadFailure> defect =
         response.failures().stream()
             .filter(failure ->
-                failure.kind() == LoadTestFailure.Kind.CRASH
-                    || failure.kind() == LoadTestFailure.Kind.SYMBOL)
+                failure.kind() == WheelLoadFailure.Kind.CRASH
+                    || failure.kind() == WheelLoadFailure.Kind.SYMBOL)
             .findFirst();
     response.failures().stream()
         .filter(_ -> defect.isEmpty())
@@ -265,13 +266,13 @@ public record WheelLoadTester(
         .findFirst();
   }
 
-  /// The parsed output of `load.py`.
+  /// The output of `load.py`, the script that imports the wheel in the sandbox.
   ///
-  /// @param skipReason why the test produced no result
-  /// @param logPath the file with the test's output, or an empty string
+  /// @param skipReason why the script produced no result
+  /// @param logPath the script's log file, or an empty string
   private record Response(
       List<String> importedModules,
-      List<LoadTestFailure> failures,
+      List<WheelLoadFailure> failures,
       Optional<String> skipReason,
       String logPath) {
     static Response skipped(String skipReason, String logPath) {
@@ -291,12 +292,12 @@ public record WheelLoadTester(
       if (!(e.error().problem() instanceof Problem.SandboxUnavailable)) {
         throw e;
       }
-      // Skip the test, because a run that gets all wheels from a remote cache must work without a
-      // sandbox.
+      // This machine has no sandbox. Skip the check instead of failing, so that wheels from a
+      // remote cache can still be used here.
       return Response.skipped("this machine has no sandbox", "");
     }
     JsonNode json =
-        BuildBackendResponse.readJson(result, LoadTestActionFactory.RESPONSE_FILE, store).orElse(null);
+        BuildBackendResponse.readJson(result, WheelLoadActionFactory.RESPONSE_FILE, store).orElse(null);
     if (json == null) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
       String logPath = logs.save(release, result).toString();
@@ -304,13 +305,13 @@ public record WheelLoadTester(
           "the test itself ended with the exit code " + result.exitCode() + "; see " + logPath,
           logPath);
     }
-    List<LoadTestFailure> failures =
-        json.path("findings").valueStream().map(LoadTestFailure::fromJson).toList();
+    List<WheelLoadFailure> failures =
+        json.path("findings").valueStream().map(WheelLoadFailure::fromJson).toList();
     // Do not cache a timeout or a library missing from the host: the machine may be less busy next
     // time, and the user may install the library.
     if (failures.stream()
         .anyMatch(failure ->
-            failure.kind() == LoadTestFailure.Kind.TIMEOUT
+            failure.kind() == WheelLoadFailure.Kind.TIMEOUT
                 || (system.rootfs().isEmpty() && failure.kind().isMissingLibrary()))) {
       listener.onEvent(new ProgressEvent.UncacheableRun());
     } else if (cachedResult.isEmpty()) {
@@ -325,7 +326,7 @@ public record WheelLoadTester(
             : logs.save(release, result).toString());
   }
 
-  private static String describeMissing(CompletedWheels.Dependencies dependencies) {
+  private static String describeMissing(AvailableDependencyWheels.Dependencies dependencies) {
     return dependencies.missing().isEmpty()
         ? ""
         : " (this run has no "
@@ -340,12 +341,12 @@ public record WheelLoadTester(
     WARNING
   }
 
-  /// Returns `NOTE` for an expected failure, caused by a system library or by a dependency that is
-  /// not part of this run, and `WARNING` otherwise.
-  private static Severity severity(LoadTestFailure failure, boolean hasAllDependencies) {
+  /// Returns `NOTE` if the import was bound to fail, because the sandbox lacks a system library or
+  /// a dependency. Returns `WARNING` otherwise.
+  private static Severity severity(WheelLoadFailure failure, boolean hasAllDependencies) {
     boolean isExpected =
-        failure.kind() == LoadTestFailure.Kind.SYSTEM_LIBRARY
-            || (failure.kind() == LoadTestFailure.Kind.DEPENDENCY && !hasAllDependencies);
+        failure.kind() == WheelLoadFailure.Kind.SYSTEM_LIBRARY
+            || (failure.kind() == WheelLoadFailure.Kind.DEPENDENCY && !hasAllDependencies);
     return isExpected ? Severity.NOTE : Severity.WARNING;
   }
 
@@ -367,7 +368,7 @@ public record WheelLoadTester(
                         .map(". "::concat)
                         .orElse("")));
     return new Verdict(
-        new LoadTestResult(LoadTestResult.Status.NOT_TRIED, reason, importedModules),
+        new WheelLoadResult(WheelLoadResult.Status.NOT_TRIED, reason, importedModules),
         Optional.empty());
   }
 
@@ -375,14 +376,14 @@ public record WheelLoadTester(
   ///
   /// @param hasAllDependencies true if the test had all dependencies and system libraries
   private boolean isWheelDefect(
-      LoadTestFailure failure,
+      WheelLoadFailure failure,
       boolean hasAllDependencies,
       SourcePackage source,
       PublishedWheelPaths publishedPaths) {
     return switch (failure.kind()) {
       case CRASH, EMBEDS_PYTHON, SYMBOL -> true;
-      // Repairing a hermetic wheel located all its libraries, so a missing dependency cannot
-      // explain this failure.
+      // A missing library could belong to a dependency that was not installed. That is ruled out if
+      // auditwheel already found all libraries during the build.
       case LIBRARY -> hasAllDependencies || system.bundlesLibraries();
       case SHARED_SYMBOL, LOADER -> hasAllDependencies;
       case OPENED_LIBRARY ->
@@ -398,26 +399,25 @@ public record WheelLoadTester(
     };
   }
 
-  /// Returns the path of the missing library in the build's pinned conda packages, if they contain
-  /// it.
-  private Optional<String> findPinnedLibrary(LoadTestFailure failure, SourcePackage source) {
+  /// Searches the conda packages used for the build for the missing library, and returns its path.
+  private Optional<String> findPinnedLibrary(WheelLoadFailure failure, SourcePackage source) {
     return system.libraries(source.pins()).readPinnedLibraries().keySet().stream()
         .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(failure.detail())))
         .map(path -> path.replaceFirst("^/\\w+/", ""))
         .findFirst();
   }
 
-  private Optional<BuildFailureHint> suggestSettings(LoadTestFailure defect, SourcePackage source) {
+  private Optional<BuildFailureHint> suggestSettings(WheelLoadFailure defect, SourcePackage source) {
     return Optional.of(defect)
         .filter(failure ->
-            failure.kind() == LoadTestFailure.Kind.SYMBOL
-                || failure.kind() == LoadTestFailure.Kind.SHARED_SYMBOL
-                || failure.kind() == LoadTestFailure.Kind.LOADER)
+            failure.kind() == WheelLoadFailure.Kind.SYMBOL
+                || failure.kind() == WheelLoadFailure.Kind.SHARED_SYMBOL
+                || failure.kind() == WheelLoadFailure.Kind.LOADER)
         .map(failure -> logs.explain(source, failure.toString()).hint())
         .filter(hint -> hint.suggestedSettings().isPresent());
   }
 
-  private String manualFixHint(LoadTestFailure defect, SourcePackage source) {
+  private String manualFixHint(WheelLoadFailure defect, SourcePackage source) {
     String workaround = logs.workaroundHint(source);
     String systemLibrariesSetting =
         "system-libraries = " + TomlLiterals.array(List.of(defect.detail()));
@@ -445,7 +445,7 @@ public record WheelLoadTester(
     };
   }
 
-  private String formatIncludeSetting(LoadTestFailure defect, SourcePackage source) {
+  private String formatIncludeSetting(WheelLoadFailure defect, SourcePackage source) {
     Optional<String> libraryPath = findPinnedLibrary(defect, source);
     String condaPackage =
         DistroPackageNames.findCondaPackage(

@@ -40,13 +40,12 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// Lists what is outdated in a build lock, for one Python. All commands share this check, which
-/// downloads nothing and starts no process.
+/// Lists what is outdated in asaman's lock file, for one Python. The check downloads nothing and
+/// starts no process.
 ///
-/// @param entries the lock entry of each requirement that is built, if the lock has its sdist
-/// @param publishedWheels the locked wheel of each `only-binary` requirement, if the lock has one
-///   that the requirement permits
-public record LockStatus(
+/// @param entries maps each requirement to build to its matching lock entry, if any
+/// @param publishedWheels maps each `only-binary` requirement to its matching locked wheel, if any
+public record LockFreshness(
     BuildLock lock,
     Map<RequirementLine, LockedPackage> entries,
     Map<RequirementLine, DistributionFile> publishedWheels,
@@ -56,21 +55,24 @@ public record LockStatus(
   public enum Reason {
     /// The lock is missing or cannot be read.
     UNREADABLE,
-    /// The lock's Pythons, platforms, build rules, groups or extras differ from the settings.
-    CHOICES,
+    /// The lock was created with other options than the settings now specify, such as other
+    /// Pythons, platforms, groups or extras.
+    LOCK_OPTIONS,
     PYTHON,
     TOOLCHAIN,
-    /// The lock lacks a requirement, or has a package that is not in the input file.
+    /// A required package is missing from the lock, or a locked package is no longer required.
     PACKAGES,
-    /// The lock has a package that is in the input file, but that this run does not build.
+    /// A locked package is still a dependency, but is not built this time, for example because its
+    /// group is not selected.
     UNSELECTED,
-    /// The lock's published wheels do not match the `only-binary` requirements.
-    PUBLISHED,
+    /// The prebuilt wheels that the lock pins do not match the `only-binary` setting.
+    PUBLISHED_WHEELS,
     SETTINGS,
     INSTALLER_SETTINGS,
-    /// The build tools were resolved with a different cutoff date.
-    DATE,
-    /// The project now gets a build tool from another location, or builds it from source.
+    /// The build tools were locked with a different `--exclude-newer` date.
+    CUTOFF_DATE,
+    /// A build tool now comes from another location than when it was locked, or must now be built
+    /// from source.
     TOOL_SOURCE
   }
 
@@ -82,22 +84,23 @@ public record LockStatus(
       this(reason, Optional.empty(), message);
     }
 
-    /// Returns true if the lock may be up to date on another machine, with a different Python or
-    /// different pip and uv settings. A rebuild detects any effect that this has on a wheel.
+    /// Returns true if this machine may be the cause of the difference. For example, the lock's
+    /// author may have another Python or another `pip.conf`. If that affects a wheel, rebuilding
+    /// the wheel reveals it.
     public boolean mayDependOnMachine(LockOptions lockOptions) {
       return reason == Reason.INSTALLER_SETTINGS
-          || reason == Reason.DATE
+          || reason == Reason.CUTOFF_DATE
           || (reason == Reason.PYTHON && !lockOptions.hermetic());
     }
   }
 
-  /// Compares the build lock of a requirements file with the requirements that apply to `python`.
-  public static LockStatus of(
+  /// Checks whether asaman's lock file still matches the requirements, the settings and the Python.
+  public static LockFreshness of(
       MultiTargetBuildLock multiTargetLock,
       LockedInterpreter python,
-      RequirementsInput input,
+      ApplicableRequirements input,
       BuildRequest request) {
-    LockStatus status =
+    LockFreshness freshness =
         comparePythonAndToolchain(
             multiTargetLock.bestMatch(python.target()), python, request.settings());
     LockOptions lockOptions = LockOptions.of(multiTargetLock);
@@ -113,31 +116,31 @@ public record LockStatus(
                     && (!lockOptions.hermetic()
                         || lockOptions.targets().equals(multiTargetLock.targets()))))
         .ifPresent(configuredOptions ->
-            status.addDifference(
-                Reason.CHOICES, "it is for " + lockOptions + "; you chose " + configuredOptions));
+            freshness.addDifference(
+                Reason.LOCK_OPTIONS, "it is for " + lockOptions + "; you chose " + configuredOptions));
     if (request.packages().isSynced() && request.settings().toolchain().spec().isEmpty()) {
-      status.compareConfiguredToolchain(input.config());
+      freshness.compareConfiguredToolchain(input.config());
     }
-    status.compareRequirements(input, request.packages(), python.target());
-    status.entries.forEach(
-        (line, entry) -> status.compareEntry(entry, Optional.of(line), input, request.settings()));
-    status.lock.packages().values().stream()
+    freshness.compareRequirements(input, request.packages(), python.target());
+    freshness.entries.forEach(
+        (line, entry) -> freshness.compareEntry(entry, Optional.of(line), input, request.settings()));
+    freshness.lock.packages().values().stream()
         .filter(entry -> !entry.requested())
-        .forEach(tool -> status.compareEntry(tool, Optional.empty(), input, request.settings()));
-    return status;
+        .forEach(tool -> freshness.compareEntry(tool, Optional.empty(), input, request.settings()));
+    return freshness;
   }
 
   /// Compares the build lock of a local project with the current Python and settings.
-  public static LockStatus of(ProjectPlan project, Interpreter python, BuildSettings settings) {
-    LockStatus status =
+  public static LockFreshness of(LocalProjectBuildPlan project, Interpreter python, BuildSettings settings) {
+    LockFreshness freshness =
         comparePythonAndToolchain(
             project.lock().orElseThrow(), LockedInterpreter.of(python), settings);
-    status.compareBuildTools(
-        status.lock.projectEntry(),
+    freshness.compareBuildTools(
+        freshness.lock.projectEntry(),
         project.installer(),
         project.currentInstallerSettings(),
         settings);
-    return status;
+    return freshness;
   }
 
   public boolean has(Reason reason) {
@@ -156,12 +159,11 @@ public record LockStatus(
     return lock.packages().values().stream().filter(this::isUpToDate).toList();
   }
 
-  /// Throws if the lock must be updated before wheels are built from it. Building only some of its
-  /// packages is allowed, and so are differences in published wheels, installer settings and cutoff
-  /// date.
+  /// Throws if the lock is too outdated to build from. Differences with one of the
+  /// `toleratedReasons`, such as changed pip or uv settings, do not block a build.
   public void requireUsable(PinFile file) {
     Set<Reason> toleratedReasons =
-        EnumSet.of(Reason.UNSELECTED, Reason.PUBLISHED, Reason.INSTALLER_SETTINGS, Reason.DATE);
+        EnumSet.of(Reason.UNSELECTED, Reason.PUBLISHED_WHEELS, Reason.INSTALLER_SETTINGS, Reason.CUTOFF_DATE);
     AsamanException.throwIfAny(
         differences.stream()
             .filter(difference -> !toleratedReasons.contains(difference.reason()))
@@ -170,22 +172,22 @@ public record LockStatus(
             .toList());
   }
 
-  private static LockStatus comparePythonAndToolchain(
+  private static LockFreshness comparePythonAndToolchain(
       BuildLock lock, LockedInterpreter python, BuildSettings settings) {
-    LockStatus status =
-        new LockStatus(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
+    LockFreshness freshness =
+        new LockFreshness(lock, new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
     if (!lock.isFor(python)) {
-      status.addDifference(
+      freshness.addDifference(
           Reason.PYTHON, "it is for " + lock.interpreter() + ", and this is " + python);
     }
     if (!settings.toolchain().isSatisfiedBy(lock.toolchain())) {
-      status.addDifference(Reason.TOOLCHAIN, "it has another toolchain");
+      freshness.addDifference(Reason.TOOLCHAIN, "it has another toolchain");
     }
-    return status;
+    return freshness;
   }
 
-  /// Checks the lock against the `toolchain` setting, for commands without a `--toolchain` option,
-  /// such as `verify wheels`.
+  /// Records a difference if the locked compilers do not match the `toolchain` setting. Needed for
+  /// commands that have no `--toolchain` option, such as `verify wheels`.
   private void compareConfiguredToolchain(ProjectConfig config) {
     Optional<ToolchainSpec> configuredSpec =
         ExceptionTranslator.parse(
@@ -198,18 +200,18 @@ public record LockStatus(
   }
 
   private void compareRequirements(
-      RequirementsInput input, PackageSelection selection, PythonBuildTarget target) {
+      ApplicableRequirements input, PackageSelection selection, PythonBuildTarget target) {
     List<LockedPackage> requestedEntries = lock.requestedPackages();
     Set<LockedPackage> candidateEntries = Collections.newSetFromMap(new IdentityHashMap<>());
     for (RequirementLine line : input.lines()) {
       if (input.usesPublishedWheel(line, selection, target)) {
         lock.findPublishedWheel(line)
-            .filter(wheel -> new PublishedWheelCheck(lock, line, wheel).isPlausible())
+            .filter(wheel -> new PinnedWheelValidator(lock, line, wheel).isPlausible())
             .ifPresentOrElse(
                 wheel -> publishedWheels.put(line, wheel),
                 () ->
                     addDifference(
-                        Reason.PUBLISHED, "it lacks the published wheel of " + line.target()));
+                        Reason.PUBLISHED_WHEELS, "it lacks the published wheel of " + line.target()));
         continue;
       }
       List<LockedPackage> candidates =
@@ -239,7 +241,7 @@ public record LockStatus(
         .filter(wheel -> !publishedWheels.containsValue(wheel))
         .forEach(wheel ->
             addDifference(
-                Reason.PUBLISHED,
+                Reason.PUBLISHED_WHEELS,
                 "it takes the published " + wheel.filename() + ", and you did not choose that"));
   }
 
@@ -253,13 +255,14 @@ public record LockStatus(
         : release.displayName() + " is locked, and " + line.target() + " is asked for";
   }
 
-  /// Compares an entry's locked settings and build tools with the current configuration.
+  /// Compares a package's locked settings and build tools with the current configuration.
   ///
-  /// @param line the entry's requirement, whose options may add to the settings file
+  /// @param line the package's line in the requirements file, which can add options such as
+  ///   `--config-settings`
   private void compareEntry(
       LockedPackage entry,
       Optional<RequirementLine> line,
-      RequirementsInput input,
+      ApplicableRequirements input,
       BuildSettings settings) {
     Release release = entry.release();
 
@@ -286,8 +289,9 @@ public record LockStatus(
         .forEach(tool -> checkBinaryAllowed(entry, tool, input.configWithBinariesOf(lock)));
   }
 
-  /// Adds a difference unless the settings allow the published wheel of this build tool. With
-  /// `build-deps = "source"`, the lock alone cannot allow it.
+  /// Checks a build tool that is locked as a prebuilt wheel despite `build-deps = "source"`.
+  /// Records a difference unless the user's settings permit this exception. The lock alone cannot
+  /// grant it.
   private void checkBinaryAllowed(LockedPackage entry, LockedBuildRequirement tool, ProjectConfig config) {
     boolean isSeed = tool.binaryOrigin().equals(Optional.of(BuildToolWheel.Origin.SEED));
     if (!(isSeed ? config.seeds() : config.allowBinary()).contains(tool.release().name())) {
@@ -316,7 +320,7 @@ public record LockStatus(
     if (settings.cutoff().isPresent()
         && entry.cutoff().isPresent()
         && !settings.cutoff().equals(entry.cutoff())) {
-      addDifference(Reason.DATE, entry, "its build tools are of another date");
+      addDifference(Reason.CUTOFF_DATE, entry, "its build tools are of another date");
     }
     entry.buildRequirements().stream()
         .filter(tool ->
@@ -340,15 +344,16 @@ public record LockStatus(
                     + " is not the one that your project names"));
   }
 
-  /// Returns true if a locked build tool does not come from the location that the project now
-  /// configures. Wheels from the index may replace a configured archive only if the index has that
-  /// archive too, which is the case if it has an upload time.
+  /// Returns true if the project now takes a build tool from another location than the lock does,
+  /// such as a local folder instead of the index.
   private boolean hasSourceChanged(LockedBuildRequirement tool, InstallerConfig installer) {
     ProjectName name = tool.release().name();
     InstallerConfig.NonIndexSource location = installer.nonIndexSources().get(name);
     if (location == null || location.folder().isPresent()) {
       return tool.isFromProject() != (location != null);
     }
+    // The project names a source archive. Locked wheels from the index are still acceptable if the
+    // index hosts the same archive. Only archives on the index have an upload time.
     return !tool.isSourceOnly()
         && installer
             .findRequirement(name)
@@ -365,7 +370,8 @@ public record LockStatus(
     differences.add(new Difference(reason, Optional.of(entry.release()), message));
   }
 
-  /// Returns warnings that the locked installer settings override the user's changed ones.
+  /// Returns warnings for pip or uv settings that have changed since locking. The build keeps using
+  /// the locked values.
   Stream<String> warnings(Path file) {
     return differences.stream()
         .filter(difference -> difference.reason() == Reason.INSTALLER_SETTINGS)

@@ -4,14 +4,15 @@ import java.util.Optional;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.source.fetch.SourcePackage;
 
-/// Receives each wheel or failure of a run, and turns it into a result of type `T`.
-public interface WheelHandler<T> {
+/// Receives each built wheel or failed build, and turns it into a result of type `T`.
+public interface BuildResultHandler<T> {
 
-  /// Handles the wheel of a requested package. Runs on a platform thread, so it may start
-  /// subprocesses, which die with the thread that started them.
+  /// Handles a successfully built wheel. It is safe to start subprocesses here: they die with their
+  /// parent thread, and this runs on a long-lived platform thread.
   T onBuilt(BuiltWheel wheel) throws InterruptedException;
 
-  /// Returns an existing result that makes building the package unnecessary, if there is one.
+  /// Returns a result to reuse instead of building the package, such as a pure wheel already built
+  /// for another Python.
   default Optional<T> findExisting(SourcePackage source) {
     return Optional.empty();
   }
@@ -20,5 +21,5 @@ public interface WheelHandler<T> {
   default void prepare(SourcePackage source) {}
 
   /// Handles a package that produced no wheel.
-  T onFailure(PackageOutcome.Failed failure);
+  T onFailure(PackageBuildOutcome.Failed failure);
 }

@@ -10,7 +10,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// A requirement whose published wheel is downloaded instead of built, because of `only-binary`.
 ///
 /// @param lockedWheel the wheel that the build lock pins, if any
-public record PublishedWheelPlan(
+public record WheelDownloadPlan(
     RequirementLine line, Optional<DistributionFile> lockedWheel, Optional<PinFile> lockFile) {
   public SdistRequest toSdistRequest() {
     return new SdistRequest.FromRequirement(line, ProjectConfig.NONE, Optional.empty());

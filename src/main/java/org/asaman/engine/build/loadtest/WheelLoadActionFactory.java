@@ -22,9 +22,9 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Creates the action that runs `load.py` to import a wheel in a sandbox. In a hermetic build the
-/// action gets only the shared root file system, without the package's own compilers and libraries.
-public record LoadTestActionFactory(
+/// Creates the sandboxed command that checks whether a wheel can be imported. In a hermetic build,
+/// the sandbox lacks the compilers and libraries that the wheel was built with.
+public record WheelLoadActionFactory(
     CacheStore store, TargetSystem system, BuildActionFactory buildActionFactory) {
   static final String RESPONSE_FILE = "load.json";
   private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(2);
@@ -39,7 +39,7 @@ public record LoadTestActionFactory(
   private static final List<String> SYSTEM_LIBRARIES =
       List.of("libGL.so*", "libEGL.so*", "libOpenCL.so*", "libvulkan.so*", "libnsl.so.1");
 
-  /// Further libraries that manylinux guarantees, but that the test's root file system may lack.
+  /// Libraries that a manylinux wheel may expect on the system, but that the sandbox may lack.
   private static final List<String> MANYLINUX_LIBRARIES =
       Stream.of(
               "X11",
@@ -57,9 +57,10 @@ public record LoadTestActionFactory(
 
   /// The wheel to import.
   ///
-  /// @param copiedBinaries native files that the build only copied from the sdist, and that may
-  ///   target other platforms
-  /// @param selfContained true if the wheel must bundle every library that is not a system library
+  /// @param copiedBinaries prebuilt binaries that came with the sdist, and so may be for other
+  ///   platforms
+  /// @param selfContained true if the wheel must bundle all libraries that it needs, except system
+  ///   libraries
   record WheelUnderTest(
       Release release,
       Digest digest,
@@ -88,12 +89,12 @@ public record LoadTestActionFactory(
 
   Action create(
       WheelUnderTest wheel,
-      CompletedWheels.Dependencies dependencies,
+      AvailableDependencyWheels.Dependencies dependencies,
       Optional<List<String>> imports,
       SystemToolchain toolchain) {
     Map<String, Object> request = new TreeMap<>();
     request.put("imports", imports);
-    request.put("host", CompletedWheels.pluginHost(wheel.release()));
+    request.put("host", AvailableDependencyWheels.pluginHost(wheel.release()));
     request.put("copied", wheel.copiedBinaries());
     request.put("lacks-dependencies", !dependencies.missing().isEmpty());
     request.put("every-linux", wheel.selfContained() ? BASE_LIBRARY_PATTERN : "");

@@ -17,17 +17,18 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.SpecifierSet;
 import org.asaman.formats.requirements.Version;
 
-/// Finds the Python interpreters that a verification uses.
-public record VerificationInterpreters(
+/// Finds the Python interpreters that `asaman verify` uses.
+public record VerificationPythonFinder(
     BuildRequest request,
     Map<String, String> environment,
     HostFileCache fileCache,
     Optional<RootfsExecutionContext> rootfs) {
   /// Selects which interpreters to find.
   public enum Scope {
-    /// Only the interpreter that the wheels are for.
+    /// Finds only the Python that the wheels will be installed into.
     TARGET,
-    /// Also the other interpreters that may have built the wheels.
+    /// Finds the other installed Pythons too, because a publisher may have built a wheel with
+    /// another version.
     ALL;
 
     public static Scope allIf(boolean mayRebuild) {
@@ -35,13 +36,14 @@ public record VerificationInterpreters(
     }
   }
 
-  /// Returns the interpreter that the wheels target, followed by others that may have built them.
+  /// Returns the Python that the wheels will be installed into, followed by the other Pythons
+  /// available for rebuilds.
   List<Interpreter> findAll(ProgressListener listener) {
     return find(Scope.ALL, listener);
   }
 
-  /// Returns the interpreter that the wheels target. Searches other installations only if the
-  /// project cannot use the default one.
+  /// Returns the Python that the wheels will be installed into. Tries the default Python first, and
+  /// searches for others only if the project needs another version.
   Interpreter findTarget(ProgressListener listener) {
     try {
       List<ProgressEvent> events = new ArrayList<>();
@@ -111,8 +113,8 @@ public record VerificationInterpreters(
         .toList();
   }
 
-  /// Probes `executable`, and falls back to the newest stable Python if that fails. For example,
-  /// manylinux images have no `python3` on `PATH`.
+  /// Returns the interpreter for `executable`, or the newest stable Python if `executable` does not
+  /// run. For example, manylinux images have no `python3` on `PATH`.
   private Interpreter probeOrNewest(
       String executable,
       Map<String, String> trustedEnvironment,

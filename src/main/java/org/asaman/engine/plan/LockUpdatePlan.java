@@ -26,38 +26,35 @@ import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
-/// The packages that `asaman lock` must resolve for one target, and the entries that it keeps from
-/// the old build lock.
+/// Describes what `asaman lock` must resolve for one Python and platform, and what it can keep from
+/// the old lock file.
 ///
-/// @param unlockedPlan the packages that the old lock does not cover, or the local project with its
-///   old lock
+/// @param unlockedPlan the packages, or the local project, whose build tools must be resolved
 /// @param fromSource true if build tools are built from source
-/// @param lockedPackages the remaining requirements, each with its entry in the old lock
-/// @param retainedEntries all entries of the old lock that are still valid
-/// @param oldBuildRequirements the build tools of the old lock, with their files
+/// @param lockedPackages the required packages that keep their old lock entry
+/// @param retainedEntries all old lock entries that are still valid
+/// @param oldBuildRequirements the build tools in the old lock
 /// @param cachePolicy controls whether cached resolutions are reused
-/// @param upgradeScope the conda pins that `--upgrade` changes in the retained entries; empty
-///   unless the lock is hermetic
-public record LockPlan(
+/// @param upgradeScope the conda packages to upgrade in `retainedEntries`; only for hermetic builds
+public record LockUpdatePlan(
     BuildPlan unlockedPlan,
     PinFile file,
     boolean fromSource,
     ProjectConfig config,
-    List<PackagePlan> lockedPackages,
+    List<PackageBuildPlan> lockedPackages,
     SortedMap<Release, LockedPackage> retainedEntries,
     SortedMap<Release, LockedBuildRequirement> oldBuildRequirements,
     CachePolicy cachePolicy,
     Optional<CondaUpgradeScope> upgradeScope) {
-  /// Returns a plan for the requirements that match the filter and can be built while locking is
-  /// still in progress.
+  /// Returns a plan for the packages that can already be built while the lock is being updated.
   ///
-  /// A package must wait for the new lock if one of its libraries is upgraded, or if one of its
-  /// build tools is built from source and may get new pins.
+  /// Leaves out packages whose pins may still change. That happens when a native library is being
+  /// upgraded, or when a build tool is built from source.
   public BuildPlan planEarlyBuilds(Predicate<RequirementLine> requirementFilter) {
-    Stream<PackagePlan> readyPackages =
+    Stream<PackageBuildPlan> readyPackages =
         lockedPackages.stream()
             .filter(plan -> {
-              PinSource.Locked pins = plan.lockedPins().orElseThrow();
+              BuildPinSource.Locked pins = plan.lockedPins().orElseThrow();
               return upgradeScope.filter(scope -> scope.mayChange(pins.entry())).isEmpty()
                   && pins.entry().buildRequirements().stream()
                       .noneMatch(tool -> pins.lock().requirement(tool).isSourceOnly());
@@ -75,7 +72,7 @@ public record LockPlan(
         List.of());
   }
 
-  static LockPlan ofProject(
+  static LockUpdatePlan ofProject(
       BuildPlan plan,
       Path folder,
       InstallerConfig installer,
@@ -93,8 +90,8 @@ public record LockPlan(
                 .get()
                 .map(lock -> lock.bestMatch(plan.python().target()))
                 .filter(lock -> !lock.packages().isEmpty());
-    ProjectPlan project = ProjectPlan.forLocking(folder, installer, oldLock);
-    return new LockPlan(
+    LocalProjectBuildPlan project = LocalProjectBuildPlan.forLocking(folder, installer, oldLock);
+    return new LockUpdatePlan(
         plan.withPackages(List.of(), List.of(), List.of(project)),
         lockFile.file(),
         /* fromSource= */ false,
@@ -106,34 +103,34 @@ public record LockPlan(
         /* upgradeScope= */ Optional.empty());
   }
 
-  static LockPlan ofRequirements(
+  static LockUpdatePlan ofRequirements(
       BuildPlan plan,
       InputFileCache.LazyLock lockFile,
       LockUpdateOptions updateOptions,
       boolean fromSource) {
-    RequirementsInput input = plan.inputs().getFirst();
-    Optional<LockStatus> status =
+    ApplicableRequirements input = plan.inputs().getFirst();
+    Optional<LockFreshness> freshness =
         (updateOptions.upgradeAll()
                 ? Optional.<MultiTargetBuildLock>empty()
                 : lockFile.contentForUpdate().get())
             .map(lock ->
-                LockStatus.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
-    Optional<BuildLock> oldLock = status.map(LockStatus::lock);
-    Optional<LockStatus> reusableStatus =
-        status.filter(lockStatus ->
-            !lockStatus.has(LockStatus.Reason.PYTHON)
-                && lockStatus.lock().isValidWithToolchain(plan.system().toolchain()));
+                LockFreshness.of(lock, LockedInterpreter.of(plan.python()), input, plan.request()));
+    Optional<BuildLock> oldLock = freshness.map(LockFreshness::lock);
+    Optional<LockFreshness> freshnessIfReusable =
+        freshness.filter(lockFreshness ->
+            !lockFreshness.has(LockFreshness.Reason.PYTHON)
+                && lockFreshness.lock().isValidWithToolchain(plan.system().toolchain()));
     ProjectConfig config =
         oldLock
             .map(input::configWithBinariesOf)
             .orElse(input.config())
             .withSeedsAndAllowBinary(updateOptions.seeds(), updateOptions.allowBinary());
 
-    // The version of a build tool from a folder or a Git commit is only known after building it, so
-    // packages that use such a tool are always resolved again.
+    // Do not keep entries that use a build tool from a folder or a Git commit. The version of such
+    // a tool is unknown until it has been built.
     SortedMap<Release, LockedPackage> retainedEntries = new TreeMap<>();
-    reusableStatus.stream()
-        .flatMap(lockStatus -> lockStatus.upToDateEntries().stream())
+    freshnessIfReusable.stream()
+        .flatMap(lockFreshness -> lockFreshness.upToDateEntries().stream())
         .filter(entry -> !entry.isOrNeedsAnyOf(updateOptions.upgrades()))
         .filter(entry ->
             entry.buildRequirements().stream()
@@ -141,32 +138,32 @@ public record LockPlan(
                 .noneMatch(input.installer().nonIndexSources().keySet()::contains))
         .forEach(entry -> retainedEntries.put(entry.release(), entry.withRequested(false)));
 
-    List<PackagePlan> unlockedPackages = new ArrayList<>();
-    List<PackagePlan> lockedPackages = new ArrayList<>();
-    List<PublishedWheelPlan> publishedWheels = new ArrayList<>();
+    List<PackageBuildPlan> unlockedPackages = new ArrayList<>();
+    List<PackageBuildPlan> lockedPackages = new ArrayList<>();
+    List<WheelDownloadPlan> publishedWheels = new ArrayList<>();
     for (RequirementLine line : input.lines()) {
       Optional<LockedPackage> oldEntry =
-          reusableStatus
-              .map(lockStatus -> lockStatus.entries().get(line))
+          freshnessIfReusable
+              .map(lockFreshness -> lockFreshness.entries().get(line))
               .map(entry -> retainedEntries.get(entry.release()));
       if (input.usesPublishedWheel(line, plan.request().packages(), plan.python().target())) {
         boolean isUpgraded = updateOptions.upgrades().contains(line.project().orElseThrow());
         publishedWheels.add(
-            new PublishedWheelPlan(
+            new WheelDownloadPlan(
                 line,
                 isUpgraded
                     ? Optional.empty()
-                    : reusableStatus.map(lockStatus -> lockStatus.publishedWheels().get(line)),
+                    : freshnessIfReusable.map(lockFreshness -> lockFreshness.publishedWheels().get(line)),
                 Optional.of(lockFile.file())));
       } else {
-        Optional<PinSource.Locked> pins =
+        Optional<BuildPinSource.Locked> pins =
             oldEntry.map(
-                entry -> new PinSource.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
-        List<PackagePlan> plans = pins.isPresent() ? lockedPackages : unlockedPackages;
-        plans.add(PackagePlan.of(line, config, pins, input.installer()));
+                entry -> new BuildPinSource.Locked(lockFile.file(), oldLock.orElseThrow(), entry));
+        List<PackageBuildPlan> plans = pins.isPresent() ? lockedPackages : unlockedPackages;
+        plans.add(PackageBuildPlan.of(line, config, pins, input.installer()));
       }
     }
-    return new LockPlan(
+    return new LockUpdatePlan(
         plan.withPackages(unlockedPackages, publishedWheels, List.of()),
         lockFile.file(),
         fromSource,

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.asaman.engine.build.wheel.PackageSourcePreparer;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.plan.PackagePlan;
+import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SdistRequest;
@@ -29,14 +29,14 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SetupException;
 
-/// Fetches, pins and then builds or locks each package, without waiting for the other packages. A
-/// failure stops only the affected package.
-public final class PackagePipeline {
+/// Runs three steps for each package: download its sdist, choose its compilers and libraries, and
+/// build or lock it. Packages advance independently, and a failure stops only the affected package.
+public final class PackageBuildPipeline {
   private static final long SDIST_BYTES_PER_COST_UNIT = 256 << 10;
   private static final long COMPILER_MEMORY_BYTES = 900L << 20;
 
   private final PackageSourcePreparer sourcePreparer;
-  private final List<PackagePlan> plans;
+  private final List<PackageBuildPlan> plans;
   private final Steps steps;
   private final ProgressListener listener;
   private final TaskScheduler scheduler;
@@ -56,10 +56,10 @@ public final class PackagePipeline {
     /// @return false to skip [#execute] for this package
     boolean prepare(int task, SourcePackage source);
 
-    /// Builds or locks the package. Runs on a platform thread, so it may start subprocesses, which
-    /// die with the thread that started them.
+    /// Builds or locks the package. It is safe to start subprocesses here: they die with their
+    /// parent thread, and this runs on a long-lived platform thread.
     ///
-    /// @param newestUploadTime blocks until all sdists are fetched, and returns their newest upload
+    /// @param newestUploadTime waits for all sdists to download, and returns their latest upload
     ///   time
     void execute(int task, SourcePackage source, Supplier<Optional<Instant>> newestUploadTime)
         throws InterruptedException;
@@ -68,16 +68,16 @@ public final class PackagePipeline {
     /// a line of a requirements file.
     boolean needsErrorLocation(int task);
 
-    void onFailure(int task, PackageOutcome.Failed failure);
+    void onFailure(int task, PackageBuildOutcome.Failed failure);
   }
 
   /// Creates a pipeline for one run.
   ///
   /// @param prerequisites for each task, the tasks that must finish first; must have no cycles
   /// @param isRemote true if the builds run on other machines
-  public PackagePipeline(
+  public PackageBuildPipeline(
       PackageSourcePreparer sourcePreparer,
-      List<PackagePlan> plans,
+      List<PackageBuildPlan> plans,
       List<Set<Integer>> prerequisites,
       Steps steps,
       boolean isRemote,
@@ -91,9 +91,8 @@ public final class PackagePipeline {
     this.pendingSources = new CountDownLatch(plans.size());
   }
 
-  /// Returns how many builds that use all cores, as Ninja and Cargo do, may run concurrently. A
-  /// second one uses the cores that the first leaves idle, but only if there is enough memory for
-  /// both.
+  /// Returns how many builds that use all cores, such as Ninja or Cargo builds, may run at once.
+  /// Two keep the cores busier than one, but need enough memory for two compilers per core.
   private static int maxMultiCoreBuilds() {
     long totalMemoryBytes =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
@@ -112,8 +111,8 @@ public final class PackagePipeline {
         () -> scheduler.run(jobs, task -> stopOnError(() -> execute(task))));
   }
 
-  /// Runs a step. If it throws an error that affects the whole run, such as a missing sandbox, no
-  /// further task starts.
+  /// Runs `step`, and cancels all pending tasks if it throws. Only fatal errors, such as a missing
+  /// sandbox, reach this method.
   private boolean stopOnError(ParallelTasks.InterruptibleRunnable step)
       throws InterruptedException {
     try {
@@ -164,7 +163,7 @@ public final class PackagePipeline {
   }
 
   private void pinAndSchedule(int task, SourcePackage unpinnedSource) {
-    PackagePlan plan = plans.get(task);
+    PackageBuildPlan plan = plans.get(task);
     listener.onEvent(new ProgressEvent.Phase(plan.sdistRequest().subject(), "pin"));
     SourcePackage source = sourcePreparer.withPins(plan, unpinnedSource);
     boolean needsWork = steps.prepare(task, source);
@@ -178,8 +177,9 @@ public final class PackagePipeline {
     }
   }
 
-  /// Estimates the relative build time. Native code, large sdists and setuptools, the slowest
-  /// backend, cost more and so start first, which avoids idle cores at the end of the run.
+  /// Estimates the relative build time, so that slow builds can start first and no cores idle at
+  /// the end. Native code weighs most. Large sdists and setuptools, the slowest backend, add to the
+  /// cost.
   private static long estimateCost(SourcePackage source) {
     boolean isSlowBackend = source.buildSystem().backend().startsWith("setuptools.");
     long baseCost =
@@ -222,12 +222,12 @@ public final class PackagePipeline {
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
       steps.onFailure(
           task,
-          new PackageOutcome.Failed(subject, sdistRequest.project(), reportedProblem, elapsed));
+          new PackageBuildOutcome.Failed(subject, sdistRequest.project(), reportedProblem, elapsed));
     }
   }
 
-  /// Converts one package's exception into a problem. Rethrows a cancellation, which must stop the
-  /// whole run.
+  /// Converts an exception from one package into a [Problem] to report. Rethrows a cancellation,
+  /// which must stop all packages.
   private static Problem toProblem(String subject, Throwable failure) {
     return switch (failure) {
       case AsamanException exception -> exception.problem();

@@ -1,0 +1,70 @@
+package org.asaman.engine.plan;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.asaman.engine.lock.file.LockedPackage;
+import org.asaman.engine.plan.packagemanager.InstallerConfig;
+import org.asaman.engine.source.fetch.SdistRequest;
+import org.asaman.engine.toolchain.conda.PinnedToolchain;
+import org.asaman.formats.config.ProjectConfig;
+import org.asaman.formats.config.InstallerBuildSettings;
+import org.asaman.formats.requirements.ProjectName;
+import org.asaman.formats.requirements.Release;
+import org.asaman.formats.requirements.RequirementLine;
+
+/// Describes one package to build: where to get its sdist, and where the versions of its build
+/// tools come from.
+public record PackageBuildPlan(SdistRequest sdistRequest, BuildPinSource pins, InstallerConfig installer) {
+  public PackageBuildPlan(
+      SdistRequest sdistRequest, Optional<BuildPinSource.Locked> lockedPins, InstallerConfig installer) {
+    this(
+        sdistRequest,
+        lockedPins.map(BuildPinSource.class::cast).orElseGet(BuildPinSource.None::new),
+        installer);
+  }
+
+  public static PackageBuildPlan of(
+      RequirementLine line,
+      ProjectConfig config,
+      Optional<BuildPinSource.Locked> lockedPins,
+      InstallerConfig installer) {
+    SdistRequest sdistRequest =
+        new SdistRequest.FromRequirement(
+            line, config, lockedPins.map(pins -> pins.entry().sdist()));
+    return new PackageBuildPlan(sdistRequest, lockedPins, installer);
+  }
+
+  public Optional<BuildPinSource.Locked> lockedPins() {
+    return pins instanceof BuildPinSource.Locked lockedPins ? Optional.of(lockedPins) : Optional.empty();
+  }
+
+  /// Returns a plan to build one of this package's build tools from source. The tool must have an
+  /// entry in the same lock file.
+  public PackageBuildPlan planBuildTool(Release release) {
+    BuildPinSource.Locked dependentPins = lockedPins().orElseThrow();
+    LockedPackage entry = Objects.requireNonNull(dependentPins.lock().packages().get(release));
+    return new PackageBuildPlan(
+        new SdistRequest.BuildTool(release, List.of(), installer.config(), entry.source()),
+        new BuildPinSource.Locked(dependentPins.pinFile(), dependentPins.lock(), entry),
+        installer);
+  }
+
+  /// Returns the pinned compilers for this package, taken from the lock file or from the
+  /// `.build.json` of an earlier build.
+  public Optional<PinnedToolchain> toolchain() {
+    return pins instanceof BuildPinSource.Recorded recordedPins
+        ? recordedPins.toolchain()
+        : lockedPins().flatMap(lockedPins -> lockedPins.lock().toolchain());
+  }
+
+  /// Returns the pip or uv settings for this package: those saved in the lock file if it is locked,
+  /// and the current ones otherwise.
+  public InstallerBuildSettings installerSettings(ProjectName name) {
+    return switch (pins) {
+      case BuildPinSource.Locked lockedPins -> lockedPins.entry().installer();
+      case BuildPinSource.Project project -> project.plan().installerSettings();
+      case BuildPinSource.None _, BuildPinSource.Recorded _ -> installer.forPackage(name);
+    };
+  }
+}
