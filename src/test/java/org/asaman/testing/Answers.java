@@ -13,7 +13,7 @@ import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.plan.PythonDiscoveryTestHelper;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 
 /// What this machine's Pythons say of themselves. Tests share the answers: asking again took a
 /// third of their time.
@@ -51,7 +51,7 @@ public final class Answers {
       try {
         try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
           HostFileCache files = HostFileCache.backedBy(store);
-          var _ = Interpreter.probe("python3", environment, ProcessExecutionContext.HOST, files);
+          var _ = PythonInterpreter.probe("python3", environment, ProcessExecutionContext.HOST, files);
           PythonDiscoveryTestHelper.probeAll(environment, files);
         }
         return read(folder.resolve("store").resolve(PART));

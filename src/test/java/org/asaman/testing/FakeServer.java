@@ -51,7 +51,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import org.asaman.engine.execution.remote.RemoteAddress;
+import org.asaman.engine.execution.remote.RemoteServerUrl;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.formats.digest.Digest;
 
@@ -150,7 +150,7 @@ public final class FakeServer implements AutoCloseable {
   /// How a server is reached that wants nothing but to be called.
   public static RemoteConnectionOptions access(String address) {
     return new RemoteConnectionOptions(
-        RemoteAddress.parse(address),
+        RemoteServerUrl.parse(address),
         new TreeMap<>(),
         Optional.empty(),
         Optional.empty(),

@@ -19,7 +19,7 @@ import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.engine.index.settings.PipConfigReader;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
@@ -33,8 +33,8 @@ public final class PipConfiguration {
   private final Map<String, String> environment;
   private final Optional<Path> pipCaBundle;
 
-  private PipConfiguration(Optional<Interpreter> python, Map<String, String> environment) {
-    this.settings = new PipConfigReader(python.map(Interpreter::prefix), environment);
+  private PipConfiguration(Optional<PythonInterpreter> python, Map<String, String> environment) {
+    this.settings = new PipConfigReader(python.map(PythonInterpreter::prefix), environment);
     this.environment = environment;
     this.pipCaBundle =
         python.map(interpreter -> pipDirectory(interpreter).resolve("_vendor/certifi/cacert.pem"));
@@ -43,7 +43,7 @@ public final class PipConfiguration {
   /// Reads the pip configuration of a Python interpreter. If that interpreter has neither pip nor a
   /// `pip.conf`, reads the configuration of the `python3` on PATH instead.
   public static PipConfiguration of(
-      Optional<Interpreter> python, Map<String, String> environment, HostFileCache fileCache) {
+      Optional<PythonInterpreter> python, Map<String, String> environment, HostFileCache fileCache) {
     return new PipConfiguration(
         python
             .filter(interpreter ->
@@ -63,14 +63,14 @@ public final class PipConfiguration {
         HostFileCache.disabled());
   }
 
-  private static Optional<Interpreter> findPython(
+  private static Optional<PythonInterpreter> findPython(
       String python, Map<String, String> environment, HostFileCache fileCache) {
     // A missing interpreter is not an error: pip's user and system configuration files still apply.
     return ExceptionTranslator.tryGet(
-        () -> Interpreter.probe(python, environment, ProcessExecutionContext.HOST, fileCache));
+        () -> PythonInterpreter.probe(python, environment, ProcessExecutionContext.HOST, fileCache));
   }
 
-  private static Path pipDirectory(Interpreter python) {
+  private static Path pipDirectory(PythonInterpreter python) {
     Path debianPip = python.prefix().resolve("lib/python3/dist-packages/pip");
     return FileAccessTracker.exists(debianPip)
         ? debianPip

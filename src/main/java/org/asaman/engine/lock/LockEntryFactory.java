@@ -19,7 +19,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.LockedBuildRequirement;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementLine;
@@ -32,7 +32,7 @@ public record LockEntryFactory(
     PackageIndexClient buildIndex,
     BuildToolWheelProvider wheelProvider,
     BuildDependencyBuilder sourceToolBuilder,
-    Interpreter interpreter) {
+    PythonInterpreter interpreter) {
   /// Describes an sdist for the build lock: its URL or local path, size and hashes. SHA-256 is
   /// always included. If the requirement uses another algorithm, as in `--hash=sha512:...`, that
   /// hash is included too.

@@ -11,7 +11,7 @@ import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.PinFile;
 
 /// Says where the versions of a package's build tools, compilers and libraries come from, such as a
@@ -34,7 +34,7 @@ public sealed interface BuildPinSource {
     /// for that Python, so no conda pin may replace it.
     ///
     /// @param sharedPython the Python that was installed for all packages in the lock
-    public void requireLockedPython(Interpreter sharedPython) {
+    public void requireLockedPython(PythonInterpreter sharedPython) {
       LockedInterpreter actualPython = LockedInterpreter.of(sharedPython);
       if (pinsPython() && !actualPython.equals(lock.interpreter())) {
         throw pinFile.invalidPin("it names " + lock.interpreter() + ", but pins " + actualPython);

@@ -11,7 +11,7 @@ import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -63,7 +63,7 @@ public record BuildPlan(
         && packages.stream().allMatch(packagePlan -> packagePlan.lockedPins().isPresent());
   }
 
-  public Interpreter python() {
+  public PythonInterpreter python() {
     return system.python();
   }
 

@@ -33,7 +33,7 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.HermeticBuildRules;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
@@ -364,7 +364,7 @@ public record BuildPlanner(
   }
 
   /// Returns the interpreters that may be used to rebuild a wheel, with the default one first.
-  public List<Interpreter> findVerificationPythons(BuildRequest request) {
+  public List<PythonInterpreter> findVerificationPythons(BuildRequest request) {
     return systemFactory.findVerificationPythons(
         request.withOnlyInputs(List.of(), List.of()), VerificationPythonFinder.Scope.ALL);
   }

@@ -24,7 +24,7 @@ import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
@@ -76,7 +76,7 @@ public final class InputFileCache {
       return ExceptionTranslator.tryFind(contentForUpdate);
     }
 
-    Optional<BuildLock> bestMatch(Interpreter python) {
+    Optional<BuildLock> bestMatch(PythonInterpreter python) {
       return content.get().map(lock -> lock.bestMatch(python.target()));
     }
   }

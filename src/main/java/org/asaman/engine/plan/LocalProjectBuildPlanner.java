@@ -10,7 +10,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 
 /// Plans the build of a local project folder. Checks that the project's lock file matches the
@@ -32,7 +32,7 @@ record LocalProjectBuildPlanner(BuildPlan buildPlan, InputFileCache inputFiles, 
   private LocalProjectBuildPlan plan(
       Path folder, InstallerConfig installer, Optional<String> lockRequiredBy, boolean strict) {
     BuildSettings settings = buildPlan.request().settings();
-    Interpreter python = buildPlan.python();
+    PythonInterpreter python = buildPlan.python();
     InputFileCache.LazyLock lockFile = inputFiles.lockOfProject(folder);
     Path file = lockFile.file().path();
     BuildLock lock = settings.isolation() ? lockFile.bestMatch(python).orElse(null) : null;

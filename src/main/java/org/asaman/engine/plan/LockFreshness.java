@@ -28,7 +28,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.SettingsOrderRestorer;
@@ -131,7 +131,7 @@ public record LockFreshness(
   }
 
   /// Compares the build lock of a local project with the current Python and settings.
-  public static LockFreshness of(LocalProjectBuildPlan project, Interpreter python, BuildSettings settings) {
+  public static LockFreshness of(LocalProjectBuildPlan project, PythonInterpreter python, BuildSettings settings) {
     LockFreshness freshness =
         comparePythonAndToolchain(
             project.lock().orElseThrow(), LockedInterpreter.of(python), settings);

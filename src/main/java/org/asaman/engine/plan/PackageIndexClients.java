@@ -11,7 +11,7 @@ import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 
 /// The package index clients for downloading sdists and build tools. They read pip's configuration
 /// on first use.
@@ -28,13 +28,13 @@ public record PackageIndexClients(
 
   /// Returns the plan's Python if it is installed on this machine, and empty if it is inside an
   /// image. pip's per-interpreter configuration is read only for an installed Python.
-  static Optional<Interpreter> hostPython(BuildPlan plan) {
+  static Optional<PythonInterpreter> hostPython(BuildPlan plan) {
     return Optional.of(plan.python()).filter(python -> python.context().isHost());
   }
 
   static PackageIndexClients of(
       BuildPlan plan,
-      Optional<Interpreter> python,
+      Optional<PythonInterpreter> python,
       ProcessWideBuildContext context,
       ProgressListener listener) {
     Function<IndexOptions, PackageIndexClients> clientFactory =
@@ -69,7 +69,7 @@ public record PackageIndexClients(
   /// Reads pip's configuration, and applies the user's index options on top. Prints a note for each
   /// pip setting that asaman ignores.
   private static IndexConfiguration readConfiguration(
-      Optional<Interpreter> python,
+      Optional<PythonInterpreter> python,
       IndexOptions options,
       ProcessWideBuildContext context,
       ProgressListener listener) {

@@ -10,8 +10,8 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.toolchain.python.SupportedTags;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.toolchain.python.SupportedWheelTags;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.problem.Problem;
@@ -43,7 +43,7 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   ///
   /// @param pythons the interpreters on this machine, with the default one first
   public void requireBestMatch(
-      PinFile file, Supplier<List<Interpreter>> pythons, Supplier<PackageIndexClient> index) {
+      PinFile file, Supplier<List<PythonInterpreter>> pythons, Supplier<PackageIndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
     List<BestWheelSelector> selectors =
         candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
@@ -112,24 +112,24 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   /// Returns the supported wheel tags of each system that the lock could be for. For hermetic
   /// builds, the lock names exactly one system. Otherwise, assume a machine like this one, with any
   /// version of glibc or macOS.
-  private Stream<SupportedTags> candidateTagSets(Supplier<List<Interpreter>> pythons) {
+  private Stream<SupportedWheelTags> candidateTagSets(Supplier<List<PythonInterpreter>> pythons) {
     LockedInterpreter lockedPython = lock.interpreter();
     if (lock.hermeticToolchain().isPresent()) {
       return Stream.of(
-          SupportedTags.ofCPython(
+          SupportedWheelTags.ofCPython(
               lockedPython.name(),
               lockedPython.platform(),
               lock.hermeticToolchain().get().glibcVersion()));
     }
-    SupportedTags hostTags =
+    SupportedWheelTags hostTags =
         pythons.get().stream()
             .filter(lock::isFor)
             .min(
                 Comparator.comparing(
                     python -> python.isFreeThreaded() != lockedPython.freeThreaded()))
-            .map(SupportedTags::of)
+            .map(SupportedWheelTags::of)
             .orElseGet(
-                () -> SupportedTags.of(pythons.get().getFirst()).withPython(lockedPython.name()));
+                () -> SupportedWheelTags.of(pythons.get().getFirst()).withPython(lockedPython.name()));
     return Stream.concat(Stream.of(hostTags), hostTags.acrossOsReleases());
   }
 }

@@ -14,8 +14,8 @@ import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.toolchain.python.PythonRequest;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
@@ -58,21 +58,21 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   ///
   /// @param onHost false if the candidates are inside a `--root` image. The active virtual
   ///   environment is then ignored
-  Optional<Interpreter> choose(
-      List<Interpreter> candidates, boolean onHost, ProgressListener listener) {
-    List<PythonRequest> requests =
+  Optional<PythonInterpreter> choose(
+      List<PythonInterpreter> candidates, boolean onHost, ProgressListener listener) {
+    List<RequestedPythonVersion> requests =
         inputs.stream()
             .flatMap(input -> readRequests(input, listener).stream())
             .distinct()
             .toList();
-    Optional<Interpreter> selectedPython =
+    Optional<PythonInterpreter> selectedPython =
         requests.stream()
             .findFirst()
             .or(() ->
                 findActiveVenvPython()
                     .filter(_ -> onHost)
                     .flatMap(executable ->
-                        PythonRequest.fromVirtualEnvironment(
+                        RequestedPythonVersion.fromVirtualEnvironment(
                             executable.resolveSibling("").resolveSibling(""))))
             .map(request -> findBestMatch(request, candidates));
     selectedPython.ifPresent(python ->
@@ -85,7 +85,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
     return selectedPython;
   }
 
-  private static Interpreter findBestMatch(PythonRequest request, List<Interpreter> candidates) {
+  private static PythonInterpreter findBestMatch(RequestedPythonVersion request, List<PythonInterpreter> candidates) {
     return candidates.stream()
         .filter(request::accepts)
         .min(Comparator.comparing(python -> !python.version().equals(request.version())))
@@ -101,20 +101,20 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
   ///
   /// The order is reversed for `uv.lock`, because uv recreates a `.venv` that contradicts
   /// `.python-version`.
-  public List<PythonRequest> readRequests(Path input, ProgressListener listener) {
+  public List<RequestedPythonVersion> readRequests(Path input, ProgressListener listener) {
     List<Path> folders = projectFolders(input);
-    List<PythonRequest> requests = new ArrayList<>();
+    List<RequestedPythonVersion> requests = new ArrayList<>();
     String venvName =
         Optional.ofNullable(environment.get("UV_PROJECT_ENVIRONMENT"))
             .filter(value -> !value.isEmpty())
             .orElse(".venv");
     folders.stream()
         .limit(DependencyFileReader.isLock(input) ? 1 : folders.size())
-        .flatMap(folder -> PythonRequest.fromVirtualEnvironment(folder.resolve(venvName)).stream())
+        .flatMap(folder -> RequestedPythonVersion.fromVirtualEnvironment(folder.resolve(venvName)).stream())
         .findFirst()
         .ifPresent(requests::add);
     DependencyFileReader.preferredPython(input)
-        .flatMap(version -> PythonRequest.parse(input, version))
+        .flatMap(version -> RequestedPythonVersion.parse(input, version))
         .ifPresent(requests::add);
     folders.stream()
         .map(folder -> folder.resolve(".python-version"))
@@ -122,7 +122,7 @@ public record ProjectPythonFinder(List<Path> inputs, Map<String, String> environ
         .filter(Files::isRegularFile)
         .findFirst()
         .ifPresent(file ->
-            PythonRequest.fromVersionFile(file)
+            RequestedPythonVersion.fromVersionFile(file)
                 .ifPresentOrElse(
                     requests::add,
                     () ->

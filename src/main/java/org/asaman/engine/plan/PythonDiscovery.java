@@ -17,8 +17,8 @@ import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.toolchain.python.PythonRequest;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Version;
@@ -35,7 +35,7 @@ record PythonDiscovery(
     Optional<RootfsExecutionContext> rootfs) {
 
   /// Returns one working interpreter for each minor version.
-  List<Interpreter> findOnePerMinor() {
+  List<PythonInterpreter> findOnePerMinor() {
     return onePerMinor(findAll());
   }
 
@@ -43,13 +43,13 @@ record PythonDiscovery(
   ///
   /// Windows has no `python3.12` executable, and often no Python on `PATH`. There, all
   /// installations are searched for the version.
-  Interpreter resolve(String python) {
+  PythonInterpreter resolve(String python) {
     try {
       return probe(python);
     } catch (AsamanException e) {
       return Optional.of(python.replaceFirst("^python", ""))
           .filter(version -> OperatingSystem.isWindows() && version.matches("3(\\.\\d+t?)?"))
-          .flatMap(version -> PythonRequest.parse(Path.of(""), version))
+          .flatMap(version -> RequestedPythonVersion.parse(Path.of(""), version))
           .flatMap(request ->
               findAll().stream()
                   .filter(request::accepts)
@@ -60,26 +60,26 @@ record PythonDiscovery(
     }
   }
 
-  private Interpreter probe(String python) {
-    return Interpreter.probe(
+  private PythonInterpreter probe(String python) {
+    return PythonInterpreter.probe(
         python,
         environment,
         rootfs.<ProcessExecutionContext>map(context -> context).orElse(ProcessExecutionContext.HOST),
         fileCache);
   }
 
-  static Optional<Interpreter> newestStable(List<Interpreter> pythons) {
+  static Optional<PythonInterpreter> newestStable(List<PythonInterpreter> pythons) {
     return pythons.stream()
         .filter(python -> python.isStable() && !python.isFreeThreaded())
         .max(Comparator.comparing(interpreter -> Version.parse(interpreter.minorVersion())));
   }
 
-  static List<Interpreter> onePerMinor(List<Interpreter> pythons) {
+  static List<PythonInterpreter> onePerMinor(List<PythonInterpreter> pythons) {
     Set<String> seenVersions = new HashSet<>();
     return pythons.stream().filter(python -> seenVersions.add(python.name().minor())).toList();
   }
 
-  List<Interpreter> findAll() {
+  List<PythonInterpreter> findAll() {
     // Skip executables that do not work, such as a Python that is too old or a pyenv shim for an
     // uninstalled version.
     return rootfs

@@ -21,7 +21,7 @@ import org.asaman.engine.lock.file.PackageSelection;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.ToolchainOptions;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -37,7 +37,7 @@ import org.asaman.formats.requirements.RequirementLine;
 record RequirementsBuildPlanner(
     ApplicableRequirements input,
     InputFileCache.LazyLock lockFile,
-    Interpreter interpreter,
+    PythonInterpreter interpreter,
     BuildRequest request,
     Optional<BuildLock> bundleLock) {
 

@@ -34,7 +34,7 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.PyRattlerClient;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -101,21 +101,21 @@ public final class TargetSystemFactory {
     return TargetSystem.of(
         hostDiscovery()
             .resolve(
-                Interpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON)),
+                PythonInterpreter.launcher().map(Path::toString).orElse(BuildRequest.DEFAULT_PYTHON)),
         context,
         request.sandbox());
   }
 
   /// Returns an installed Python that has this minor version, such as `3.12`, and passes the
   /// filter. Tries `PATH` first, to avoid starting every installed Python.
-  public Optional<Interpreter> findInstalledPython(String minor, Predicate<Interpreter> filter) {
+  public Optional<PythonInterpreter> findInstalledPython(String minor, Predicate<PythonInterpreter> filter) {
     ProjectPythonFinder projectFinder = new ProjectPythonFinder(List.of(), context.environment());
     PythonDiscovery discovery =
         new PythonDiscovery(
             projectFinder.trustedEnvironment(), context.hostFileCache(), Optional.empty());
-    Predicate<Interpreter> matches = filter.and(python -> python.name().minor().equals(minor));
+    Predicate<PythonInterpreter> matches = filter.and(python -> python.name().minor().equals(minor));
     for (String executable : List.of(projectFinder.defaultExecutable(), minor)) {
-      Optional<Interpreter> pythonOnPath =
+      Optional<PythonInterpreter> pythonOnPath =
           ExceptionTranslator.tryGet(() -> discovery.resolve(executable)).filter(matches);
       if (pythonOnPath.isPresent()) {
         return pythonOnPath;
@@ -159,13 +159,13 @@ public final class TargetSystemFactory {
     return indexClients(plan, PackageIndexClients.hostPython(plan));
   }
 
-  PackageIndexClients indexClients(BuildPlan plan, Optional<Interpreter> python) {
+  PackageIndexClients indexClients(BuildPlan plan, Optional<PythonInterpreter> python) {
     return indexClients.get(
         List.of(
             plan.indexOptions(),
             plan.request().index(),
             plan.request().offlineSource(),
-            python.map(Interpreter::prefix)),
+            python.map(PythonInterpreter::prefix)),
         () -> PackageIndexClients.of(plan, python, context, listener));
   }
 
@@ -236,7 +236,7 @@ public final class TargetSystemFactory {
 
   /// Returns the Pythons that `asaman verify` may run. The first is the one that the wheels will be
   /// installed into.
-  public List<Interpreter> findVerificationPythons(
+  public List<PythonInterpreter> findVerificationPythons(
       BuildRequest request, VerificationPythonFinder.Scope scope) {
     VerificationPythonFinder pythonFinder =
         new VerificationPythonFinder(
@@ -270,11 +270,11 @@ public final class TargetSystemFactory {
   }
 
   /// Returns the requested interpreters, without duplicates.
-  private List<Interpreter> resolveInterpreters(
+  private List<PythonInterpreter> resolveInterpreters(
       BuildRequest request, Optional<RootfsExecutionContext> rootfs) {
-    Map<Path, Interpreter> interpretersByPath = new LinkedHashMap<>();
+    Map<Path, PythonInterpreter> interpretersByPath = new LinkedHashMap<>();
     for (String python : request.pythonsOrDefault()) {
-      Interpreter interpreter = resolveInterpreter(python, rootfs);
+      PythonInterpreter interpreter = resolveInterpreter(python, rootfs);
       interpretersByPath.putIfAbsent(interpreter.executable(), interpreter);
     }
     return List.copyOf(interpretersByPath.values());
@@ -282,7 +282,7 @@ public final class TargetSystemFactory {
 
   /// Finds an interpreter by name or path. manylinux images have no `python3` on `PATH`, so inside
   /// an image that name falls back to the newest stable Python.
-  private Interpreter resolveInterpreter(String python, Optional<RootfsExecutionContext> rootfs) {
+  private PythonInterpreter resolveInterpreter(String python, Optional<RootfsExecutionContext> rootfs) {
     PythonDiscovery discovery =
         new PythonDiscovery(context.environment(), context.hostFileCache(), rootfs);
     try {
@@ -297,12 +297,12 @@ public final class TargetSystemFactory {
 
   /// Returns all Pythons on this machine, except those inside a virtual environment or the current
   /// project.
-  public List<Interpreter> findInstalledPythons() {
+  public List<PythonInterpreter> findInstalledPythons() {
     Map<String, String> trustedEnvironment =
         new ProjectPythonFinder(List.of(), context.environment()).trustedEnvironment();
     PythonDiscovery discovery =
         new PythonDiscovery(trustedEnvironment, context.hostFileCache(), Optional.empty());
-    List<Interpreter> interpreters = new ArrayList<>(discovery.findAll());
+    List<PythonInterpreter> interpreters = new ArrayList<>(discovery.findAll());
     ExceptionTranslator.tryGet(() -> discovery.resolve(BuildRequest.DEFAULT_PYTHON))
         .ifPresent(interpreters::add);
     return interpreters;

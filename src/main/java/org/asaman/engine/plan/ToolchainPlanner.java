@@ -24,7 +24,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.conda.ToolchainSpec.Component;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 
@@ -277,7 +277,7 @@ record ToolchainPlanner(
   }
 
   private String probeMinorVersion(String python) {
-    Interpreter interpreter = pythonDiscovery.resolve(python);
+    PythonInterpreter interpreter = pythonDiscovery.resolve(python);
     throwUsageIf(
         !interpreter.implementation().equals("cpython"),
         python + " is not CPython, and hermetic builds support nothing else",

@@ -11,7 +11,7 @@ import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.SpecifierSet;
@@ -38,16 +38,16 @@ public record VerificationPythonFinder(
 
   /// Returns the Python that the wheels will be installed into, followed by the other Pythons
   /// available for rebuilds.
-  List<Interpreter> findAll(ProgressListener listener) {
+  List<PythonInterpreter> findAll(ProgressListener listener) {
     return find(Scope.ALL, listener);
   }
 
   /// Returns the Python that the wheels will be installed into. Tries the default Python first, and
   /// searches for others only if the project needs another version.
-  Interpreter findTarget(ProgressListener listener) {
+  PythonInterpreter findTarget(ProgressListener listener) {
     try {
       List<ProgressEvent> events = new ArrayList<>();
-      Interpreter python = find(Scope.TARGET, events::add).getFirst();
+      PythonInterpreter python = find(Scope.TARGET, events::add).getFirst();
       events.forEach(listener::onEvent);
       return python;
     } catch (AsamanException _) {
@@ -55,11 +55,11 @@ public record VerificationPythonFinder(
     }
   }
 
-  private List<Interpreter> find(Scope scope, ProgressListener listener) {
+  private List<PythonInterpreter> find(Scope scope, ProgressListener listener) {
     ProjectPythonFinder projectFinder =
         new ProjectPythonFinder(request.requirements(), environment);
     Map<String, String> trustedEnvironment = projectFinder.trustedEnvironment();
-    List<Interpreter> interpreters =
+    List<PythonInterpreter> interpreters =
         new ArrayList<>(
             request.pythonsOrDefault().equals(List.of(BuildRequest.DEFAULT_PYTHON))
                 ? discover(projectFinder, trustedEnvironment, scope, listener)
@@ -67,7 +67,7 @@ public record VerificationPythonFinder(
                     .map(name -> probe(name, trustedEnvironment))
                     .distinct()
                     .toList());
-    Interpreter compatiblePython = firstCompatible(request.requirements(), interpreters);
+    PythonInterpreter compatiblePython = firstCompatible(request.requirements(), interpreters);
     if (!compatiblePython.equals(interpreters.getFirst())) {
       listener.note(
           "using Python %s, because %s does not support %s"
@@ -81,16 +81,16 @@ public record VerificationPythonFinder(
     return interpreters;
   }
 
-  private List<Interpreter> discover(
+  private List<PythonInterpreter> discover(
       ProjectPythonFinder projectFinder,
       Map<String, String> trustedEnvironment,
       Scope scope,
       ProgressListener listener) {
-    List<Interpreter> installedPythons =
+    List<PythonInterpreter> installedPythons =
         scope == Scope.ALL
             ? new PythonDiscovery(trustedEnvironment, fileCache, rootfs).findAll()
             : List.of();
-    Interpreter defaultPython =
+    PythonInterpreter defaultPython =
         probeOrNewest(
             rootfs.isPresent() ? BuildRequest.DEFAULT_PYTHON : projectFinder.defaultExecutable(),
             trustedEnvironment,
@@ -100,7 +100,7 @@ public record VerificationPythonFinder(
         request.pythons().isEmpty()
             ? projectFinder
             : new ProjectPythonFinder(List.of(), environment);
-    Interpreter targetPython =
+    PythonInterpreter targetPython =
         effectiveFinder
             .choose(
                 Stream.concat(Stream.of(defaultPython), installedPythons.stream()).toList(),
@@ -115,10 +115,10 @@ public record VerificationPythonFinder(
 
   /// Returns the interpreter for `executable`, or the newest stable Python if `executable` does not
   /// run. For example, manylinux images have no `python3` on `PATH`.
-  private Interpreter probeOrNewest(
+  private PythonInterpreter probeOrNewest(
       String executable,
       Map<String, String> trustedEnvironment,
-      List<Interpreter> installedPythons) {
+      List<PythonInterpreter> installedPythons) {
     try {
       return probe(executable, trustedEnvironment);
     } catch (AsamanException e) {
@@ -126,14 +126,14 @@ public record VerificationPythonFinder(
     }
   }
 
-  private Interpreter probe(String executable, Map<String, String> trustedEnvironment) {
+  private PythonInterpreter probe(String executable, Map<String, String> trustedEnvironment) {
     return new PythonDiscovery(trustedEnvironment, fileCache, rootfs).resolve(executable);
   }
 
   /// Returns the first interpreter that satisfies the `requires-python` of every lock file, or
   /// throws if there is none.
-  public static Interpreter firstCompatible(List<Path> files, List<Interpreter> interpreters) {
-    List<Interpreter> candidates = interpreters;
+  public static PythonInterpreter firstCompatible(List<Path> files, List<PythonInterpreter> interpreters) {
+    List<PythonInterpreter> candidates = interpreters;
     for (Path file : files) {
       Optional<SpecifierSet> requiresPython = DependencyFileReader.requiresPython(file);
       if (requiresPython.isPresent()) {

@@ -47,7 +47,7 @@ import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.Libfaketime;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -74,7 +74,7 @@ import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -84,7 +84,7 @@ import org.asaman.formats.requirements.Version;
 final class BuildComponentFactory {
   private final ProcessWideBuildContext context;
   private final BuildPlan plan;
-  private final Optional<RemoteCluster> cluster;
+  private final Optional<RemoteBuildClient> cluster;
   private final ProgressListener listener;
   private final CacheStore store;
   private final TargetSystem system;
@@ -107,7 +107,7 @@ final class BuildComponentFactory {
   BuildComponentFactory(
       ProcessWideBuildContext context,
       BuildPlan plan,
-      Optional<RemoteCluster> cluster,
+      Optional<RemoteBuildClient> cluster,
       ProgressListener listener) {
     this(
         context,
@@ -125,7 +125,7 @@ final class BuildComponentFactory {
       ProcessWideBuildContext context,
       BuildPlan plan,
       PackageIndexClients indexes,
-      Optional<RemoteCluster> cluster,
+      Optional<RemoteBuildClient> cluster,
       CachePolicy cachePolicy,
       ProgressListener listener) {
     this.context = context;
@@ -136,7 +136,7 @@ final class BuildComponentFactory {
     store = context.store();
     system = plan.system();
     settings = plan.request().settings();
-    Interpreter python = system.toolPython();
+    PythonInterpreter python = system.toolPython();
     Optional<String> offlineSource = plan.request().offlineSource();
 
     sourceFetcher =

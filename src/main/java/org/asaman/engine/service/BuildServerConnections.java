@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.index.PipConfiguration;
@@ -19,7 +19,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// The connections to the remote execution and cache servers of one run. They are opened before any
 /// build starts.
 final class BuildServerConnections implements AutoCloseable {
-  private final List<RemoteCluster> clusters = new ArrayList<>();
+  private final List<RemoteBuildClient> clusters = new ArrayList<>();
   private final ProgressListener listener;
 
   private BuildServerConnections(ProgressListener listener) {
@@ -55,9 +55,9 @@ final class BuildServerConnections implements AutoCloseable {
       throws InterruptedException {
     try {
       clusters.add(
-          RemoteCluster.connect(
+          RemoteBuildClient.connect(
               withDefaultCaCertificates(server.connection(), context.environment()),
-              new RemoteCluster.Usage(server.executes(), cachePolicy, server.jobs()),
+              new RemoteBuildClient.Usage(server.executes(), cachePolicy, server.jobs()),
               context.program(),
               context.store(),
               listener::warn));
@@ -84,11 +84,11 @@ final class BuildServerConnections implements AutoCloseable {
         : options;
   }
 
-  Optional<RemoteCluster> firstCluster() {
+  Optional<RemoteBuildClient> firstCluster() {
     return clusters.stream().findFirst();
   }
 
-  List<RemoteCluster> clusters() {
+  List<RemoteBuildClient> clusters() {
     return List.copyOf(clusters);
   }
 
@@ -96,7 +96,7 @@ final class BuildServerConnections implements AutoCloseable {
   /// have no effect.
   @Override
   public void close() {
-    for (RemoteCluster cluster : clusters) {
+    for (RemoteBuildClient cluster : clusters) {
       String transferSummary =
           String.format(
               Locale.ROOT,
@@ -110,7 +110,7 @@ final class BuildServerConnections implements AutoCloseable {
   }
 
   private void disconnect() {
-    clusters.forEach(RemoteCluster::close);
+    clusters.forEach(RemoteBuildClient::close);
     clusters.clear();
   }
 }

@@ -25,7 +25,7 @@ import org.asaman.engine.build.rebuild.PublishedWheelRebuilder;
 import org.asaman.engine.build.rebuild.StressTestRebuilder;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.index.PackageIndexClient;
@@ -57,7 +57,7 @@ import org.asaman.engine.service.request.OutputFolderLayout;
 import org.asaman.engine.service.request.RemoteServerOptions;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -257,7 +257,7 @@ public final class BuildService implements AutoCloseable {
       BuildRequest request,
       boolean writeOutput,
       CachePolicy cachePolicy,
-      BiFunction<StressTestRebuilder, List<RemoteCluster>, BuildResultHandler<T>> handlerFactory,
+      BiFunction<StressTestRebuilder, List<RemoteBuildClient>, BuildResultHandler<T>> handlerFactory,
       ProgressListener progress)
       throws InterruptedException {
     ProgressListener listener = deduplicateMessages(progress);
@@ -413,7 +413,7 @@ public final class BuildService implements AutoCloseable {
       implements AutoCloseable {
     /// Returns the default interpreter, which determines which published wheel of each package is
     /// verified.
-    public Interpreter python() {
+    public PythonInterpreter python() {
       return rebuilders.getFirst().interpreter();
     }
 
@@ -587,7 +587,7 @@ public final class BuildService implements AutoCloseable {
         context.environment());
   }
 
-  public List<Interpreter> installedPythons() {
+  public List<PythonInterpreter> installedPythons() {
     return new TargetSystemFactory(context, _ -> {}).findInstalledPythons();
   }
 }

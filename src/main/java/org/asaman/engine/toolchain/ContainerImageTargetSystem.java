@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 
 /// Provides Python, compilers and libraries from the container image or other root file system
 /// given by `--root`.
 record ContainerImageTargetSystem(
-    Interpreter python, RootfsExecutionContext image, Supplier<BuildRecord.Root> rootfsInfo)
+    PythonInterpreter python, RootfsExecutionContext image, Supplier<BuildRecord.Root> rootfsInfo)
     implements TargetSystem {
   @Override
   public Optional<RootfsExecutionContext> rootfs(PackagePins pins) {

@@ -22,7 +22,7 @@ import org.asaman.engine.toolchain.hermetic.CondaPinResolver;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
 
@@ -36,8 +36,8 @@ final class HermeticTargetSystem implements TargetSystem {
   private final CondaToolchainProvider conda;
   private final CacheStore store;
   private final RootfsExecutionContext sharedRootfs;
-  private final Interpreter toolPython;
-  private final Interpreter python;
+  private final PythonInterpreter toolPython;
+  private final PythonInterpreter python;
   private final CondaPinValidator pinCheck;
   private final ComputeOnceMap<PackagePins, RootfsExecutionContext> rootfsByPins = new ComputeOnceMap<>();
 
@@ -55,7 +55,7 @@ final class HermeticTargetSystem implements TargetSystem {
         RootfsExecutionContext.createPinned(
             store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
     this.toolPython =
-        Interpreter.probe(
+        PythonInterpreter.probe(
             "python" + sharedToolchain.spec().python(),
             context.environment(),
             sharedRootfs,
@@ -65,12 +65,12 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
-  public Interpreter python() {
+  public PythonInterpreter python() {
     return python;
   }
 
   @Override
-  public Interpreter toolPython() {
+  public PythonInterpreter toolPython() {
     return toolPython;
   }
 

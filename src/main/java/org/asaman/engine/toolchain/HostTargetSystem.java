@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
@@ -19,11 +19,11 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ExecutableSearchPath;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 
 /// Provides builds with the Python, compilers and libraries installed on this machine.
 record HostTargetSystem(
-    Interpreter python,
+    PythonInterpreter python,
     SandboxKind sandbox,
     Map<String, String> environment,
     Supplier<SystemToolchain> hostToolchain)
@@ -52,7 +52,7 @@ record HostTargetSystem(
   }
 
   @Override
-  public SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
+  public SystemToolchain unpinnedTools(Optional<RemoteBuildClient> cluster) {
     return cluster
         .map(remote -> remote.toolchain(workerRequirements(PackagePins.NONE)))
         .orElseGet(hostToolchain);

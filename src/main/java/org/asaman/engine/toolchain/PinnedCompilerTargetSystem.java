@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
@@ -17,7 +17,7 @@ import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
@@ -62,7 +62,7 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public Interpreter python() {
+  public PythonInterpreter python() {
     return base.python();
   }
 
@@ -77,7 +77,7 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
+  public SystemToolchain unpinnedTools(Optional<RemoteBuildClient> cluster) {
     return base.unpinnedTools(cluster);
   }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
@@ -34,7 +34,7 @@ import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
@@ -50,7 +50,7 @@ public sealed interface TargetSystem
     permits HostTargetSystem, ContainerImageTargetSystem, PinnedCompilerTargetSystem, HermeticTargetSystem {
   /// Returns the implementation for the place where `python` is installed: the host or a container
   /// image.
-  static TargetSystem of(Interpreter python, ProcessWideBuildContext context, SandboxKind sandbox) {
+  static TargetSystem of(PythonInterpreter python, ProcessWideBuildContext context, SandboxKind sandbox) {
     return python.context() instanceof RootfsExecutionContext image
         ? new ContainerImageTargetSystem(
             python, image, new Lazy<>(new RootfsInfoReader(image.rootfs())::read))
@@ -77,11 +77,11 @@ public sealed interface TargetSystem
   }
 
   /// Returns the interpreter that the wheels are built for.
-  Interpreter python();
+  PythonInterpreter python();
 
   /// Returns the interpreter that runs the build tools. It differs from [#python] when
   /// cross-compiling.
-  default Interpreter toolPython() {
+  default PythonInterpreter toolPython() {
     return python();
   }
 
@@ -184,7 +184,7 @@ public sealed interface TargetSystem
   /// Returns the preinstalled compilers and libraries that builds use, on this machine or on the
   /// workers of `cluster`. By default there are none, because builds bring their own root file
   /// system.
-  default SystemToolchain unpinnedTools(Optional<RemoteCluster> cluster) {
+  default SystemToolchain unpinnedTools(Optional<RemoteBuildClient> cluster) {
     return SystemToolchain.NONE;
   }
 
@@ -199,13 +199,13 @@ public sealed interface TargetSystem
 
   /// Returns what a remote build worker must have in common with this machine. That is the root
   /// file system if builds use one, and otherwise the Python binary and its libraries.
-  default RemoteCluster.WorkerRequirements workerRequirements(PackagePins pins) {
+  default RemoteBuildClient.WorkerRequirements workerRequirements(PackagePins pins) {
     Optional<RootfsDirectory> rootfs = rootfs(pins).map(RootfsExecutionContext::rootfs);
     List<Path> files =
         rootfs.isPresent()
             ? List.of()
             : Stream.concat(Stream.of(python().binary()), python().libraries().stream()).toList();
-    return new RemoteCluster.WorkerRequirements(
+    return new RemoteBuildClient.WorkerRequirements(
         python().binary().toString(), python().libraryPath(), files, rootfs);
   }
 

@@ -26,7 +26,7 @@ import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.AcceptedFindingsFile;
@@ -49,7 +49,7 @@ import org.asaman.proof.model.Since;
 /// Reads what the input files installed earlier. When in doubt, everything in a file counts as new.
 public final class BaselineReader {
   private final Baseline baseline;
-  private final Interpreter python;
+  private final PythonInterpreter python;
   private final GroupAndExtraSelection selection;
   private final Set<Release> behindMarkers;
   private final ProgressListener listener;
@@ -61,7 +61,7 @@ public final class BaselineReader {
   /// @param behindMarkers the releases of this run that only other platforms install
   public BaselineReader(
       Baseline baseline,
-      Interpreter python,
+      PythonInterpreter python,
       GroupAndExtraSelection selection,
       Set<Release> behindMarkers,
       ProgressListener listener) {

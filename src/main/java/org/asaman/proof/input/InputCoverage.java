@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.UnselectedPackages;
 import org.asaman.formats.problem.AsamanException;
@@ -26,7 +26,7 @@ import org.asaman.proof.model.VerificationResult;
 /// Collects what an installer may take from the input files and a run does not verify.
 public record InputCoverage(
     List<ApplicableRequirements> inputs,
-    Interpreter python,
+    PythonInterpreter python,
     HostedWheels hosted,
     ProgressListener listener) {
   /// Refuses files that list nothing, as a failed export leaves them.

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.index.DistributionFile;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelTag;
@@ -24,7 +24,7 @@ public final class InstallableNames {
 
   private final Map<String, List<WheelTag>> byPlatform;
 
-  InstallableNames(Interpreter python) {
+  InstallableNames(PythonInterpreter python) {
     Set<WheelTag> tags = new HashSet<>(python.tags());
     tags.add(new WheelTag("cp3", "none", "any")); // pip before 20 takes it
     byPlatform = tags.stream().collect(Collectors.groupingBy(WheelTag::platform));

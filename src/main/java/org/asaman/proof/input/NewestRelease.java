@@ -2,7 +2,7 @@ package org.asaman.proof.input;
 
 import java.util.List;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -16,7 +16,7 @@ final class NewestRelease {
 
   /// Skips what is yanked or not for this Python, and takes a pre-release only if there is nothing
   /// else.
-  static Release of(ProjectName name, PackageIndexClient index, Interpreter python) {
+  static Release of(ProjectName name, PackageIndexClient index, PythonInterpreter python) {
     InstallableNames names = new InstallableNames(python);
     Version running = Version.parse(python.version());
     List<Version> versions =

@@ -17,7 +17,7 @@ import org.asaman.engine.index.FileHasher;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.SdistCandidate;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.requirements.Hash;
@@ -41,7 +41,7 @@ public record WheelSelector(
     HostedWheels.Kind kind,
     boolean allPlatforms) {
   public WheelSelector(
-      CacheStore store, PackageIndexClient index, Interpreter python, HostedWheels.Kind kind) {
+      CacheStore store, PackageIndexClient index, PythonInterpreter python, HostedWheels.Kind kind) {
     this(store, index, python, kind, false);
   }
 
@@ -49,7 +49,7 @@ public record WheelSelector(
   public WheelSelector(
       CacheStore store,
       PackageIndexClient index,
-      Interpreter python,
+      PythonInterpreter python,
       HostedWheels.Kind kind,
       boolean allPlatforms) {
     this(store, index, new InstallableNames(python), kind, allPlatforms);

@@ -13,7 +13,7 @@ import org.asaman.engine.build.rebuild.StressTestRebuilder.RebuildResult;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.build.scheduler.BuildResultHandler;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -38,7 +38,7 @@ public record Rebuilder(
     boolean naked,
     boolean sandbox,
     Map<Release, WheelWithBuildRecord> given,
-    List<RemoteCluster> clusters,
+    List<RemoteBuildClient> clusters,
     ProgressListener listener)
     implements BuildResultHandler<List<Verdict>> {
 
@@ -176,7 +176,7 @@ public record Rebuilder(
     private Verdict elsewhere() throws InterruptedException {
       List<StressFinding> causes = new ArrayList<>();
       boolean fromFirst = clusters.size() > 1 && !ready.isBackendResultCached();
-      for (RemoteCluster cluster : fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
+      for (RemoteBuildClient cluster : fromFirst ? clusters.subList(1, clusters.size()) : clusters) {
         String on = "on " + cluster.name();
         RebuildResult rebuilt = rebuilds.rebuildOn(cluster, ready, what -> phase(on + ": " + what));
         made.add(comparer.told(on, rebuilt));

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.BundledLibrary;
@@ -46,7 +46,7 @@ record InstalledCheck(
     VirtualEnvironment environment,
     BasePython base,
     HostedWheels hosted,
-    Interpreter python,
+    PythonInterpreter python,
     ProgressListener listener,
     Map<Path, InstalledWheel> compared) {
   /// @param sameVersion stands in where the environment's own Python is not known
@@ -54,7 +54,7 @@ record InstalledCheck(
       VirtualEnvironment environment,
       BasePython base,
       HostedWheels hosted,
-      Interpreter sameVersion,
+      PythonInterpreter sameVersion,
       ProgressListener listener) {
     this(
         environment,

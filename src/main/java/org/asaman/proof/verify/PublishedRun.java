@@ -16,7 +16,7 @@ import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
@@ -43,7 +43,7 @@ final class PublishedRun {
   private final VerifyOptions options;
   private final WheelSelector selector;
   private final ProgressListener listener;
-  private final Interpreter python;
+  private final PythonInterpreter python;
   private final HostedWheels hosted;
   private final SelectionCache selections;
   private final CheckSequence checks;
@@ -213,9 +213,9 @@ final class PublishedRun {
   }
 
   /// The one that wheels are installed for: that of the virtual environment, if one is named.
-  static Interpreter interpreter(
+  static PythonInterpreter interpreter(
       BuildService.RebuildSession builds, List<VirtualEnvironment> environments) {
-    List<Interpreter> all = builds.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
+    List<PythonInterpreter> all = builds.rebuilders().stream().map(PublishedWheelRebuilder::interpreter).toList();
     if (environments.isEmpty()) {
       return all.getFirst();
     }

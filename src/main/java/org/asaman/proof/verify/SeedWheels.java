@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.asaman.engine.service.request.BuildSettings;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
@@ -45,7 +45,7 @@ record SeedWheels(InstalledCheck check) {
   /// The wheel that a Python of this machine puts into new environments, if that is installed.
   /// Debian and Fedora patch theirs.
   Optional<Path> bundled(Release release) {
-    Interpreter python = check.python();
+    PythonInterpreter python = check.python();
     return Stream.of(
             python.basePrefix().resolve(python.sitePackages()).resolveSibling("ensurepip/_bundled"),
             Path.of("/usr/share/python-wheels"))

@@ -25,7 +25,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.VerificationConfig;
 import org.asaman.formats.config.VerificationFlag;
@@ -216,7 +216,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
       throws InterruptedException {
     try (BuildService.RebuildSession builds = builds()) {
       HostedWheels hosted = new HostedWheels(service.store(), builds.index());
-      Interpreter python = PublishedRun.interpreter(builds, List.of(environment));
+      PythonInterpreter python = PublishedRun.interpreter(builds, List.of(environment));
       return new OwnWheelsCheck(
               new InstalledCheck(
                   environment, basePython(environment, builds), hosted, python, listener),
@@ -228,7 +228,7 @@ public record Verifier(BuildService service, VerifyOptions options, ProgressList
   /// The default interpreter does not count as named: an activated environment chooses it.
   private BasePython basePython(
       VirtualEnvironment environment, BuildService.RebuildSession builds) {
-    Stream<Interpreter> named =
+    Stream<PythonInterpreter> named =
         builds.rebuilders().stream()
             .map(PublishedWheelRebuilder::interpreter)
             .filter(python -> python.context().isHost() && !options.request().pythons().isEmpty());

@@ -7,7 +7,7 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.sync.log.SyncLog;
@@ -47,7 +47,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
   }
 
   @Override
-  public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
+  public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, PythonInterpreter python) {
     BuildLock lock = target.lock();
     PinFile file = planner.inputFiles().lockOf(plan.request().input()).file();
     if (!lock.isFor(python)) {

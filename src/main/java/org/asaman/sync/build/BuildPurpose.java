@@ -2,7 +2,7 @@ package org.asaman.sync.build;
 
 import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.SyncProject;
@@ -25,5 +25,5 @@ public interface BuildPurpose {
   BuildRequest request(SyncPlan plan, SyncTarget target);
 
   /// Returns what receives the wheels that `python` is about to build.
-  TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python);
+  TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, PythonInterpreter python);
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
@@ -67,8 +67,8 @@ public record BuildInventory(
         .map(file -> file.resolveSibling(""))
         .distinct()
         .forEach(folder -> addOutput(folder, outputs));
-    Lazy<Interpreter> host =
-        new Lazy<>(() -> Interpreter.probe(BuildRequest.DEFAULT_PYTHON, variables));
+    Lazy<PythonInterpreter> host =
+        new Lazy<>(() -> PythonInterpreter.probe(BuildRequest.DEFAULT_PYTHON, variables));
     files.removeIf(file -> outputs.keySet().stream().anyMatch(file::startsWith));
     List<BuildTools> synced = new ArrayList<>();
     List<Problem> outdated = new ArrayList<>();

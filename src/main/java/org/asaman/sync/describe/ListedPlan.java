@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.sync.plan.PlanRestrictions;
 import org.asaman.sync.plan.SyncPlan;
 import org.asaman.sync.read.ProjectLayout;
@@ -24,7 +24,7 @@ public final class ListedPlan {
   ///
   /// @throws AsamanException if the project needs a sync
   public static SyncPlan read(
-      ProjectLayout layout, Path output, Map<String, String> variables, Supplier<Interpreter> host)
+      ProjectLayout layout, Path output, Map<String, String> variables, Supplier<PythonInterpreter> host)
       throws InterruptedException {
     SyncPlan committed =
         SyncPlan.of(

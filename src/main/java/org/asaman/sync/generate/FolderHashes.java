@@ -13,7 +13,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.plan.InputFileCache;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.Release;
@@ -34,7 +34,7 @@ final class FolderHashes implements HashSource {
   private final DependencyFileReader.ParsedFile input;
   private final InputFileCache.LazyLock lock;
   private final Map<String, String> variables;
-  private final Supplier<Interpreter> host;
+  private final Supplier<PythonInterpreter> host;
   private final ProgressListener listener;
   private final Lazy<WheelFolder> folder;
 
@@ -45,7 +45,7 @@ final class FolderHashes implements HashSource {
       ProjectLayout layout,
       Path wheels,
       Map<String, String> variables,
-      Supplier<Interpreter> host,
+      Supplier<PythonInterpreter> host,
       ProgressListener listener)
       throws InterruptedException {
     InputFileCache files = new InputFileCache(variables, GroupAndExtraSelection.BUILD_DEFAULTS);

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.sync.verified.VerifiedFileCheck;
 
 /// A Python that `asaman-generate` selects requirements for.
@@ -13,7 +13,7 @@ import org.asaman.sync.verified.VerifiedFileCheck;
 /// @param markers evaluated lazily, as that may start this machine's Python
 /// @param target its version and platform; empty to list the wheels of all targets
 record MarkerEnvironment(Supplier<Map<String, String>> markers, Optional<PythonBuildTarget> target) {
-  static MarkerEnvironment of(Supplier<Interpreter> python) {
+  static MarkerEnvironment of(Supplier<PythonInterpreter> python) {
     return new MarkerEnvironment(() -> python.get().markers(), Optional.empty());
   }
 

@@ -18,7 +18,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.UnselectedPackages;
@@ -136,9 +136,9 @@ public record VerifiedFileWriter(
   }
 
   /// Returns this machine's Python lazily, as it must only be started to evaluate a marker.
-  private Supplier<Interpreter> host() {
+  private Supplier<PythonInterpreter> host() {
     return new Lazy<>(
-        () -> Interpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), variables));
+        () -> PythonInterpreter.probe(python.orElse(BuildRequest.DEFAULT_PYTHON), variables));
   }
 
   private List<Selected> select(HashSource source, GroupAndExtraSelection selection) {

@@ -21,7 +21,7 @@ import org.asaman.engine.plan.PackageIndexClients;
 import org.asaman.engine.plan.OutputFolderInputFilter;
 import org.asaman.engine.plan.packagemanager.UvConfigFiles;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -33,7 +33,7 @@ import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
 
 /// Creates the virtual environment, and installs and removes its packages with the bundled uv.
-record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment environment, Interpreter python) {
+record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment environment, PythonInterpreter python) {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final int MAX_ERROR_LINES = 20;
   private static final List<String> UV_INDEX_VARIABLES =

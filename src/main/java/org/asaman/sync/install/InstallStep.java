@@ -14,7 +14,7 @@ import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.service.event.ProgressEvent;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
@@ -48,7 +48,7 @@ public final class InstallStep {
   private final SyncProject project;
   private final SyncRequest request;
   private final InstallTarget target;
-  private final Interpreter python;
+  private final PythonInterpreter python;
   private final SyncLog log;
   private final ApplicableRequirements input;
   private final List<WheelFile> planned;

@@ -14,7 +14,7 @@ import org.asaman.engine.service.BuildService;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.problem.AsamanException;
@@ -32,7 +32,7 @@ import org.asaman.sync.read.UvSettings;
 /// @param lines the requirements left after `--no-dev` and `--package` are applied
 public record InstallTarget(
     ProjectEnvironment environment,
-    Interpreter python,
+    PythonInterpreter python,
     PackageInstallFilter part,
     List<RequirementLine> lines,
     LocalPackages local) {
@@ -57,7 +57,7 @@ public record InstallTarget(
             .resolveMembers(
                 input, cwd.startsWith(RealPath.of(request.root())) ? cwd : request.root());
     PythonFinder finder = new PythonFinder(request, planner);
-    Interpreter python =
+    PythonInterpreter python =
         python(
             finder,
             environment,
@@ -104,13 +104,13 @@ public record InstallTarget(
   }
 
   /// Returns the environment's Python, or the Python to create a missing environment with.
-  private static Interpreter python(
+  private static PythonInterpreter python(
       PythonFinder finder, ProjectEnvironment environment, List<LockedInterpreter> locked) {
     SyncRequest request = finder.request();
     ProcessWideBuildContext host = finder.planner().context();
-    Function<Path, Interpreter> probe =
+    Function<Path, PythonInterpreter> probe =
         program ->
-            Interpreter.probe(
+            PythonInterpreter.probe(
                 program.toString(),
                 host.environment(),
                 ProcessExecutionContext.HOST,
@@ -139,7 +139,7 @@ public record InstallTarget(
       throw AsamanException.badFile(
           environment.folder(), "has lost its Python", "delete it, and run asaman sync again");
     }
-    Interpreter python = probe.apply(RealPath.of(environment.python()));
+    PythonInterpreter python = probe.apply(RealPath.of(environment.python()));
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     if (!minors.contains(python.name().minor())) {
       boolean isRequested =

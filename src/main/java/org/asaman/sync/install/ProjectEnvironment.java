@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
-import org.asaman.engine.toolchain.python.PythonRequest;
+import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.RealPath;
@@ -74,7 +74,7 @@ public record ProjectEnvironment(
   /// Whether the environment exists. A partly created environment does not count.
   boolean exists() {
     return place
-        .flatMap(PythonRequest::fromVirtualEnvironment)
+        .flatMap(RequestedPythonVersion::fromVirtualEnvironment)
         .filter(python ->
             OperatingSystem.isWindows()
                 || FileAccessTracker.isDirectory(

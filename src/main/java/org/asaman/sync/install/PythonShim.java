@@ -7,7 +7,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.formats.toml.TomlLiterals;
@@ -20,7 +20,7 @@ final class PythonShim {
 
   /// Writes the script into `folder` and returns its path. Windows cannot run shell scripts, so it
   /// gets the environment's real Python.
-  static Path write(Path folder, ProjectEnvironment environment, Interpreter python) {
+  static Path write(Path folder, ProjectEnvironment environment, PythonInterpreter python) {
     if (OperatingSystem.isWindows()) {
       return environment.python();
     }

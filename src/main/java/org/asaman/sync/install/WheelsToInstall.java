@@ -18,7 +18,7 @@ import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.lock.file.LockedPackage;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -41,7 +41,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
       List<RequirementLine> lines,
       BuildLock lock,
       List<WheelFile> wheels,
-      Interpreter python,
+      PythonInterpreter python,
       PackageManager tool) {
     Map<Release, List<WheelFile>> byRelease =
         wheels.stream().collect(Collectors.groupingBy(WheelFile::release));
@@ -103,7 +103,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
   /// Explains why wheels for this platform still cannot be installed. For example, an sdist may
   /// ship a prebuilt program that needs a newer glibc.
   private static String samePlatformHint(
-      List<RequirementLine> missing, BuildLock lock, Interpreter python) {
+      List<RequirementLine> missing, BuildLock lock, PythonInterpreter python) {
 
     return lock.interpreter().isCompatibleWith(LockedInterpreter.of(python))
             && python.tags().stream().anyMatch(tag -> tag.toString().contains("-manylinux_2_28_"))
@@ -118,7 +118,7 @@ public record WheelsToInstall(Map<ProjectName, Entry> byName) {
         : "make it with a newer Python, on a system with glibc 2.28 or later";
   }
 
-  private static String otherPlatformHint(BuildLock lock, Interpreter python, PackageManager tool) {
+  private static String otherPlatformHint(BuildLock lock, PythonInterpreter python, PackageManager tool) {
     return LinuxTargetPlatform.find(python.platform())
         .filter(_ -> lock.hermeticToolchain().isPresent())
         .map(platform ->

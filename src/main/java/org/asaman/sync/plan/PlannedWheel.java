@@ -16,7 +16,7 @@ import org.asaman.engine.plan.PinnedWheelValidator;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.PinFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -122,7 +122,7 @@ public record PlannedWheel(
 
   /// Throws unless asaman's lock pins the published wheel that a sync would choose.
   public void requireBestPublished(
-      Supplier<List<Interpreter>> pythons, Supplier<PackageIndexClient> index) {
+      Supplier<List<PythonInterpreter>> pythons, Supplier<PackageIndexClient> index) {
     new PinnedWheelValidator(target.lock(), line, published().orElseThrow())
         .requireBestMatch(lockFile(true), pythons, index);
   }

@@ -16,7 +16,7 @@ import org.asaman.engine.lock.file.LockOptions;
 import org.asaman.engine.lock.file.MultiTargetBuildLock;
 import org.asaman.engine.plan.BuildPlanner;
 import org.asaman.engine.plan.InputFileCache;
-import org.asaman.engine.toolchain.python.PythonRequest;
+import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.ProjectConfig;
@@ -187,18 +187,18 @@ public record CommandLineOptions(
 
   /// The minor version of the project's environment or `.python-version`, or else of this machine.
   private String projectPython() {
-    Optional<PythonRequest> requested =
+    Optional<RequestedPythonVersion> requested =
         Stream.concat(
                 environment
                     .get()
-                    .flatMap(PythonRequest::fromVirtualEnvironment)
+                    .flatMap(RequestedPythonVersion::fromVirtualEnvironment)
                     .filter(_ -> request.installer() != PackageManager.UV)
                     .stream(),
                 pythons().requested())
             .filter(python -> isSupported(python.minor()))
             .findFirst();
     if (requested.isPresent()) {
-      PythonRequest python = requested.get();
+      RequestedPythonVersion python = requested.get();
       throwUsageIf(
           !python.implementation().equals("cpython"),
           python.file()

@@ -15,8 +15,8 @@ import org.asaman.engine.plan.ProjectPythonFinder;
 import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
-import org.asaman.engine.toolchain.python.Interpreter;
-import org.asaman.engine.toolchain.python.PythonRequest;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
+import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -45,7 +45,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   }
 
   /// The versions that `UV_PYTHON` and files such as `.python-version` ask for.
-  public Stream<PythonRequest> requested() {
+  public Stream<RequestedPythonVersion> requested() {
     return Stream.concat(
             ofUvVariable().stream(),
             new ProjectPythonFinder(List.of(), planner.context().environment())
@@ -54,17 +54,17 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   }
 
   /// The version that `UV_PYTHON` asks for, itself or as the program that it names.
-  public Optional<PythonRequest> ofUvVariable() {
+  public Optional<RequestedPythonVersion> ofUvVariable() {
     Path origin = Path.of("UV_PYTHON");
     return uvProgram()
         .map(python ->
-            new PythonRequest(
+            new RequestedPythonVersion(
                 origin, python.implementation(), python.version(), python.isFreeThreaded()))
         .or(() ->
             uvPython()
                 .flatMap(name -> {
-                  Optional<PythonRequest> version =
-                      PythonRequest.parse(origin, name.replaceFirst(".*[/\\\\]", ""));
+                  Optional<RequestedPythonVersion> version =
+                      RequestedPythonVersion.parse(origin, name.replaceFirst(".*[/\\\\]", ""));
                   if (version.isEmpty()) {
                     planner
                         .listener()
@@ -76,10 +76,10 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   }
 
   /// The program that `UV_PYTHON` names, if it is no version. A folder stands for its `bin/python`.
-  public Optional<Interpreter> uvProgram() {
+  public Optional<PythonInterpreter> uvProgram() {
     ProcessWideBuildContext host = planner.context();
     return uvPython()
-        .filter(name -> PythonRequest.parse(Path.of(""), name).isEmpty())
+        .filter(name -> RequestedPythonVersion.parse(Path.of(""), name).isEmpty())
         .flatMap(name ->
             ExecutableSearchPath.of(host.environment())
                 .find(name)
@@ -90,7 +90,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
                 : path)
         .filter(FileAccessTracker::isRegularFile)
         .map(program ->
-            Interpreter.probe(
+            PythonInterpreter.probe(
                 RealPath.of(program).toString(),
                 host.environment(),
                 ProcessExecutionContext.HOST,
@@ -103,7 +103,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
         .filter(_ -> request.build().pythons().isEmpty());
   }
 
-  Interpreter defaultPython() {
+  PythonInterpreter defaultPython() {
     return planner
         .systemFactory()
         .findVerificationPythons(request.build(), VerificationPythonFinder.Scope.TARGET)
@@ -129,7 +129,7 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
   /// as uv would replace an environment that has any other.
   ///
   /// @param alternative extra advice for the error message if no Python is found
-  public Interpreter installed(List<LockedInterpreter> pythons, String alternative) {
+  public PythonInterpreter installed(List<LockedInterpreter> pythons, String alternative) {
     List<String> minors = pythons.stream().map(LockedInterpreter::minor).distinct().toList();
     List<String> versions =
         Stream.concat(

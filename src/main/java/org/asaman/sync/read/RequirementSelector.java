@@ -14,7 +14,7 @@ import org.asaman.engine.plan.OutputFolderInputFilter;
 import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -27,7 +27,7 @@ import org.asaman.formats.requirements.Version;
 /// @param machine this machine's Python, used unless asaman's lock pins one to download
 /// @param host supplies the markers of a system other than Linux
 record RequirementSelector(
-    InputFileCache files, Supplier<LockedInterpreter> machine, Supplier<Interpreter> host) {
+    InputFileCache files, Supplier<LockedInterpreter> machine, Supplier<PythonInterpreter> host) {
   private static final int NEWEST_PATCH = 99;
 
   List<SyncTarget> select(SyncRequest request, Optional<MultiTargetBuildLock> lock) {

@@ -13,7 +13,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.AsamanException;
 
@@ -21,7 +21,7 @@ import org.asaman.formats.problem.AsamanException;
 /// `asaman-generate`. No command-line option can override them.
 ///
 /// @param host this machine's Python, which is started only if a marker needs it
-public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<Interpreter> host)
+public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<PythonInterpreter> host)
     implements ProjectOptions {
   /// Creates the options. `base` supplies the general ones, such as the output folder and the
   /// index.
@@ -30,7 +30,7 @@ public record SavedOptions(SyncRequest request, InputFileCache files, Supplier<I
       BuildRequest base,
       SyncRequest.Mode mode,
       Map<String, String> variables,
-      Supplier<Interpreter> host) {
+      Supplier<PythonInterpreter> host) {
     PackageSelection choice = layout.storedChoice();
     boolean noHash =
         !layout.hasTable() || base.noHash() || layout.settings().option("--no-hash").isPresent();

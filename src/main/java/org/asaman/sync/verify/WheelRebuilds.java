@@ -18,7 +18,7 @@ import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
@@ -102,7 +102,7 @@ final class WheelRebuilds implements BuildPurpose {
   }
 
   @Override
-  public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, Interpreter python) {
+  public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, PythonInterpreter python) {
     return new TargetBuildPlan.ToVerifier(engine ->
         new BuildResultHandler<>() {
           @Override

@@ -19,7 +19,7 @@ import org.asaman.engine.plan.buildrecord.WheelRebuildRequest;
 import org.asaman.engine.plan.buildrecord.WheelWithBuildRecord;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
@@ -50,7 +50,7 @@ final class WheelVerifier {
   private final BuildPlanner planner;
   private final GeneratedFileErrors errors;
   private final WheelRebuilds rebuilds;
-  private final Lazy<List<Interpreter>> pythons;
+  private final Lazy<List<PythonInterpreter>> pythons;
   private final Map<ProjectName, Problem> failedDownloads = new HashMap<>();
   private boolean hasWrongHash;
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +26,7 @@ class OtherSystemsTest {
   @BeforeEach
   void linkWhatEverySystemHas() throws IOException {
     programs = Files.createDirectory(folder.resolve("programs"));
-    Path python = Interpreter.probe("python3", System.getenv()).binary();
+    Path python = PythonInterpreter.probe("python3", System.getenv()).binary();
     Files.createSymbolicLink(programs.resolve("python3"), python);
 
     sdist = new SdistBuilder("demo", "1.0").write(folder);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.testing.Commands;
 import org.asaman.testing.Needed;
 import org.asaman.testing.SdistBuilder;
@@ -88,8 +88,8 @@ final class PythonLayoutsTest {
   void keepsOnlyItsOwnFolderOfTheCallersLibraryPath() throws Exception {
     install("9.9", "");
     Path own = folder.resolve("real/lib");
-    Interpreter python =
-        Interpreter.probe(
+    PythonInterpreter python =
+        PythonInterpreter.probe(
             folder.resolve("shim").toString(), Map.of("LD_LIBRARY_PATH", ".:/other:" + own));
     assertThat(python.libraryPath().folders()).containsExactly(own);
   }

@@ -27,7 +27,7 @@ import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.Needed;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class BuildPlannerTest {
   private static final String TINY_REQUIREMENT =
       "tiny==1.0 --hash=sha256:e88c649ad85bbd553313d3abec939fba2aa542aa9d232cbb9b3755382b8fd582\n";
-  private static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
+  private static final PythonInterpreter PYTHON = PythonInterpreter.probe("python3", System.getenv());
   private static final ToolchainOptions HERMETIC =
       new ToolchainOptions(Optional.empty(), Optional.empty(), /* hermetic= */ true, List.of());
 

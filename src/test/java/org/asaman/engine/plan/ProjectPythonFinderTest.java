@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.junit.jupiter.api.Test;
@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ProjectPythonFinderTest {
   @TempDir Path folder;
-  private final Interpreter python = Interpreter.probe("python3", System.getenv());
+  private final PythonInterpreter python = PythonInterpreter.probe("python3", System.getenv());
 
-  private Optional<Interpreter> choose(String input, Map<String, String> environment) {
+  private Optional<PythonInterpreter> choose(String input, Map<String, String> environment) {
     return new ProjectPythonFinder(List.of(folder.resolve(input)), environment)
         .choose(List.of(python), /* onHost= */ true, _ -> {});
   }
@@ -71,7 +71,7 @@ final class ProjectPythonFinderTest {
     Files.writeString(
         sitePackages.resolve("start.pth"),
         "import os; os.mkdir('" + folder.resolve("ran") + "')\n");
-    assertThat(Interpreter.probe(venvPython.toString(), System.getenv()).prefix())
+    assertThat(PythonInterpreter.probe(venvPython.toString(), System.getenv()).prefix())
         .isEqualTo(folder.resolve(".venv"));
     assertThat(folder.resolve("ran")).doesNotExist();
   }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.asaman.engine.host.cache.HostFileCache;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,7 @@ class PythonDiscoveryTest {
   })
   void findsPythonsInstalledByUvAndGitHubActions(
       String variable, String installPath, @TempDir Path folder) throws IOException {
-    Path python = Interpreter.probe("python3", System.getenv()).binary();
+    Path python = PythonInterpreter.probe("python3", System.getenv()).binary();
     Files.createSymbolicLink(
         Files.createDirectories(folder.resolve(installPath).resolve("bin")).resolve("python3"),
         python);
@@ -33,7 +33,7 @@ class PythonDiscoveryTest {
     assertThat(
             new PythonDiscovery(environment, HostFileCache.disabled(), Optional.empty())
                 .findOnePerMinor())
-        .map(Interpreter::binary)
+        .map(PythonInterpreter::binary)
         .containsExactly(python);
   }
 
@@ -41,7 +41,7 @@ class PythonDiscoveryTest {
   void ignoresRelativePathInHomeVariable(@TempDir Path folder) throws IOException {
     Files.createSymbolicLink(
         Files.createDirectories(folder.resolve(".pyenv/versions/3.11.7/bin")).resolve("python3"),
-        Interpreter.probe("python3", System.getenv()).binary());
+        PythonInterpreter.probe("python3", System.getenv()).binary());
     String home = Path.of("").toAbsolutePath().relativize(folder).toString();
     Map<String, String> environment = Map.of("PATH", "/nowhere", "HOME", home);
 

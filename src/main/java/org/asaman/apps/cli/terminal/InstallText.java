@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.asaman.engine.build.output.BuildResult;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.applock.CommandSuggestionContext;
@@ -141,7 +141,7 @@ public record InstallText(
     return folder.toString().isEmpty() ? Path.of(".") : folder;
   }
 
-  private Interpreter python() {
+  private PythonInterpreter python() {
     return result.interpreterResults().getFirst().interpreter();
   }
 

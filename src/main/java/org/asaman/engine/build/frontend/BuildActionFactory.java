@@ -26,7 +26,7 @@ import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.resource.Resource;
 import tools.jackson.databind.json.JsonMapper;
@@ -44,7 +44,7 @@ public final class BuildActionFactory {
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final CacheStore store;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final BuildEnvironmentVariables variables;
   private final ActionTimeout timeout;
   private final String runnerScript;

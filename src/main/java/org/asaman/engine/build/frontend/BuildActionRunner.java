@@ -9,8 +9,8 @@ import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.BuildStepCount;
-import org.asaman.engine.execution.remote.ActionCache;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.ActionResultCache;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.concurrent.Lazy;
@@ -30,29 +30,29 @@ import org.asaman.formats.problem.SetupException;
 public final class BuildActionRunner {
   private final ComputeOnceMap<PackagePins, LocalExecutor> localExecutors = new ComputeOnceMap<>();
   private final TargetSystem system;
-  private final Optional<RemoteCluster> executionCluster;
+  private final Optional<RemoteBuildClient> executionCluster;
   private final SourceFetcher sourceFetcher;
   private final BuildEnvironmentFactory environmentFactory;
   private final ProgressListener listener;
-  private final ActionCache cache;
+  private final ActionResultCache cache;
   private final Supplier<SystemToolchain> systemToolchain;
 
   public BuildActionRunner(
       TargetSystem system,
-      Optional<RemoteCluster> cluster,
+      Optional<RemoteBuildClient> cluster,
       SourceFetcher sourceFetcher,
       BuildEnvironmentFactory environmentFactory,
       ProgressListener listener) {
     this.system = system;
-    this.executionCluster = cluster.filter(RemoteCluster::executesActions);
+    this.executionCluster = cluster.filter(RemoteBuildClient::executesActions);
     this.sourceFetcher = sourceFetcher;
     this.environmentFactory = environmentFactory;
     this.listener = listener;
-    this.cache = new ActionCache(sourceFetcher.store(), cluster.map(RemoteCluster::actionCache));
+    this.cache = new ActionResultCache(sourceFetcher.store(), cluster.map(RemoteBuildClient::actionCache));
     this.systemToolchain = new Lazy<>(() -> system.unpinnedTools(executionCluster));
   }
 
-  public ActionCache cache() {
+  public ActionResultCache cache() {
     return cache;
   }
 

@@ -3,7 +3,7 @@ package org.asaman.engine.build.output;
 import java.util.List;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.plan.ApplicableRequirements;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 
 /// The results of `asaman build`, grouped by Python interpreter. An interpreter that had nothing to
 /// build is omitted.
@@ -15,7 +15,7 @@ public record BuildResult(
 
   /// Each package's wheel or error for one Python interpreter, in the order in which the packages
   /// were requested.
-  public record InterpreterResult(Interpreter interpreter, List<PackageBuildOutcome> outcomes) {
+  public record InterpreterResult(PythonInterpreter interpreter, List<PackageBuildOutcome> outcomes) {
     public InterpreterResult {
       outcomes = List.copyOf(outcomes);
     }

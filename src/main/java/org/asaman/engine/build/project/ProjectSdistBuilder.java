@@ -28,7 +28,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.SdistListing;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.WheelRepairSettings;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -37,7 +37,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 public record ProjectSdistBuilder(
     ProcessWideBuildContext context,
     BuildSettings settings,
-    Interpreter python,
+    PythonInterpreter python,
     SourceFetcher sourceFetcher,
     PackageSourcePreparer sourcePreparer,
     BuildToolSelector toolSelector,

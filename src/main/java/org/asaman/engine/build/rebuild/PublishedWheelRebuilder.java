@@ -46,7 +46,7 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingDefinition;
@@ -101,7 +101,7 @@ public record PublishedWheelRebuilder(
     }
   }
 
-  public Interpreter interpreter() {
+  public PythonInterpreter interpreter() {
     return plan.python();
   }
 

@@ -21,7 +21,7 @@ import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.remote.RemoteCluster;
+import org.asaman.engine.execution.remote.RemoteBuildClient;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -94,7 +94,7 @@ public record StressTestRebuilder(
 
   /// Returns the record of a wheel's build inputs, listing the compilers of the remote `cluster`
   /// instead of the original ones.
-  public BuildRecord createRecord(BuiltWheel wheel, RemoteCluster cluster) {
+  public BuildRecord createRecord(BuiltWheel wheel, RemoteBuildClient cluster) {
     return wheelBuilder
         .recordFactory()
         .create(wheel, () -> cluster.toolchain(system.workerRequirements(wheel.source().pins())));
@@ -173,7 +173,7 @@ public record StressTestRebuilder(
 
   /// Rebuilds a wheel on a remote cluster, without reusing or caching the build's result.
   public RebuildResult rebuildOn(
-      RemoteCluster cluster, BuiltWheel wheel, ActionExecutor.Observer observer)
+      RemoteBuildClient cluster, BuiltWheel wheel, ActionExecutor.Observer observer)
       throws InterruptedException {
     if (runner.executesRemotely() && wheel.repaired().isPresent()) {
       // auditwheel would run on the first cluster for both wheels. That cluster could then make

@@ -8,7 +8,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Version;
@@ -44,7 +44,7 @@ public record AuditwheelDownloader(
   }
 
   public List<BuildToolWheel> fetchWheels() {
-    Interpreter interpreter = system.python();
+    PythonInterpreter interpreter = system.python();
     String subject = PINS.getFirst().name() + " " + PINS.getFirst().version();
     if (Version.parse(interpreter.version()).compareTo(MIN_PYTHON_VERSION) < 0) {
       throw interpreter.unsuitableError(

@@ -40,7 +40,7 @@ import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.DependencyCooldown;
 import org.asaman.formats.problem.AsamanException;
@@ -74,7 +74,7 @@ public final class BuildDependencyBuilder {
   /// The names of the tools being built, each required by the previous one. Used to detect cycles.
   private final List<String> buildStack = new ArrayList<>();
 
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final BuildRequirementResolver resolver;
   private final SourceFetcher sourceFetcher;
   private final PackageIndexClient buildIndex;
@@ -85,7 +85,7 @@ public final class BuildDependencyBuilder {
   private final ProgressListener listener;
 
   public BuildDependencyBuilder(
-      Interpreter interpreter,
+      PythonInterpreter interpreter,
       BuildRequirementResolver resolver,
       SourceFetcher sourceFetcher,
       PackageIndexClient buildIndex,

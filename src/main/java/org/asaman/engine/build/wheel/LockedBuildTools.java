@@ -15,7 +15,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.source.sdist.BuildSystemTable;
 import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -28,7 +28,7 @@ public final class LockedBuildTools {
   private LockedBuildTools() {}
 
   static ResolvedBuildRequirements forPackage(
-      SourcePackage source, BuildPinSource.Locked pins, Interpreter interpreter) {
+      SourcePackage source, BuildPinSource.Locked pins, PythonInterpreter interpreter) {
     LockedPackage entry = pins.entry();
     BuildSystemTable buildSystem = source.buildSystem();
     if (!source.release().equals(entry.release())) {

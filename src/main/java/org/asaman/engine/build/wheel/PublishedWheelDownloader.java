@@ -14,7 +14,7 @@ import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.engine.source.fetch.SourceFetcher;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.Hash;
@@ -32,7 +32,7 @@ import org.asaman.formats.wheel.WheelName;
 public record PublishedWheelDownloader(
     SourceFetcher sourceFetcher,
     LockedDistributionVerifier distributionVerifier,
-    Interpreter interpreter,
+    PythonInterpreter interpreter,
     ProgressListener listener) {
 
   /// Downloads wheels into the cache, and returns the name, URL and hash of each for the lock file.

@@ -28,7 +28,7 @@ import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
@@ -94,7 +94,7 @@ public final class BuildRequirementResolver {
   private final CacheStore store;
   private final PackageIndexClient index;
   private final GreedyRequirementResolver greedyResolver;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final InstantSource clock;
   private final CachePolicy cachePolicy;
   private final ComputeOnceMap<String, Resolution> resolutions = new ComputeOnceMap<>();
@@ -104,7 +104,7 @@ public final class BuildRequirementResolver {
   public BuildRequirementResolver(
       UvRunner uv,
       PackageIndexClient index,
-      Interpreter interpreter,
+      PythonInterpreter interpreter,
       InstantSource clock,
       CachePolicy cachePolicy) {
     this.cachePolicy = cachePolicy;

@@ -11,7 +11,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.engine.index.LockedDistributionVerifier;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PinFile;
@@ -23,12 +23,12 @@ import org.asaman.formats.problem.PinFile;
 public final class BuildToolDownloader implements BuildToolWheelProvider {
   private final CacheStore store;
   private final PackageIndexClient index;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final BestWheelSelector wheelSelector;
   private final Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lockedFileLookup;
   private final ComputeOnceMap<PinnedBuildRequirement, BuildToolWheel> wheels = new ComputeOnceMap<>();
 
-  public BuildToolDownloader(CacheStore store, PackageIndexClient index, Interpreter interpreter) {
+  public BuildToolDownloader(CacheStore store, PackageIndexClient index, PythonInterpreter interpreter) {
     this(
         store, index, interpreter, new BestWheelSelector(interpreter::tags), _ -> Optional.empty());
   }
@@ -36,7 +36,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
   private BuildToolDownloader(
       CacheStore store,
       PackageIndexClient index,
-      Interpreter interpreter,
+      PythonInterpreter interpreter,
       BestWheelSelector wheelSelector,
       Function<PinnedBuildRequirement, Optional<List<DistributionFile>>> lockedFileLookup) {
     this.store = store;

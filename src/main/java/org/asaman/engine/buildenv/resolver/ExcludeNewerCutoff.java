@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.DependencyCooldown;
 
 /// The cutoff date for resolving build requirements, and the reason it was chosen.
@@ -84,7 +84,7 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
   public static List<ExcludeNewerCutoff> candidates(
       Optional<Instant> uploadTime,
       Optional<Instant> newestUploadTime,
-      Interpreter interpreter,
+      PythonInterpreter interpreter,
       Instant now) {
     if (uploadTime.isEmpty()) {
       return List.of(today(now));
@@ -104,7 +104,7 @@ public record ExcludeNewerCutoff(Instant instant, Reason reason) {
   /// Returns the `--exclude-newer` date for building a git commit, which is normally the commit
   /// time. If the Python version was released later, uses that date instead, because older tools
   /// may not run on it.
-  public static ExcludeNewerCutoff ofCommit(Instant commitTime, Interpreter interpreter) {
+  public static ExcludeNewerCutoff ofCommit(Instant commitTime, PythonInterpreter interpreter) {
     ExcludeNewerCutoff first =
         candidates(Optional.of(commitTime), Optional.empty(), interpreter, commitTime).getFirst();
     return first.reason == Reason.UPLOAD_TIME

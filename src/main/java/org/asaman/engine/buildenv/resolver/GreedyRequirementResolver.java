@@ -20,7 +20,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.SetupException;
 import org.asaman.formats.requirements.ProjectName;
@@ -42,12 +42,12 @@ final class GreedyRequirementResolver {
 
   private final PackageIndexClient index;
   private final CacheStore store;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final BestWheelSelector wheelSelector;
   private final ComputeOnceMap<ProjectName, BuildToolVersionSelector> versionSelectors = new ComputeOnceMap<>();
   private final ComputeOnceMap<DistributionFile, BuildToolMetadata> metadataCache = new ComputeOnceMap<>();
 
-  GreedyRequirementResolver(PackageIndexClient index, CacheStore store, Interpreter interpreter) {
+  GreedyRequirementResolver(PackageIndexClient index, CacheStore store, PythonInterpreter interpreter) {
     this.index = index;
     this.store = store;
     this.interpreter = interpreter;

@@ -3,7 +3,7 @@ package org.asaman.engine.buildenv.resolver;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 
 /// Builds the command-line options that tell uv which interpreter to resolve for.
@@ -22,7 +22,7 @@ final class UvInterpreterOptions {
 
   private UvInterpreterOptions() {}
 
-  static List<String> forInterpreter(Interpreter interpreter) {
+  static List<String> forInterpreter(PythonInterpreter interpreter) {
     if (interpreter.context().isHost()) {
       return List.of("--python", interpreter.binary().toString());
     }
@@ -39,7 +39,7 @@ final class UvInterpreterOptions {
   /// Returns true if uv will use the same wheel tags and common marker values as the interpreter.
   /// This is false if `--python-platform` can only approximate the interpreter, for example glibc
   /// 2.30 as `manylinux_2_28`.
-  static boolean describesExactly(Interpreter interpreter) {
+  static boolean describesExactly(PythonInterpreter interpreter) {
     Matcher glibc = GLIBC_PATTERN.matcher(interpreter.libc());
     return interpreter.context().isHost()
         || (isCpython(interpreter)
@@ -48,15 +48,15 @@ final class UvInterpreterOptions {
             && GLIBC_MINORS.contains(Integer.parseInt(glibc.group(1))));
   }
 
-  private static boolean isCpython(Interpreter interpreter) {
+  private static boolean isCpython(PythonInterpreter interpreter) {
     return interpreter.implementation().equals("cpython");
   }
 
-  private static String machine(Interpreter interpreter) {
+  private static String machine(PythonInterpreter interpreter) {
     return interpreter.markers().getOrDefault("platform_machine", "");
   }
 
-  private static String pythonPlatform(Interpreter interpreter) {
+  private static String pythonPlatform(PythonInterpreter interpreter) {
     String machine = machine(interpreter);
     Matcher glibc = GLIBC_PATTERN.matcher(interpreter.libc());
     int minor = glibc.matches() ? Integer.parseInt(glibc.group(1)) : 0;
@@ -72,7 +72,7 @@ final class UvInterpreterOptions {
                     + ", and --root supports only x86_64 and aarch64 with glibc 2.17 or newer"));
   }
 
-  private static AsamanException unsupportedError(Interpreter interpreter, String message) {
+  private static AsamanException unsupportedError(PythonInterpreter interpreter, String message) {
     return interpreter.unsuitableError(message, "name another root or another --python");
   }
 }

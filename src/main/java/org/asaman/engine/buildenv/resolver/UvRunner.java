@@ -24,7 +24,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.engine.index.IndexProxyServer;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.toolchain.python.PythonLibraryPath;
+import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
@@ -83,7 +83,7 @@ public record UvRunner(
   /// downloads through `index`.
   ChildProcess.ProcessResult compile(
       PackageIndexClient index,
-      PythonLibraryPath libraryPath,
+      PythonSharedLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
     if (!indexes.get().needsRouting() && !indexes.get().hasUvCredentials(environment)) {
@@ -107,7 +107,7 @@ public record UvRunner(
 
   private ChildProcess.ProcessResult runPipCompile(
       Optional<IndexUrl> proxyUrl,
-      PythonLibraryPath libraryPath,
+      PythonSharedLibraryPath libraryPath,
       List<String> options,
       List<String> requirements) {
     IndexConfiguration configuration = indexes.get().withCredentialsInUrls(environment);
@@ -167,7 +167,7 @@ public record UvRunner(
   ///   uv runs there too, because it starts the interpreter.
   public ChildProcess.ProcessResult install(
       ProcessExecutionContext context,
-      PythonLibraryPath libraryPath,
+      PythonSharedLibraryPath libraryPath,
       Path venv,
       Path wheelFolder,
       List<String> wheelNames) {

@@ -9,7 +9,7 @@ import org.asaman.engine.execution.action.LazyInputDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
@@ -22,12 +22,12 @@ public final class BuildEnvironmentFactory {
 
   private final UvRunner uv;
   private final CacheStore store;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final ComputeOnceMap<Digest, BuildEnvironment> environments = new ComputeOnceMap<>();
   private final BuildToolInstaller installer;
   private final VenvWriter venvWriter;
 
-  public BuildEnvironmentFactory(UvRunner uv, Interpreter interpreter) {
+  public BuildEnvironmentFactory(UvRunner uv, PythonInterpreter interpreter) {
     this.uv = uv;
     this.store = uv.store();
     this.interpreter = interpreter;

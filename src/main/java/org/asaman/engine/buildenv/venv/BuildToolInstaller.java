@@ -22,7 +22,7 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
@@ -37,11 +37,11 @@ final class BuildToolInstaller {
 
   private final UvRunner uv;
   private final CacheStore store;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final ComputeOnceMap<List<BuildToolWheel>, List<BuildEnvironment.Entry>> entriesCache =
       new ComputeOnceMap<>();
 
-  BuildToolInstaller(UvRunner uv, Interpreter interpreter) {
+  BuildToolInstaller(UvRunner uv, PythonInterpreter interpreter) {
     this.uv = uv;
     this.store = uv.store();
     this.interpreter = interpreter;

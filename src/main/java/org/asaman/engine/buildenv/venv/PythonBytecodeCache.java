@@ -15,7 +15,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 
 /// Creates `.pyc` files for the build tools in a virtual environment, so that builds start faster.
@@ -31,11 +31,11 @@ final class PythonBytecodeCache {
               + "|/(setuptools|pkg_resources)/_vendor/typing_extensions|/wheel/cli/[a-z]");
 
   private final CacheStore store;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final PythonBytecodeCompiler compiler;
   private final Map<Digest, Path> pycBySourceDigest = new ConcurrentHashMap<>();
 
-  PythonBytecodeCache(CacheStore store, Interpreter interpreter) {
+  PythonBytecodeCache(CacheStore store, PythonInterpreter interpreter) {
     this.store = store;
     this.interpreter = interpreter;
     this.compiler = new PythonBytecodeCompiler(interpreter);

@@ -10,7 +10,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.engine.host.process.WorkerProcessPool;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.resource.Resource;
 
 /// Compiles Python modules to bytecode in a subprocess, without executing them.
@@ -22,10 +22,10 @@ final class PythonBytecodeCompiler {
   private static final Map<String, String> ENVIRONMENT =
       Map.of("LC_ALL", "C.UTF-8", "MALLOC_TOP_PAD_", "67108864");
 
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final Lazy<WorkerProcessPool> workers;
 
-  PythonBytecodeCompiler(Interpreter interpreter) {
+  PythonBytecodeCompiler(PythonInterpreter interpreter) {
     this.interpreter = interpreter;
     this.workers = new Lazy<>(() -> new WorkerProcessPool(compilerProcess("")));
   }

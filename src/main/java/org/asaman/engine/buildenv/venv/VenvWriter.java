@@ -18,7 +18,7 @@ import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.files.FileTimeNormalizer;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 
 /// Writes virtual environments to the cache's `trees/` folder. A large package, such as setuptools,
@@ -32,7 +32,7 @@ final class VenvWriter {
   private static final int MAX_MOUNTS = 32;
 
   private final CacheStore store;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final PythonBytecodeCache bytecodeCache;
   private final ComputeOnceMap<Digest, LazyInputDirectory.OnDisk> environments = new ComputeOnceMap<>();
   private final ComputeOnceMap<String, Path> folders = new ComputeOnceMap<>();
@@ -44,7 +44,7 @@ final class VenvWriter {
   /// therefore never hard links to each other.
   private final Map<BuildEnvironment.Entry, Path> folderByEntry = new ConcurrentHashMap<>();
 
-  VenvWriter(CacheStore store, Interpreter interpreter) {
+  VenvWriter(CacheStore store, PythonInterpreter interpreter) {
     this.store = store;
     this.interpreter = interpreter;
     this.bytecodeCache = new PythonBytecodeCache(store, interpreter);

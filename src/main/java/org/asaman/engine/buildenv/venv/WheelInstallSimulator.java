@@ -16,7 +16,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -27,7 +27,7 @@ import org.asaman.formats.wheel.WheelName;
 
 /// Predicts the files that uv would install from a simple wheel, without extracting the wheel. The
 /// files that uv would generate (console scripts and `RECORD`) are created in the cache.
-record WheelInstallSimulator(CacheStore store, Interpreter interpreter) {
+record WheelInstallSimulator(CacheStore store, PythonInterpreter interpreter) {
   /// Matches an entry point of the form `name = module:function`. Names such as `pip3` or `python`
   /// do not match, because uv has special rules for them.
   private static final Pattern ENTRY_POINT_PATTERN =

@@ -12,10 +12,10 @@ import org.asaman.engine.execution.action.DigestProtos;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Validates a server's untrusted action results and downloads their files.
+/// Validates the untrusted build results from a remote server, and downloads their files.
 ///
-/// As in a local build, only the regular files directly inside an output folder count as outputs.
-record ActionResultDownloader(CacheStore store, CasClient cas, GrpcRetrier retrier) {
+/// Subfolders and symlinks in an output folder are ignored, as in a local build.
+record ActionResultDownloader(CacheStore store, ContentAddressableStorageClient cas, GrpcRetrier retrier) {
   private static final long MAX_OUTPUT_BYTES = 4L << 30;
   private static final int MAX_OUTPUT_FILES = 4096;
   private static final int MAX_OUTPUT_FOLDERS = 16;

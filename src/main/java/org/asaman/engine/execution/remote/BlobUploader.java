@@ -20,29 +20,29 @@ import org.asaman.formats.digest.Digest;
 /// Uploads the blobs that a server lacks. Each blob is checked and uploaded once per run, however
 /// many actions need it.
 final class BlobUploader {
-  private final CasClient cas;
+  private final ContentAddressableStorageClient cas;
   private final CacheStore store;
 
-  /// Lets one thread upload at a time, because actions share most of their blobs. That thread still
-  /// makes concurrent calls.
+  /// Allows one `uploadMissing` call at a time. Concurrent actions share most of their inputs, and
+  /// would otherwise upload the same blobs twice.
   private final ReentrantLock uploadLock = new ReentrantLock();
 
   private final Set<Digest> blobsOnServer = ConcurrentHashMap.newKeySet();
 
-  /// Digests of the folders that the server is known to have with all their descendants.
+  /// The digests of folders that are fully uploaded, including all files and subfolders.
   private final Set<Digest> treesOnServer = ConcurrentHashMap.newKeySet();
 
-  BlobUploader(CasClient cas, CacheStore store) {
+  BlobUploader(ContentAddressableStorageClient cas, CacheStore store) {
     this.cas = cas;
     this.store = store;
   }
 
-  /// Uploads the blobs that the server lacks, and blocks until it has them all.
-  void uploadMissing(Collection<UploadBlob> blobs) throws InterruptedException {
+  /// Uploads the blobs that the server lacks, and waits for the uploads to finish.
+  void uploadMissing(Collection<UploadableBlob> blobs) throws InterruptedException {
     uploadLock.lockInterruptibly();
     try {
-      Map<Digest, UploadBlob> uncheckedBlobs = new LinkedHashMap<>();
-      for (UploadBlob blob : blobs) {
+      Map<Digest, UploadableBlob> uncheckedBlobs = new LinkedHashMap<>();
+      for (UploadableBlob blob : blobs) {
         if (blob.digest().size() > 0 && !blobsOnServer.contains(blob.digest())) {
           uncheckedBlobs.put(blob.digest(), blob);
         }
@@ -54,14 +54,15 @@ final class BlobUploader {
     }
   }
 
-  /// Uploads whatever the server lacks of an action, its command, its input root and its rootfs.
+  /// Uploads everything needed to run an action: its command, input files and root file system.
+  /// Skips blobs that the server already has.
   ///
-  /// @param actionBlob the action as serialized for this server
-  /// @param rootfs empty if no rootfs is uploaded with the action
-  void uploadAction(Action action, UploadBlob actionBlob, Optional<RootfsManifest> rootfs)
+  /// @param actionBlob the serialized action
+  /// @param rootfs empty if there is no root file system to upload
+  void uploadAction(Action action, UploadableBlob actionBlob, Optional<RootfsManifest> rootfs)
       throws InterruptedException {
-    List<UploadBlob> blobs =
-        new ArrayList<>(List.of(actionBlob, UploadBlob.of(action.command(), store)));
+    List<UploadableBlob> blobs =
+        new ArrayList<>(List.of(actionBlob, UploadableBlob.of(action.command(), store)));
     Set<Digest> visitedFolders = new HashSet<>();
     collectBlobs(action.inputRoot(), Map.of(), blobs, visitedFolders);
     if (rootfs.isPresent()) {
@@ -75,17 +76,17 @@ final class BlobUploader {
   private void collectBlobs(
       Digest folder,
       Map<Digest, Path> pathsByDigest,
-      List<UploadBlob> blobs,
+      List<UploadableBlob> blobs,
       Set<Digest> visitedFolders) {
     if (treesOnServer.contains(folder) || !visitedFolders.add(folder)) {
       return;
     }
-    blobs.add(UploadBlob.of(folder, store));
+    blobs.add(UploadableBlob.of(folder, store));
     for (Node node : new MerkleTreeStore(store).readEntries(folder).values()) {
       switch (node) {
         case Node.File(Digest content, boolean _) -> {
           Path path = pathsByDigest.get(content);
-          blobs.add(path == null ? UploadBlob.of(content, store) : UploadBlob.of(content, path));
+          blobs.add(path == null ? UploadableBlob.of(content, store) : UploadableBlob.of(content, path));
         }
         case Node.Folder(Digest subfolder) ->
             collectBlobs(subfolder, pathsByDigest, blobs, visitedFolders);
@@ -94,7 +95,8 @@ final class BlobUploader {
     }
   }
 
-  /// Makes later uploads check every blob again. Call this after the server has lost a blob.
+  /// Forgets which blobs the server has, so that later uploads ask again. Call this after the
+  /// server has evicted a blob.
   void invalidate() {
     blobsOnServer.clear();
     treesOnServer.clear();

@@ -29,16 +29,18 @@ import org.asaman.formats.digest.Digest;
 
 /// Transfers large blobs through the gRPC ByteStream API, and resumes interrupted downloads.
 record ByteStreamClient(
-    GrpcConnection connection, RemoteCapabilities capabilities, CacheStore store) {
-  /// A download call that times out counts as a failure only if it delivered fewer bytes than this.
-  private static final long MIN_BYTES_PER_CALL = 1_000_000;
+    GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
+  /// A download that times out after receiving this many bytes is slow, not stalled. It is resumed
+  /// without using up a retry.
+  private static final long MIN_PROGRESS_BYTES = 1_000_000;
 
   private String resourcePrefix() {
     return connection.instance().isEmpty() ? "" : connection.instance() + "/";
   }
 
-  /// Uploads a blob, with retries. Only the first attempt uses zstd, if the server supports it.
-  void upload(UploadBlob blob) throws InterruptedException {
+  /// Uploads a blob, compressed with zstd if the server supports that. Retries are sent
+  /// uncompressed.
+  void upload(UploadableBlob blob) throws InterruptedException {
     for (int failures = 0; ; ) {
       try {
         uploadOnce(blob, capabilities.supportsZstd() && failures == 0);
@@ -51,12 +53,12 @@ record ByteStreamClient(
         }
         connection.retrier.backOffOrThrow("the content that a build needs", e, ++failures);
       } catch (IOException e) {
-        throw CasClient.cacheReadError(e);
+        throw ContentAddressableStorageClient.cacheReadError(e);
       }
     }
   }
 
-  private void uploadOnce(UploadBlob blob, boolean compressed) throws IOException {
+  private void uploadOnce(UploadableBlob blob, boolean compressed) throws IOException {
     String pathSegment = compressed ? "/compressed-blobs/zstd/" : "/blobs/";
     String resourceName =
         resourcePrefix() + "uploads/" + UUID.randomUUID() + pathSegment + blob.digest();
@@ -65,8 +67,8 @@ record ByteStreamClient(
       OutputStream out = compressed ? new ZstdOutputStream(call) : call;
       in.transferTo(out);
       out.close();
-      // A server that already has the blob may report -1. Compressed uploads are not checked,
-      // because servers report either the compressed or the uncompressed size.
+      // Check that the server stored every byte; -1 means that it already had the blob. Skip the
+      // check for compressed uploads, because servers differ in which size they report.
       long size = blob.digest().size();
       if (!compressed && call.committedSize != size && call.committedSize != -1) {
         throw GrpcRetrier.statusException(
@@ -79,9 +81,8 @@ record ByteStreamClient(
 
   /// Downloads a blob into the local cache and verifies its digest.
   ///
-  /// Each call gets only the base timeout, whatever the blob's size, so a stalled server is
-  /// detected soon. A call that times out after delivering at least [#MIN_BYTES_PER_CALL] is
-  /// resumed without counting as a failure.
+  /// The timeout does not grow with the blob's size, so a stalled server is detected quickly. After
+  /// a timeout, the download resumes as long as it is making progress.
   void download(Digest digest) throws InterruptedException {
     try (ScratchFolder folder = store.createScratchFolder("download")) {
       Path file = folder.resolve("content");
@@ -96,7 +97,7 @@ record ByteStreamClient(
             return;
           }
           Files.delete(file);
-          throw CasClient.digestMismatch(digest);
+          throw ContentAddressableStorageClient.digestMismatch(digest);
         } catch (StatusRuntimeException e) {
           Status.Code code = e.getStatus().getCode();
           if (code == Status.Code.NOT_FOUND) {
@@ -104,13 +105,13 @@ record ByteStreamClient(
           }
           compressed = false;
           if (code != Status.Code.DEADLINE_EXCEEDED
-              || Files.size(file) - offset < MIN_BYTES_PER_CALL) {
+              || Files.size(file) - offset < MIN_PROGRESS_BYTES) {
             connection.retrier.backOffOrThrow("content", e, ++failures);
           }
         }
       }
     } catch (IOException e) {
-      throw CasClient.cacheReadError(e);
+      throw ContentAddressableStorageClient.cacheReadError(e);
     }
   }
 
@@ -173,8 +174,9 @@ record ByteStreamClient(
     private final BlockingClientCall<?, ReadResponse> call;
     private InputStream chunk = InputStream.nullInputStream();
 
-    /// @param expectedBytes extends the call's timeout by the time needed to transfer this many
-    ///   bytes
+    /// Starts downloading a blob at `offset`.
+    ///
+    /// @param expectedBytes the expected download size; a larger value gives a longer timeout
     ReadCall(GrpcConnection connection, String resourceName, long offset, long expectedBytes) {
       ReadRequest request =
           ReadRequest.newBuilder().setResourceName(resourceName).setReadOffset(offset).build();

@@ -38,12 +38,12 @@ final class GrpcConnection implements AutoCloseable {
   private final ManagedChannel channel;
   private final Channel channelWithHeaders;
 
-  /// The total size of the uploaded blobs. Like [#bytesReceived], it counts uncompressed bytes.
+  /// The total size of the uploaded blobs, before compression.
   final LongAdder bytesSent = new LongAdder();
 
   final LongAdder bytesReceived = new LongAdder();
 
-  GrpcConnection(RemoteConnectionOptions options, String program, RetryPolicy retryPolicy) {
+  GrpcConnection(RemoteConnectionOptions options, String clientNameAndVersion, RetryPolicy retryPolicy) {
     this.options = options;
     this.retryPolicy = retryPolicy;
     this.channel = openChannel(options);
@@ -55,7 +55,7 @@ final class GrpcConnection implements AutoCloseable {
             channel::resetConnectBackoff);
     this.channelWithHeaders =
         ClientInterceptors.intercept(
-            channel, MetadataUtils.newAttachHeadersInterceptor(buildHeaders(options, program)));
+            channel, MetadataUtils.newAttachHeadersInterceptor(buildHeaders(options, clientNameAndVersion)));
   }
 
   private static ManagedChannel openChannel(RemoteConnectionOptions options) {
@@ -97,13 +97,13 @@ final class GrpcConnection implements AutoCloseable {
     return builder.build();
   }
 
-  private static Metadata buildHeaders(RemoteConnectionOptions options, String program) {
+  private static Metadata buildHeaders(RemoteConnectionOptions options, String clientNameAndVersion) {
     Metadata headers = new Metadata();
     for (var header : options.headers().entrySet()) {
       headers.put(
           Metadata.Key.of(header.getKey(), Metadata.ASCII_STRING_MARSHALLER), header.getValue());
     }
-    String[] nameAndVersion = program.split(" ", 2);
+    String[] nameAndVersion = clientNameAndVersion.split(" ", 2);
     headers.put(
         Metadata.Key.of(
             "build.bazel.remote.execution.v2.requestmetadata-bin", Metadata.BINARY_BYTE_MARSHALLER),
@@ -127,8 +127,8 @@ final class GrpcConnection implements AutoCloseable {
     return stubFactory.apply(channelWithHeaders);
   }
 
-  /// Creates a stub for a single call, with a deadline that allows for transferring
-  /// `expectedBytes`.
+  /// Creates a gRPC stub for a single call. The deadline is long enough to transfer `expectedBytes`
+  /// over a slow network.
   <S extends AbstractStub<S>> S stub(Function<Channel, S> stubFactory, long expectedBytes) {
     Duration timeout = retryPolicy.callTimeout().plusSeconds(expectedBytes / MIN_BYTES_PER_SECOND);
     return stubFactory

@@ -21,7 +21,8 @@ final class GrpcRetrier {
 
   private static final int MAX_MESSAGE_LENGTH = 200;
 
-  /// Shorter strings are not redacted, because they would match ordinary words in any message.
+  /// Secrets shorter than this are not redacted from error messages, because they would match
+  /// ordinary words.
   private static final int MIN_SECRET_LENGTH = 8;
 
   private final String serverName;
@@ -29,12 +30,14 @@ final class GrpcRetrier {
   private final List<String> secrets;
   private final Runnable reconnect;
 
-  /// True once a call has given up on an unavailable server. Later calls then fail without retries,
-  /// until one succeeds.
+  /// True if the server stayed unreachable through all retries of a call. Later calls then fail
+  /// without retrying, until the server responds again.
   private volatile boolean serverDown;
 
+  /// Creates a retrier for the calls to one server.
+  ///
   /// @param secrets values to redact from error messages, in case the server echoes them
-  /// @param reconnect resets the channel's backoff, so that the next call connects immediately
+  /// @param reconnect runs before each retry, to make the gRPC channel reconnect immediately
   GrpcRetrier(
       String serverName, RetryPolicy policy, Collection<String> secrets, Runnable reconnect) {
     this.serverName = serverName;
@@ -66,7 +69,7 @@ final class GrpcRetrier {
     }
   }
 
-  /// Marks the server as reachable, so that failed calls are retried again.
+  /// Marks the server as reachable. This re-enables retries after an outage.
   void recordSuccess() {
     serverDown = false;
   }
@@ -94,7 +97,7 @@ final class GrpcRetrier {
     reconnect.run();
   }
 
-  /// Creates a gRPC error for a bad response, so that it is handled like a failed call.
+  /// Creates a gRPC error for an invalid response, so that the usual retry logic applies.
   static StatusRuntimeException statusException(Status status, String reason) {
     return status.withDescription(reason).asRuntimeException();
   }
@@ -172,8 +175,8 @@ final class GrpcRetrier {
     return new AsamanException(new Problem.RemoteFailed(serverName, message, hint));
   }
 
-  /// Returns the sanitized description of a status, or its root cause's message if the description
-  /// is uninformative.
+  /// Returns a printable message for a gRPC error. If the description is empty or just "io
+  /// exception", uses the message of the root cause.
   private String extractMessage(Status status) {
     String description = Objects.requireNonNullElse(status.getDescription(), "").strip();
     Throwable cause = status.getCause();

@@ -20,12 +20,12 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 
-/// Reads and writes a server's action cache.
+/// Reads and writes the build results cached on a remote server.
 ///
-/// If the server is used only as a cache, a failure causes one warning and the run continues
-/// without it.
+/// With `--remote-cache`, a server failure causes only one warning, and the build continues without
+/// the remote cache.
 public final class RemoteActionCache {
-  private final RemoteServer server;
+  private final RemoteServerSession server;
   private final boolean required;
   private final Consumer<String> warnings;
   private final AtomicBoolean disabled = new AtomicBoolean();
@@ -33,15 +33,18 @@ public final class RemoteActionCache {
 
   final Set<Digest> actionsCachedOnServer = ConcurrentHashMap.newKeySet();
 
-  /// @param required true if a failed lookup should fail the run instead of causing a warning
-  RemoteActionCache(RemoteServer server, boolean required, Consumer<String> warnings) {
+  /// Creates a client for the server's cache.
+  ///
+  /// @param required true if a server error during a lookup is fatal; false to only warn
+  RemoteActionCache(RemoteServerSession server, boolean required, Consumer<String> warnings) {
     this.server = server;
     this.required = required;
     this.warnings = warnings;
     this.readOnly = new AtomicBoolean(!server.capabilities.allowsCacheUpdates());
   }
 
-  /// Returns the server's URL and platform properties, which identify it in local cache keys.
+  /// Returns the server's URL and the `--remote-property` values. Local cache keys include this
+  /// text, to keep the results of different servers apart.
   String serverIdentity() {
     RemoteConnectionOptions options = server.connection.options;
     return options + "\n" + options.platformProperties();
@@ -57,7 +60,8 @@ public final class RemoteActionCache {
       Digest actionDigest = server.serializeAction(action).digest();
       Optional<Reapi.ActionResult> remoteResult = getActionResult(actionDigest);
       if (remoteResult.isEmpty() || remoteResult.get().getExitCode() != 0) {
-        return Optional.empty(); // An action that failed elsewhere may succeed here.
+        // Treat a cached failure as a miss, because the action may succeed when run again.
+        return Optional.empty();
       }
       ActionResult result = server.resultDownloader.download(remoteResult.get());
       actionsCachedOnServer.add(actionDigest);
@@ -98,10 +102,10 @@ public final class RemoteActionCache {
         });
   }
 
-  /// Uploads a successful result and its files, if the server accepts results. A failed upload
-  /// causes one warning and disables further uploads.
+  /// Uploads a successful result and its files, unless the remote cache is read-only. A failed
+  /// upload causes one warning and disables further uploads.
   void put(Action action, ActionResult result) throws InterruptedException {
-    UploadBlob actionBlob = server.serializeAction(action);
+    UploadableBlob actionBlob = server.serializeAction(action);
     if (readOnly.get()
         || disabled.get()
         || result.exitCode() != 0
@@ -109,10 +113,10 @@ public final class RemoteActionCache {
       return;
     }
     CacheStore store = server.store;
-    List<UploadBlob> blobs =
-        new ArrayList<>(List.of(actionBlob, UploadBlob.of(action.command(), store)));
-    blobs.add(UploadBlob.of(result.log(), store));
-    result.outputs().forEach(file -> blobs.add(UploadBlob.of(file.digest(), store)));
+    List<UploadableBlob> blobs =
+        new ArrayList<>(List.of(actionBlob, UploadableBlob.of(action.command(), store)));
+    blobs.add(UploadableBlob.of(result.log(), store));
+    result.outputs().forEach(file -> blobs.add(UploadableBlob.of(file.digest(), store)));
     Reapi.UpdateActionResultRequest request =
         Reapi.UpdateActionResultRequest.newBuilder()
             .setInstanceName(server.connection.instance())

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 /// @param clientKey the PEM file with the private key of `clientCertificate`
 /// @param platformProperties added to every action that is sent to the server
 public record RemoteConnectionOptions(
-    RemoteAddress address,
+    RemoteServerUrl address,
     SortedMap<String, String> headers,
     Optional<Path> caCertificates,
     Optional<Path> clientCertificate,

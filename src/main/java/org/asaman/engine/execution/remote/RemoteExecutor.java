@@ -11,13 +11,13 @@ import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.digest.Digest;
 
-/// Executes actions on a server's workers.
+/// Executes build actions on a remote server's workers.
 ///
 /// @param cachePolicy decides whether the server may return a cached result instead of executing
-/// @param jobs the number of concurrent actions; they may queue behind each other, so a queued
-///   action gets this multiple of its timeout
+/// @param jobs the number of concurrent actions. The timeout of a queued action is multiplied by
+///   this number, because the server may run them one at a time.
 record RemoteExecutor(
-    RemoteServer server,
+    RemoteServerSession server,
     Optional<RootfsManifest> rootfs,
     RemoteActionCache actionCache,
     CachePolicy cachePolicy,
@@ -27,7 +27,7 @@ record RemoteExecutor(
   @Override
   public ActionResult execute(Action action, ActionExecutor.Observer observer)
       throws InterruptedException {
-    UploadBlob actionBlob = server.serializeAction(action);
+    UploadableBlob actionBlob = server.serializeAction(action);
     Optional<RootfsManifest> rootfsToUpload = rootfs.filter(_ -> server.needsRootfsUpload(action));
     Duration timeout = action.remoteTimeout();
     boolean skipCacheLookup = cachePolicy == CachePolicy.REFRESH;
@@ -35,8 +35,8 @@ record RemoteExecutor(
       try {
         observer.onPhase("upload");
         server.uploader.uploadAction(action, actionBlob, rootfsToUpload);
-        RemoteOperation operation =
-            new RemoteOperation(
+        RemoteActionExecution operation =
+            new RemoteActionExecution(
                 server.connection,
                 actionBlob.digest(),
                 skipCacheLookup,
@@ -51,7 +51,8 @@ record RemoteExecutor(
         if (response.get().getResult().getExitCode() != 0
             && response.get().getCachedResult()
             && !skipCacheLookup) {
-          // Re-execute a cached failure, since the worker may just have run out of memory.
+          // The server returned a cached failure. Run the action again, because the cause may have
+          // been temporary, such as lack of memory.
           skipCacheLookup = true;
           continue;
         }
@@ -60,7 +61,7 @@ record RemoteExecutor(
         actionCache.actionsCachedOnServer.add(actionBlob.digest());
         return result;
       } catch (MissingBlobException e) {
-        // The server has lost a blob that it had earlier, so upload and execute again.
+        // The server has evicted an input or output. Upload the inputs and run the action again.
         server.uploader.invalidate();
         skipCacheLookup = true;
         server.retrier.backOffOrThrow(

@@ -15,7 +15,7 @@ import org.asaman.engine.execution.action.ActionExecutor;
 import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.execution.remote.RemoteCluster.WorkerRequirements;
+import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -25,26 +25,27 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Runs a probe action on a server, so that nothing is built on workers whose interpreter or files
-/// differ from what the build actions assume.
+/// Checks that remote workers have the expected Python interpreter and files. Runs a small script
+/// on one worker before the first build.
 ///
-/// @param executor must bypass the server's action cache
-record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<String> warnings) {
+/// @param executor must bypass the server's cache, so that the script runs every time
+record RemoteWorkerProbe(RemoteServerSession server, ActionExecutor executor, Consumer<String> warnings) {
   private static final String WORK_FOLDER = "tmp/asaman-workers";
   private static final String OUTPUT_FOLDER = "out";
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  /// The approximate number of rootfs files to compare. A sample is enough, because a worker's
-  /// mounts replace whole folders.
+  /// Roughly how many files of the root file system to check on a worker. A sample is enough: a
+  /// worker that mounts something over the root file system changes whole folders.
   private static final int ROOTFS_SAMPLE_SIZE = 500;
 
   private static final long MAX_REPORT_BYTES = 1 << 20;
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// Probes one worker, and throws if it does not meet the requirements.
+  /// Runs a script on one remote worker, and throws if its Python or files differ from
+  /// `requirements`.
   ///
-  /// @return the identity of the system toolchain that native builds use on the worker
+  /// @return the versions of the worker's compilers and other system tools
   SystemToolchain probe(WorkerRequirements requirements, Optional<RootfsManifest> rootfs)
       throws InterruptedException {
     SortedMap<String, String> hashesByPath = expectedHashes(requirements, rootfs);
@@ -82,8 +83,8 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
         : SystemToolchain.fromProbeOutputs(outputsByCommand);
   }
 
-  /// Returns the SHA-256 of each file to compare, by path: the required files and an evenly spaced
-  /// sample of the rootfs.
+  /// Returns the files to check on the worker, as a map from path to expected SHA-256. Includes
+  /// `requirements.files()` and a sample of the root file system.
   private static SortedMap<String, String> expectedHashes(
       WorkerRequirements requirements, Optional<RootfsManifest> rootfs) {
     SortedMap<String, String> hashesByPath = new TreeMap<>();
@@ -110,7 +111,7 @@ record RemoteWorkerProbe(RemoteServer server, ActionExecutor executor, Consumer<
     String script = Resource.text("engine/remote/look.py");
     MerkleTreeBuilder inputRoot = new MerkleTreeBuilder();
     inputRoot.addFile(WORK_FOLDER + "/look.py", server.store.putText(script));
-    // Start Python through a symlink, as a build environment does.
+    // Start Python through a symlink, because the virtual environment of a build does so too.
     inputRoot.addSymlink(WORK_FOLDER + "/python", requirements.interpreter());
     inputRoot.addFile(
         WORK_FOLDER + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));

@@ -18,7 +18,8 @@ record RetryPolicy(
     Duration maxDelay,
     Duration callTimeout,
     Duration idleTimeout) {
-  /// Retries an unavailable server for about two minutes, which a busy server needs to restart.
+  /// Retries an unreachable server for about two minutes, which is long enough for a server
+  /// restart.
   static final RetryPolicy DEFAULT =
       new RetryPolicy(
           5,
@@ -28,8 +29,8 @@ record RetryPolicy(
           Duration.ofSeconds(60),
           Duration.ofMinutes(2));
 
-  /// Returns a policy with fewer and faster retries. The first call uses it, so that a wrong URL is
-  /// reported quickly.
+  /// Returns a policy with fewer and faster retries. Used when first connecting, so that a wrong
+  /// URL is reported quickly.
   RetryPolicy failFast() {
     int reducedAttempts = Math.min(3, maxAttempts);
     return new RetryPolicy(

@@ -23,8 +23,8 @@ import org.asaman.formats.problem.ProblemFormatter;
 record RootfsManifest(
     RootfsDirectory rootfs, SortedMap<String, Digest> files, Map<Digest, Path> pathsByDigest) {
 
-  /// Hashes every file of a rootfs and caches the REAPI `Directory` messages of its folders. Throws
-  /// if the rootfs no longer matches its digest.
+  /// Hashes every file of a root file system, and saves its directory listings in `store` for
+  /// upload. Throws if the files no longer match `rootfs.digest()`.
   static RootfsManifest read(RootfsDirectory rootfs, CacheStore store) {
     RootfsManifest manifest = new RootfsManifest(rootfs, new TreeMap<>(), new HashMap<>());
     MerkleTreeBuilder tree = new MerkleTreeBuilder();

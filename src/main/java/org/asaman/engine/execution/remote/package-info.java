@@ -2,5 +2,5 @@
 /// workers, or uses the server only as a shared cache. Responses are validated, and downloaded
 /// outputs are verified against their digests.
 ///
-/// Start at [RemoteCluster]. [ActionCache] combines the local and remote caches.
+/// Start at [RemoteBuildClient]. [ActionResultCache] combines the local and remote caches.
 package org.asaman.engine.execution.remote;

@@ -31,18 +31,18 @@ record ContainerImage(
   private static final JsonMapper JSON = new JsonMapper();
   private static final int MAX_JSON_BYTES = 16 << 20;
 
-  /// Matches the layer limit of container engines.
+  /// Container engines such as Docker allow no more layers than this.
   private static final int MAX_LAYERS = 127;
 
-  /// Limits how many nested image indexes are followed to reach a manifest.
+  /// An OCI image index can point to another index. This limits the depth of that nesting.
   private static final int MAX_INDEX_DEPTH = 3;
 
   /// Maps Java's `os.arch` to the OCI architecture name where the two differ.
   private static final Map<String, String> OCI_ARCHITECTURES =
       Map.of("x86_64", "amd64", "aarch64", "arm64");
 
-  /// Supplies an image's manifests, configuration and layers by SHA-256, or by path for the output
-  /// of `docker save`.
+  /// Supplies the files of a container image: manifests, configuration and layers. Each is named by
+  /// its SHA-256, or by its path in a `docker save` archive.
   interface BlobSource {
     /// Returns the local file of a blob, downloading it if necessary.
     Path fetch(String name, OciRegistryClient.PartKind kind) throws IOException;

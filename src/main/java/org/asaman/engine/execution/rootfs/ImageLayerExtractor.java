@@ -17,20 +17,20 @@ import org.asaman.engine.host.files.RecursiveDeleter;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 
-/// Extracts one layer of a container image over the lower layers. Its entries replace existing
-/// files, and its whiteout entries delete them.
+/// Extracts one layer of a container image over the lower layers. Regular entries replace existing
+/// files. A whiteout entry, named `.wh.NAME`, deletes the file `NAME`.
 final class ImageLayerExtractor implements ArchiveMemberSink {
   /// An entry named `.wh.NAME` deletes `NAME` from the lower layers.
   private static final String WHITEOUT_PREFIX = ".wh.";
 
-  /// An entry with this name deletes everything that the lower layers put into its folder.
+  /// A file with this name in an image layer clears its folder of all content from lower layers.
   private static final String OPAQUE_WHITEOUT = ".wh..wh..opq";
 
   private final RootfsDirectory rootfs;
   private final ArchiveExtractor extractor;
 
-  /// The paths that this layer has written, with their parent folders. Whiteouts must not delete
-  /// them.
+  /// The paths that this layer has written, with their parent folders. Deletion markers (`.wh.*`)
+  /// apply only to lower layers, so they skip these paths.
   private final Set<String> layerPaths = new HashSet<>();
 
   long bytesWritten;
@@ -47,8 +47,8 @@ final class ImageLayerExtractor implements ArchiveMemberSink {
     return rootfs.folder().relativize(parent.resolve(fileName(path))).toString();
   }
 
-  /// Deletes whatever exists at an entry's path, unless both are directories. Returns the resolved
-  /// path, relative to the rootfs.
+  /// Makes room for a tar entry by deleting whatever is at its path. An existing directory is kept
+  /// if the entry is also a directory. Returns the destination, relative to the rootfs.
   private String prepareDestination(String path, boolean directory) {
     String resolvedPath = resolveParentSymlinks(path);
     for (String ancestor = resolvedPath; !ancestor.isEmpty() && layerPaths.add(ancestor); ) {

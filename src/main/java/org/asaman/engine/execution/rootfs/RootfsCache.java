@@ -19,11 +19,11 @@ import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Materializes each user-supplied root file system once, as `roots/DIGEST` in the cache.
+/// Copies each root file system given with `--root` into the cache, as `roots/DIGEST`. The digest
+/// is the same whether the files come from a folder or a tar archive.
 ///
-/// A folder and a tar of it have the same digest. Builds see only the cached copy, which is
-/// world-readable and has fixed timestamps, so changes to the original cannot affect a running
-/// build.
+/// Builds use only the copy, so changes to the original cannot affect a running build. The copy is
+/// world-readable and has fixed timestamps.
 public record RootfsCache(CacheStore store) {
   private static final String CACHE_FOLDER = "roots";
 
@@ -81,7 +81,7 @@ public record RootfsCache(CacheStore store) {
         Digest.ofUtf8("image " + image.id()),
         folder -> {
           image.unpack(folder);
-          return materialize(folder);
+          return copyIntoCache(folder);
         });
   }
 
@@ -106,20 +106,20 @@ public record RootfsCache(CacheStore store) {
     return store.findDigest(key).flatMap(this::findByDigest);
   }
 
-  /// Opens a rootfs or image folder. A rootfs is hashed on every call, but copied only if it is not
-  /// yet cached.
+  /// Returns the cached copy of a folder that holds a root file system or a container image. Hashes
+  /// the files on every call, and copies them only on a cache miss.
   private RootfsDirectory openFolder(Path path) throws IOException {
     if (ContainerImage.isImageFolder(path)) {
       return openImage(ContainerImage.fromFolder(path));
     }
-    RootfsTreeBuilder tree = new RootfsTreeBuilder(Optional.empty());
+    RootfsMerkleTreeBuilder tree = new RootfsMerkleTreeBuilder(Optional.empty());
     RootfsDirectoryReader.read(path, tree);
     Digest digest = tree.digest();
     Optional<RootfsDirectory> cachedRootfs = findByDigest(digest);
     if (cachedRootfs.isPresent()) {
       return cachedRootfs.get();
     }
-    RootfsDirectory copy = materialize(path);
+    RootfsDirectory copy = copyIntoCache(path);
     if (!copy.digest().equals(digest)) {
       throw AsamanException.badFile(path, "was changed while it was read", "run the command again");
     }
@@ -132,7 +132,7 @@ public record RootfsCache(CacheStore store) {
     if (cachedRootfs.isPresent()) {
       return cachedRootfs.get();
     }
-    RootfsDirectory rootfs = materialize(path);
+    RootfsDirectory rootfs = copyIntoCache(path);
     if (key.isPresent() && key.equals(tarCacheKey(path))) {
       store.putValue(key.get(), rootfs.digest());
     }
@@ -140,15 +140,15 @@ public record RootfsCache(CacheStore store) {
   }
 
   private static Optional<Digest> tarCacheKey(Path tar) throws IOException {
-    return HostFileCache.fingerprint(tar).map(identity -> Digest.ofUtf8("root of " + identity));
+    return HostFileCache.fingerprint(tar).map(fingerprint -> Digest.ofUtf8("root of " + fingerprint));
   }
 
   /// Copies a folder or extracts a tar into the cache. If the tar holds a container image, unpacks
   /// that image.
-  private RootfsDirectory materialize(Path path) throws IOException {
+  private RootfsDirectory copyIntoCache(Path path) throws IOException {
     Path stagingFolder = store.createTempFolder("root");
     try {
-      RootfsTreeBuilder tree = new RootfsTreeBuilder(Optional.of(stagingFolder));
+      RootfsMerkleTreeBuilder tree = new RootfsMerkleTreeBuilder(Optional.of(stagingFolder));
       if (Files.isDirectory(path)) {
         RootfsDirectoryReader.read(path, tree);
       } else {

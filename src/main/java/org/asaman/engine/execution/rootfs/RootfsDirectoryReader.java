@@ -18,24 +18,24 @@ import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Walks a rootfs folder and reports the entries that a tar of it would have. Symlinks are not
-/// followed.
+/// Walks a root file system folder, and passes each file, folder and symlink to a
+/// [RootfsMerkleTreeBuilder]. Does not follow symlinks.
 final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
   private static final Set<PosixFilePermission> EXECUTE_PERMISSIONS =
       PosixFilePermissions.fromString("--x--x--x");
 
   private final Path root;
-  private final RootfsEntryValidator memberReader;
+  private final RootfsEntryValidator validator;
 
-  private RootfsDirectoryReader(Path root, RootfsEntryValidator memberReader) {
+  private RootfsDirectoryReader(Path root, RootfsEntryValidator validator) {
     this.root = root;
-    this.memberReader = memberReader;
+    this.validator = validator;
   }
 
-  static void read(Path root, RootfsTreeBuilder tree) throws IOException {
-    RootfsEntryValidator memberReader =
+  static void read(Path root, RootfsMerkleTreeBuilder tree) throws IOException {
+    RootfsEntryValidator validator =
         new RootfsEntryValidator(root.toString(), RootfsArchiveReader.LIMITS, tree);
-    Files.walkFileTree(root, new RootfsDirectoryReader(root, memberReader));
+    Files.walkFileTree(root, new RootfsDirectoryReader(root, validator));
   }
 
   @Override
@@ -44,8 +44,8 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
       return FileVisitResult.CONTINUE;
     }
     String path = relativePath(folder);
-    memberReader.directory(path);
-    return RootfsTreeBuilder.isIncluded(path + "/")
+    validator.directory(path);
+    return RootfsMerkleTreeBuilder.isIncluded(path + "/")
         ? FileVisitResult.CONTINUE
         : FileVisitResult.SKIP_SUBTREE;
   }
@@ -53,13 +53,13 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
   @Override
   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
     if (attributes.isSymbolicLink()) {
-      memberReader.symlink(relativePath(file), requireUtf8(file, Files.readSymbolicLink(file)));
+      validator.symlink(relativePath(file), requireUtf8(file, Files.readSymbolicLink(file)));
     } else if (attributes.isRegularFile()) {
       boolean executable =
           !Collections.disjoint(
               Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS), EXECUTE_PERMISSIONS);
       try (InputStream content = open(file)) {
-        memberReader.file(relativePath(file), executable, attributes.size(), content);
+        validator.file(relativePath(file), executable, attributes.size(), content);
       }
     }
     return FileVisitResult.CONTINUE;
@@ -76,9 +76,9 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
   @Override
   public FileVisitResult visitFileFailed(Path file, IOException failure) {
     String path = relativePath(file);
-    if (!RootfsTreeBuilder.isIncluded(path + "/")) {
-      // An excluded folder such as /root may be unreadable, since its contents are skipped.
-      memberReader.directory(path);
+    if (!RootfsMerkleTreeBuilder.isIncluded(path + "/")) {
+      // The contents of folders such as /root are never copied, so a read error there is harmless.
+      validator.directory(path);
       return FileVisitResult.CONTINUE;
     }
     throw readError(file, failure);
@@ -88,9 +88,10 @@ final class RootfsDirectoryReader extends SimpleFileVisitor<Path> {
     return requireUtf8(file, root.relativize(file));
   }
 
-  /// Returns a file name or symlink target as a string, and throws if it is not UTF-8. Different
-  /// invalid names can decode to the same string, which would let a symlink and a folder share one
-  /// path.
+  /// Returns a file name or symlink target as a string, and throws if it is not UTF-8.
+  ///
+  /// Two invalid names can decode to the same string. A symlink could then take the place of a
+  /// folder, and redirect the files written there.
   private static String requireUtf8(Path file, Path name) {
     String text = name.toString();
     if (!decodesLosslessly(name, text)) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.engine.host.process.ExecutableSearchPath;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.resource.Resource;
@@ -63,7 +63,7 @@ record LandlockSandbox(
   /// `python3` from PATH. Returns empty if neither exists.
   static Optional<LandlockSandbox> find(
       Path scriptDirectory, Map<String, String> environment, SandboxLimits limits) {
-    return Interpreter.launcher()
+    return PythonInterpreter.launcher()
         .or(() -> ExecutableSearchPath.of(environment).find("python3"))
         .map(python ->
             new LandlockSandbox(python, scriptDirectory, environment, limits, Integer.MAX_VALUE));

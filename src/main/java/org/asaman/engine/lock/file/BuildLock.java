@@ -23,7 +23,7 @@ import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -175,7 +175,7 @@ public record BuildLock(
 
   /// Returns a warning if the lock was created with another Python version, such as 3.11.7 instead
   /// of 3.11.9. A `--hermetic` lock supplies its own Python, so it never gets this warning.
-  public Optional<String> pythonMismatchWarning(Interpreter currentPython) {
+  public Optional<String> pythonMismatchWarning(PythonInterpreter currentPython) {
     return Optional.of(
             "was made with Python %s, and this is %s: wheels with machine code may get other hashes; asaman lock --hermetic pins Python too"
                 .formatted(interpreter.version(), currentPython.version()))
@@ -220,7 +220,7 @@ public record BuildLock(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  public boolean isFor(Interpreter other) {
+  public boolean isFor(PythonInterpreter other) {
     return isFor(LockedInterpreter.of(other));
   }
 

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.buildenv.resolver.BuildToolWheel;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
@@ -30,7 +30,7 @@ public final class BuildLockAssembler {
   ///   as wheels
   /// @throws AsamanException if a dependency cycle remains; the error lists all such cycles
   public static BuildLock assemble(
-      Interpreter interpreter,
+      PythonInterpreter interpreter,
       boolean fromSource,
       SortedMap<Release, LockedPackage> packages,
       SortedMap<Release, LockedBuildRequirement> requirements,
@@ -57,7 +57,7 @@ public final class BuildLockAssembler {
   /// Creates the content of `pyproject.build.toml`, which pins a local project's build tools.
   /// `--build-deps=source` does not apply to this file.
   public static BuildLock forProject(
-      Interpreter interpreter,
+      PythonInterpreter interpreter,
       LockedPackage project,
       SortedMap<Release, LockedBuildRequirement> requirements) {
     return assemble(

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.Version;
@@ -20,7 +20,7 @@ import org.asaman.formats.wheel.WheelTag;
 public record LockedInterpreter(
     String implementation, String version, String platform, boolean freeThreaded) {
 
-  public static LockedInterpreter of(Interpreter interpreter) {
+  public static LockedInterpreter of(PythonInterpreter interpreter) {
     return new LockedInterpreter(
         interpreter.implementation(),
         interpreter.version(),
@@ -51,7 +51,7 @@ public record LockedInterpreter(
   /// Returns this interpreter's PEP 508 environment markers. For CPython on Linux, the values are
   /// known without running Python. Otherwise they are copied from `hostPython`, with the Python
   /// version replaced.
-  public Map<String, String> markers(Supplier<Interpreter> hostPython) {
+  public Map<String, String> markers(Supplier<PythonInterpreter> hostPython) {
     return implementation.equals("cpython") && platform.startsWith("linux-")
         ? linuxMarkers()
         : withVersion(hostPython.get().markers());

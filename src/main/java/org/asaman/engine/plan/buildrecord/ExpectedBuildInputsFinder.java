@@ -18,7 +18,7 @@ import org.asaman.engine.plan.VerificationPythonFinder;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.plan.packagemanager.InstallerConfigReader;
 import org.asaman.engine.service.request.BuildRequest;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.applock.GroupAndExtraSelection;
@@ -35,7 +35,7 @@ import org.asaman.formats.wheel.WheelName;
 public final class ExpectedBuildInputsFinder {
   private final BuildRequest request;
 
-  private final List<Interpreter> pythons;
+  private final List<PythonInterpreter> pythons;
   private final List<InputWithLock> inputs = new ArrayList<>();
   private final Lazy<InstallerConfig> installerConfig;
 
@@ -52,7 +52,7 @@ public final class ExpectedBuildInputsFinder {
   ///
   /// @param pythons the interpreters that a verification may run, with the default one first
   public ExpectedBuildInputsFinder(
-      BuildRequest request, List<Interpreter> pythons, Map<String, String> environment) {
+      BuildRequest request, List<PythonInterpreter> pythons, Map<String, String> environment) {
     this.request = request;
     this.pythons = pythons;
 

@@ -9,7 +9,7 @@ import org.asaman.engine.plan.PackageBuildPlan;
 import org.asaman.engine.plan.ApplicableRequirements;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -32,7 +32,7 @@ public record WheelRebuildRequest(
       WheelWithBuildRecord wheel,
       ExpectedBuildInputs expected,
       BuildRequest request,
-      List<Interpreter> pythons,
+      List<PythonInterpreter> pythons,
       List<ApplicableRequirements> inputs) {
     BuildRecord.Inputs recordedInputs = wheel.record().inputs();
     String version =
@@ -41,18 +41,18 @@ public record WheelRebuildRequest(
             .map(pins -> pins.lock().interpreter().version())
             .orElse(recordedInputs.python().version());
     PythonVersionName lockedPython = new PythonVersionName(version, wheel.name().isFreeThreaded());
-    Interpreter python = closestPython(pythons, lockedPython, recordedInputs.python().version());
+    PythonInterpreter python = closestPython(pythons, lockedPython, recordedInputs.python().version());
     return new WheelRebuildRequest(
         wheel, expected, request.withPython(python.executable()), inputs);
   }
 
   /// Returns the best match among `pythons`. Prefers the locked minor version, then the same
   /// free-threading mode, then the exact recorded version.
-  public static Interpreter closestPython(
-      List<Interpreter> pythons, PythonVersionName lockedPython, String recordedVersion) {
+  public static PythonInterpreter closestPython(
+      List<PythonInterpreter> pythons, PythonVersionName lockedPython, String recordedVersion) {
     return Collections.min(
         pythons,
-        Comparator.comparing((Interpreter python) ->
+        Comparator.comparing((PythonInterpreter python) ->
                 !python.minorVersion().equals(lockedPython.languageVersion()))
             .thenComparing(python -> python.isFreeThreaded() != lockedPython.freeThreaded())
             .thenComparing(python -> !python.version().equals(recordedVersion)));

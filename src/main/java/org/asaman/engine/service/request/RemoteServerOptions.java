@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.remote.RemoteAddress;
+import org.asaman.engine.execution.remote.RemoteServerUrl;
 import org.asaman.engine.execution.remote.RemoteConnectionOptions;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.toolchain.TargetSystem;
@@ -209,9 +209,9 @@ public record RemoteServerOptions(
         "--remote-key is without --remote-cert",
         "name both");
     // The error message omits the URL, because it may contain credentials.
-    RemoteAddress address =
+    RemoteServerUrl address =
         ExceptionTranslator.parseArgument(
-            () -> RemoteAddress.parse(url), "the address of the server ", "");
+            () -> RemoteServerUrl.parse(url), "the address of the server ", "");
     throwUsageIf(
         !address.tls() && (caCertificates.isPresent() || clientCertificate.isPresent()),
         address + " is not encrypted, and certificates are given",

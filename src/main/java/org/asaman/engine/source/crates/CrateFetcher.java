@@ -22,7 +22,7 @@ import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.sandbox.LocalExecutor;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
-import org.asaman.engine.toolchain.python.PythonLibraryPath;
+import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 record CrateFetcher(
     CacheStore store,
     String python,
-    PythonLibraryPath libraryPath,
+    PythonSharedLibraryPath libraryPath,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,
     Optional<InstalledToolchain> rustToolchain) {

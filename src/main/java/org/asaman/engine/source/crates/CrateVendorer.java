@@ -24,7 +24,7 @@ import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SdistReader;
 import org.asaman.engine.source.sdist.SourceTree;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
-import org.asaman.engine.toolchain.python.PythonLibraryPath;
+import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
 import org.asaman.formats.archive.FileNameNormalizer;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -45,7 +45,7 @@ public record CrateVendorer(
     CacheStore store,
     Supplier<LocalExecutor> executor,
     String python,
-    PythonLibraryPath libraryPath,
+    PythonSharedLibraryPath libraryPath,
     String salt,
     Map<String, String> environment,
     Supplier<Optional<Path>> certificates,

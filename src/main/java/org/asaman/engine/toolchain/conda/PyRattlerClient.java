@@ -27,7 +27,7 @@ import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.LoopbackServer;
 import org.asaman.engine.index.registry.CondaChannelClient;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
@@ -50,7 +50,7 @@ public final class PyRattlerClient {
   private static final Duration TIMEOUT = Duration.ofMinutes(30);
   private final CacheStore store;
   private final PackageIndexClient index;
-  private final Interpreter interpreter;
+  private final PythonInterpreter interpreter;
   private final Supplier<SortedMap<String, String>> networkVariables;
   private final String channelLocation;
   private final Lazy<List<String>> command = new Lazy<>(this::prepareCommand);
@@ -98,7 +98,7 @@ public final class PyRattlerClient {
   public PyRattlerClient(
       CacheStore store,
       PackageIndexClient index,
-      Interpreter interpreter,
+      PythonInterpreter interpreter,
       Supplier<SortedMap<String, String>> networkVariables,
       Optional<String> mirror,
       Function<String, CondaChannelClient> channelFactory) {
@@ -281,7 +281,7 @@ public final class PyRattlerClient {
   ///
   /// A Python from a sandbox's root file system is not trusted. It could tamper with the unpacked
   /// packages, which other builds reuse.
-  private static boolean canRunClient(Interpreter interpreter) {
+  private static boolean canRunClient(PythonInterpreter interpreter) {
     return interpreter.context().fingerprint().isEmpty()
         && interpreter.tags().stream()
             .anyMatch(tag -> tag.toString().startsWith("cp3" + MIN_PYTHON_MINOR + "-abi3-"));
@@ -298,8 +298,8 @@ public final class PyRattlerClient {
         .flatMap(minor -> systemPath.find("python3." + minor).stream())
         .findFirst()
         .or(() ->
-            Interpreter.launcher()
-                .filter(launcher -> canRunClient(Interpreter.probe(launcher.toString(), Map.of()))))
+            PythonInterpreter.launcher()
+                .filter(launcher -> canRunClient(PythonInterpreter.probe(launcher.toString(), Map.of()))))
         .orElseThrow(() ->
             new AsamanException(
                 new Problem.BadTool(

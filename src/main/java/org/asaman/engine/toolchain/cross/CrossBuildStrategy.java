@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -56,7 +56,7 @@ record CrossBuildStrategy(LinuxTargetPlatform platform) implements PlatformBuild
   }
 
   @Override
-  public Interpreter targetInterpreter(Interpreter buildInterpreter) {
+  public PythonInterpreter targetInterpreter(PythonInterpreter buildInterpreter) {
     return buildInterpreter.withPlatform(platform.toString(), platform.machine());
   }
 

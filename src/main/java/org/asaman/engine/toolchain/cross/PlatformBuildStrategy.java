@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.index.SdistFinder;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.ProjectName;
@@ -69,7 +69,7 @@ public interface PlatformBuildStrategy {
   }
 
   /// Returns the interpreter that the wheels target, given the one that runs the build.
-  default Interpreter targetInterpreter(Interpreter buildInterpreter) {
+  default PythonInterpreter targetInterpreter(PythonInterpreter buildInterpreter) {
     return buildInterpreter;
   }
 

@@ -9,14 +9,15 @@ import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import tools.jackson.databind.JsonNode;
 
-/// Parses the JSON output of `describe.py` into an [Interpreter].
+/// Parses the JSON that asaman's `describe.py` script prints about a Python interpreter.
 record InterpreterInfoParser(JsonNode info, ProcessExecutionContext context, HostFileCache fileCache) {
 
-  /// Validates and converts the probe's output, which is untrusted if it comes from a rootfs.
+  /// Validates and converts the JSON description of an interpreter. The JSON is untrusted, because
+  /// the interpreter may come from a container image.
   ///
-  /// @throws IllegalArgumentException if the version is malformed, or if the `site-packages` path
-  ///   or the cache tag could cause path traversal
-  Interpreter parse() throws IOException {
+  /// @throws IllegalArgumentException if the version is malformed, or a value would allow path
+  ///   traversal
+  PythonInterpreter parse() throws IOException {
     Path sitePackages = path("site_packages");
     if (sitePackages.isAbsolute()
         || sitePackages.startsWith("..")
@@ -30,7 +31,7 @@ record InterpreterInfoParser(JsonNode info, ProcessExecutionContext context, Hos
     if (!minorVersion.matches("[0-9]{1,3}\\.[0-9]{1,3}")) {
       throw new IllegalArgumentException("its version is " + minorVersion);
     }
-    return new Interpreter(
+    return new PythonInterpreter(
         path("executable"),
         path("binary"),
         path("prefix"),
@@ -38,7 +39,7 @@ record InterpreterInfoParser(JsonNode info, ProcessExecutionContext context, Hos
         new PythonInstallation(
             path("binary_prefix"),
             path("configured_prefix"),
-            new PythonLibraryPath(paths("library_path"))),
+            new PythonSharedLibraryPath(paths("library_path"))),
         text("site_packages"),
         text("cache_tag"),
         text("platform"),
@@ -50,11 +51,11 @@ record InterpreterInfoParser(JsonNode info, ProcessExecutionContext context, Hos
         context);
   }
 
-  /// Lists every property of the interpreter that can affect a wheel's bytes, including the
-  /// identity of its rootfs, if any.
+  /// Returns `key=value` lines for every property of the interpreter that can affect a wheel's
+  /// bytes.
   ///
-  /// The kernel version is omitted. So is the install location, except where it appears in compiler
-  /// settings, because an rpath ends up in extension modules.
+  /// The kernel version and the install location are omitted. Paths in compiler flags are kept,
+  /// because they can end up in extension modules as an rpath.
   private String computeFingerprint() throws IOException {
     SortedMap<String, String> properties = new TreeMap<>();
     stringMap("markers").forEach((name, value) -> properties.put("marker." + name, value));
@@ -77,8 +78,8 @@ record InterpreterInfoParser(JsonNode info, ProcessExecutionContext context, Hos
     return lines.toString();
   }
 
-  /// Returns the environment markers. In a rootfs, the kernel markers are blank, because they would
-  /// describe the host.
+  /// Returns the PEP 508 marker values. With `--root`, blanks `platform_release` and
+  /// `platform_version`, because they describe the host's kernel and not the image.
   private SortedMap<String, String> markers() {
     SortedMap<String, String> markers = stringMap("markers");
     if (!context.isHost()) {

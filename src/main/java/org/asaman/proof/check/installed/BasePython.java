@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.RealPath;
 import org.asaman.proof.rules.Ledger;
@@ -22,9 +22,9 @@ public final class BasePython {
 
   private final VirtualEnvironment environment;
   private final Optional<PyvenvConfig> config;
-  private final Optional<Interpreter> interpreter;
+  private final Optional<PythonInterpreter> interpreter;
 
-  public BasePython(VirtualEnvironment environment, List<Interpreter> trusted) {
+  public BasePython(VirtualEnvironment environment, List<PythonInterpreter> trusted) {
     this.environment = environment;
     this.config = PyvenvConfig.of(environment);
     this.interpreter =
@@ -36,7 +36,7 @@ public final class BasePython {
                 .findFirst());
   }
 
-  public Optional<Interpreter> interpreter() {
+  public Optional<PythonInterpreter> interpreter() {
     return interpreter;
   }
 
@@ -57,7 +57,7 @@ public final class BasePython {
             "lets Python import packages from outside the environment; set include-system-site-packages = false");
   }
 
-  private boolean isHome(Path home, Interpreter python) {
+  private boolean isHome(Path home, PythonInterpreter python) {
     List<Path> upwards =
         Stream.iterate(home, folder -> folder != null && folder.getNameCount() > 0, Path::getParent)
             .toList();
@@ -74,7 +74,7 @@ public final class BasePython {
 
   /// A folder with a link to the program may still lead to another standard library: Python takes
   /// the nearest folder above `home` that has one of these files.
-  private static boolean findsOwnLibrary(Path home, List<Path> upwards, Interpreter python) {
+  private static boolean findsOwnLibrary(Path home, List<Path> upwards, PythonInterpreter python) {
     String library = "python" + python.name().minor();
     return Stream.of("pybuilddir.txt", "Modules/Setup.local")
             .map(home::resolve)
@@ -113,7 +113,7 @@ public final class BasePython {
 
   /// Python follows the text of its link, and looks for its library there. So the link may take no
   /// detour.
-  private boolean linksPlainly(String path, Interpreter python) {
+  private boolean linksPlainly(String path, PythonInterpreter python) {
     Path link = environment.files().file(path);
     Path target = ExceptionTranslator.read(link, () -> Files.readSymbolicLink(link));
     Path folder = target.getParent();
@@ -122,7 +122,7 @@ public final class BasePython {
         : target.isAbsolute() && isHome(folder, python) && isHome(folder.normalize(), python);
   }
 
-  private static Optional<Path> original(String path, Interpreter python) {
+  private static Optional<Path> original(String path, PythonInterpreter python) {
     if (isProgram(path)) {
       return Optional.of(python.binary());
     }

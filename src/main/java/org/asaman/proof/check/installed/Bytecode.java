@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.resource.Resource;
 import org.asaman.proof.tree.FolderTree;
@@ -45,7 +45,7 @@ record Bytecode(VirtualEnvironment environment) {
   }
 
   /// Those of the files that are not what their source compiles to.
-  List<String> differing(List<String> compiled, Interpreter python) {
+  List<String> differing(List<String> compiled, PythonInterpreter python) {
     if (compiled.isEmpty()) {
       return List.of();
     }

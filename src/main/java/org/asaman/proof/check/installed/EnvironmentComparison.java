@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Coverage;
 import org.asaman.proof.model.Fact;
@@ -54,7 +54,7 @@ public final class EnvironmentComparison {
   ///
   /// @param python compiles modules, to compare their bytecode
   public EnvironmentComparison(
-      VirtualEnvironment environment, Expected expected, BasePython base, Interpreter python) {
+      VirtualEnvironment environment, Expected expected, BasePython base, PythonInterpreter python) {
     this.environment = environment;
     this.files = environment.files();
     this.base = base;
@@ -222,7 +222,7 @@ public final class EnvironmentComparison {
     return Optional.of(Coverage.Reason.NOT_IMPORTED).filter(_ -> !importPath.includes(path));
   }
 
-  private void checkBytecode(Interpreter python, Set<String> skipped) {
+  private void checkBytecode(PythonInterpreter python, Set<String> skipped) {
     List<String> compiled =
         files.paths().stream()
             .filter(path ->

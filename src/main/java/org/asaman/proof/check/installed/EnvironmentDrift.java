@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
@@ -37,7 +37,7 @@ public record EnvironmentDrift(
       VirtualEnvironment environment,
       Map<Release, HashedWheel> wheels,
       Path folder,
-      Interpreter python)
+      PythonInterpreter python)
       throws InterruptedException {
     Map<Release, InstalledWheel> installed = new TreeMap<>();
     ParallelTasks.map(

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.process.OperatingSystem;
-import org.asaman.engine.toolchain.python.PythonRequest;
+import org.asaman.engine.toolchain.python.RequestedPythonVersion;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PrintableText;
@@ -64,8 +64,8 @@ public final class VirtualEnvironment {
 
   public static VirtualEnvironment of(Path root) {
     if (OperatingSystem.isWindows() && Files.isDirectory(root.resolve("Lib/site-packages"))) {
-      PythonRequest python =
-          PythonRequest.fromVirtualEnvironment(root)
+      RequestedPythonVersion python =
+          RequestedPythonVersion.fromVirtualEnvironment(root)
               .orElseThrow(() ->
                   AsamanException.badFile(
                       root.resolve(CONFIG),

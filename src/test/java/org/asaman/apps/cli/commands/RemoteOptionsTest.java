@@ -15,7 +15,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.RemoteServerOptions.Server;
 import org.asaman.engine.toolchain.ProcessWideBuildContext;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.junit.jupiter.api.Test;
@@ -190,7 +190,7 @@ final class RemoteOptionsTest {
   private TargetSystem system() {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       return TargetSystem.of(
-          Interpreter.probe("python3", System.getenv()),
+          PythonInterpreter.probe("python3", System.getenv()),
           new ProcessWideBuildContext("asaman", Path.of("uv"), store, Map.of()),
           SandboxKind.AUTO);
     }

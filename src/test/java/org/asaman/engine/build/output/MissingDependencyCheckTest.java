@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.CanonicalZipWriter;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ final class MissingDependencyCheckTest {
                 "colorama; sys_platform == 'win32'",
                 "pytest; extra == 'test'"),
             wheel("lib"));
-    Interpreter python = Interpreter.probe("python3", System.getenv());
+    PythonInterpreter python = PythonInterpreter.probe("python3", System.getenv());
     assertThat(MissingDependencyCheck.warnings(new BuildResult.InterpreterResult(python, outcomes)))
         .containsExactly("app needs six, which you did not list: pip cannot install it");
   }

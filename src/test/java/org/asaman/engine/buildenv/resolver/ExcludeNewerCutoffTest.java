@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff.Reason;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.junit.jupiter.api.Test;
 
 class ExcludeNewerCutoffTest {
@@ -25,11 +25,11 @@ class ExcludeNewerCutoffTest {
         RequirementResolverFixture.NOW);
   }
 
-  private static Interpreter interpreterWithVersion(String pythonVersion) {
-    Interpreter base = RequirementResolverFixture.PYTHON;
+  private static PythonInterpreter interpreterWithVersion(String pythonVersion) {
+    PythonInterpreter base = RequirementResolverFixture.PYTHON;
     TreeMap<String, String> markers = new TreeMap<>(base.markers());
     markers.put("python_version", pythonVersion);
-    return new Interpreter(
+    return new PythonInterpreter(
         base.executable(),
         base.binary(),
         base.prefix(),

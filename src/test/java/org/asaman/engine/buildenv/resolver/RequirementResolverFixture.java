@@ -27,7 +27,7 @@ import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.settings.IndexOptions;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.testing.Needed;
@@ -35,7 +35,7 @@ import org.asaman.testing.Needed;
 /// Helpers for tests that resolve and install build requirements with the real python3 and uv,
 /// using tiny generated wheels.
 public final class RequirementResolverFixture {
-  public static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
+  public static final PythonInterpreter PYTHON = PythonInterpreter.probe("python3", System.getenv());
   public static final Instant NOW = Instant.parse("2030-06-15T13:14:15Z");
   public static final List<ExcludeNewerCutoff> CUTOFF_NOW =
       List.of(new ExcludeNewerCutoff(NOW, ExcludeNewerCutoff.Reason.ASKED));

@@ -94,7 +94,7 @@ final class ActionResultDownloaderTest {
   }
 
   @Test
-  void rejectsExcessiveOutputBeforeDownloading() throws Exception {
+  void rejectsOversizedOutputBeforeDownloading() throws Exception {
     Digest smallBlob = fakeServer.cas.put("other".getBytes(UTF_8));
     ActionResult.Builder manyOutputs = ActionResult.newBuilder();
     for (int i = 0; i < 5000; i++) {
@@ -127,7 +127,7 @@ final class ActionResultDownloaderTest {
   }
 
   @Test
-  void readsLogsInlineOrByDigest() throws Exception {
+  void readsBothInlineLogsAndLogsStoredAsBlobs() throws Exception {
     Digest logDigest = fakeServer.cas.put("said\n".getBytes(UTF_8));
     fakeServer.work =
         _ ->
@@ -161,7 +161,7 @@ final class ActionResultDownloaderTest {
   }
 
   @Test
-  void clampsExecutionDuration() throws Exception {
+  void clampsNegativeOrHugeExecutionDuration() throws Exception {
     for (long seconds : List.of(-5L, 7L, Long.MAX_VALUE)) {
       fakeServer.results.clear();
       ActionResult.Builder result =

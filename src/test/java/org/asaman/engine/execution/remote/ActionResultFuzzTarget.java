@@ -9,15 +9,15 @@ import org.asaman.testing.FakeCas;
 /// Feeds arbitrary server responses to [ActionResultDownloader] for fuzzing.
 public final class ActionResultFuzzTarget {
   private final RemoteServerFixture fixture;
-  private final RemoteServer server;
+  private final RemoteServerSession server;
 
   public ActionResultFuzzTarget(Path folder) throws InterruptedException {
     this.fixture = new RemoteServerFixture(folder);
     this.server = fixture.server();
   }
 
-  /// Tries the bytes first as the `Tree` message of an output folder, and then as an
-  /// `ActionResult`.
+  /// Passes the fuzzer's bytes to the downloader twice: as the listing of an output folder (a
+  /// `Tree` message), and as a whole `ActionResult` message.
   public void read(byte[] data) throws IOException, InterruptedException {
     Digest tree = fixture.fakeServer.cas.put(data);
     download(

@@ -55,7 +55,7 @@ final class BlobTransferTest {
   @Test
   void reportsServerOutOfSpace() throws Exception {
     fakeServer.fail("BatchUpdateBlobs", Status.RESOURCE_EXHAUSTED.withDescription("disk full"));
-    RemoteServer server = fixture.server();
+    RemoteServerSession server = fixture.server();
     assertThat(
             fixture.expectServerError(
                 () -> fixture.executor(server, CachePolicy.USE).execute(fixture.action(), _ -> {})))
@@ -76,7 +76,7 @@ final class BlobTransferTest {
   void rejectsCorruptBatchDownload(Corruption corruption) throws Exception {
     Digest digest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
     fakeServer.cas.altered = corruption.transform;
-    CasClient cas = newCasClient();
+    ContentAddressableStorageClient cas = newCasClient();
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
         .contains("it sends other bytes than those of " + digest.hash());
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(5);
@@ -88,7 +88,7 @@ final class BlobTransferTest {
   void rejectsCorruptStreamedDownload(Corruption corruption) throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.altered = corruption.transform;
-    CasClient cas = newCasClient();
+    ContentAddressableStorageClient cas = newCasClient();
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest)))).contains("content");
     assertThat(fakeServer.count("Read")).isBetween(1L, 5L);
     assertThat(fixture.store.has(digest)).isFalse();
@@ -132,7 +132,7 @@ final class BlobTransferTest {
 
   @Test
   void reportsMissingBlobWithoutRetry() throws Exception {
-    CasClient cas = newCasClient();
+    ContentAddressableStorageClient cas = newCasClient();
     for (Digest missingDigest : List.of(Digest.ofUtf8("gone"), Digest.of(LARGE_BLOB))) {
       assertThatThrownBy(() -> cas.download(List.of(missingDigest)))
           .isInstanceOf(MissingBlobException.class);
@@ -173,8 +173,8 @@ final class BlobTransferTest {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.breakReadAfter = 12;
     fakeServer.cas.silent = true;
-    CasClient cas =
-        new CasClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    ContentAddressableStorageClient cas =
+        new ContentAddressableStorageClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.download(List.of(digest))))
         .contains("gave no answer in time when asked for content");
     assertThat(fakeServer.count("Read")).isLessThanOrEqualTo(2);
@@ -183,8 +183,8 @@ final class BlobTransferTest {
   @Test
   void givesUpOnStalledUploadAfterTwoAttempts() throws Exception {
     fakeServer.cas.silent = true;
-    CasClient cas =
-        new CasClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    ContentAddressableStorageClient cas =
+        new ContentAddressableStorageClient(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.expectServerError(() -> cas.upload(List.of(blob(LARGE_BLOB)))))
         .contains("no answer in time");
     assertThat(fakeServer.count("Write")).isLessThanOrEqualTo(2);
@@ -196,8 +196,8 @@ final class BlobTransferTest {
     fakeServer.results.put(action.digest(), fixture.resultWithWheel(LARGE_BLOB).build());
     fakeServer.cas.breakReadAfter = 12;
     fakeServer.cas.silent = true;
-    RemoteServer server =
-        new RemoteServer(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
+    RemoteServerSession server =
+        new RemoteServerSession(connectWithShortTimeout(), fixture.server().capabilities, fixture.store);
     assertThat(fixture.optionalCache(server).get(action)).isEmpty();
     assertThat(fixture.warnings)
         .singleElement()
@@ -205,8 +205,8 @@ final class BlobTransferTest {
         .startsWith("building without shared results: ");
   }
 
-  /// Each call sends 2.2 MB before it times out: 1 MB must arrive to count as progress, and another
-  /// 1 MB may be lost in flight.
+  /// The server times out after every 2.2 MB. Even if some data is lost in flight, the client
+  /// receives the 1 MB that counts as progress.
   @Test
   void continuesSlowDownloadWhileItMakesProgress() throws Exception {
     Digest digest = fakeServer.cas.put(LARGE_BLOB);
@@ -230,7 +230,7 @@ final class BlobTransferTest {
   }
 
   @Test
-  void acceptsEarlyUploadResponseForExistingBlob() throws Exception {
+  void uploadSucceedsIfServerAlreadyHasBlob() throws Exception {
     for (long committedSize : new long[] {-1, LARGE_BLOB.length}) {
       Digest digest = fakeServer.cas.put(LARGE_BLOB);
       fakeServer.cas.early = committedSize;
@@ -241,7 +241,7 @@ final class BlobTransferTest {
   }
 
   @Test
-  void retriesPartiallyCommittedUpload() throws Exception {
+  void retriesUploadIfServerStoredOnlyPartOfBlob() throws Exception {
     Digest _ = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.early = 17;
     assertThat(fixture.expectServerError(() -> upload(LARGE_BLOB)))
@@ -251,10 +251,10 @@ final class BlobTransferTest {
 
   @Test
   void deduplicatesConcurrentUploads() throws Exception {
-    RemoteServer server = fixture.server();
-    List<UploadBlob> blobs =
+    RemoteServerSession server = fixture.server();
+    List<UploadableBlob> blobs =
         IntStream.range(0, 300)
-            .mapToObj(i -> UploadBlob.of(("content " + i).getBytes(UTF_8)))
+            .mapToObj(i -> UploadableBlob.of(("content " + i).getBytes(UTF_8)))
             .toList();
     try (ExecutorService threads = Executors.newFixedThreadPool(8)) {
       List<Future<?>> futures =
@@ -269,7 +269,7 @@ final class BlobTransferTest {
         Object _ = future.get();
       }
     }
-    var digests = blobs.stream().map(UploadBlob::digest).collect(Collectors.toSet());
+    var digests = blobs.stream().map(UploadableBlob::digest).collect(Collectors.toSet());
     assertThat(fakeServer.cas.blobs.keySet()).isEqualTo(digests);
     assertThat(fakeServer.cas.asked).doesNotHaveDuplicates().hasSize(300);
     assertThat(fakeServer.cas.stored).doesNotHaveDuplicates().hasSize(300);
@@ -279,9 +279,9 @@ final class BlobTransferTest {
 
   @Test
   void doesNotMarkBlobAsUploadedAfterFailure() throws Exception {
-    RemoteServer server = fixture.server();
+    RemoteServerSession server = fixture.server();
     fakeServer.fail("BatchUpdateBlobs", 1, Status.PERMISSION_DENIED);
-    UploadBlob blob = UploadBlob.of("content".getBytes(UTF_8));
+    UploadableBlob blob = UploadableBlob.of("content".getBytes(UTF_8));
     assertThat(fixture.expectServerError(() -> server.uploader.uploadMissing(List.of(blob))))
         .contains("does not allow this");
     server.uploader.uploadMissing(List.of(blob));
@@ -293,17 +293,17 @@ final class BlobTransferTest {
     fakeServer.capabilities =
         capabilitiesWith(
             FakeServer.usual().getCacheCapabilities().toBuilder().setMaxBatchTotalSizeBytes(1000));
-    CasClient cas = newCasClient();
-    List<UploadBlob> blobs =
+    ContentAddressableStorageClient cas = newCasClient();
+    List<UploadableBlob> blobs =
         IntStream.of(10, 20, 300, 400, 500, 990, 2000)
-            .mapToObj(length -> UploadBlob.of(RemoteServerFixture.randomBytes(length)))
+            .mapToObj(length -> UploadableBlob.of(RemoteServerFixture.randomBytes(length)))
             .toList();
     cas.upload(blobs);
     assertThat(fakeServer.cas.blobs).hasSize(7);
     assertThat(fakeServer.cas.batches).allMatch(size -> size <= 1000).hasSizeGreaterThan(1);
     assertThat(fakeServer.count("Write")).isEqualTo(2);
     fakeServer.cas.batches.clear();
-    cas.download(blobs.stream().map(UploadBlob::digest).toList());
+    cas.download(blobs.stream().map(UploadableBlob::digest).toList());
     assertThat(fakeServer.cas.batches).allMatch(size -> size <= 1000);
     blobs.forEach(blob -> assertThat(fixture.store.has(blob.digest())).isTrue());
   }
@@ -323,7 +323,7 @@ final class BlobTransferTest {
     enableZstd();
     byte[] largeText = "many of the same words ".repeat(400_000).getBytes(UTF_8);
     byte[] smallText = "few of the same words ".repeat(100).getBytes(UTF_8);
-    CasClient cas = newCasClient();
+    ContentAddressableStorageClient cas = newCasClient();
     cas.upload(List.of(blob(largeText), blob(smallText)));
     assertThat(fakeServer.cas.blobs.get(Digest.of(largeText))).isEqualTo(largeText);
     assertThat(fakeServer.cas.blobs.get(Digest.of(smallText))).isEqualTo(smallText);
@@ -359,7 +359,7 @@ final class BlobTransferTest {
   @EnumSource
   void rejectsInvalidZstdAndDecompressionBombs(BadZstd badZstd) throws Exception {
     enableZstd();
-    CasClient cas = newCasClient();
+    ContentAddressableStorageClient cas = newCasClient();
     Digest smallDigest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
     Digest largeDigest = fakeServer.cas.put(LARGE_BLOB);
     fakeServer.cas.altered = _ -> badZstd.bytes;
@@ -396,19 +396,19 @@ final class BlobTransferTest {
     }
   }
 
-  private UploadBlob blob(byte[] content) {
-    return UploadBlob.of(fixture.store.put(content), fixture.store);
+  private UploadableBlob blob(byte[] content) {
+    return UploadableBlob.of(fixture.store.put(content), fixture.store);
   }
 
   private Digest upload(byte[] content) throws InterruptedException {
-    UploadBlob blob = blob(content);
+    UploadableBlob blob = blob(content);
     newCasClient().upload(List.of(blob));
     return blob.digest();
   }
 
-  private CasClient newCasClient() throws InterruptedException {
-    RemoteServer server = fixture.server();
-    return new CasClient(server.connection, server.capabilities, fixture.store);
+  private ContentAddressableStorageClient newCasClient() throws InterruptedException {
+    RemoteServerSession server = fixture.server();
+    return new ContentAddressableStorageClient(server.connection, server.capabilities, fixture.store);
   }
 
   private void enableZstd() {

@@ -44,18 +44,18 @@ final class RemoteActionCacheTest {
   void sharesResultBetweenClients() throws Exception {
     Action action = fixture.action();
     ActionResult localResult = successfulResult();
-    new ActionCache(fixture.store, Optional.of(fixture.optionalCache(fixture.server())))
+    new ActionResultCache(fixture.store, Optional.of(fixture.optionalCache(fixture.server())))
         .put(action, localResult);
     assertThat(fakeServer.cas.blobs)
         .containsKeys(action.digest(), action.command(), localResult.log());
     try (CacheStore otherStore = CacheStore.open(folder.resolve("other"))) {
-      RemoteServer server =
-          new RemoteServer(
+      RemoteServerSession server =
+          new RemoteServerSession(
               fixture.openConnection(RemoteServerFixture.FAST_RETRIES),
               fixture.server().capabilities,
               otherStore);
-      ActionCache cache =
-          new ActionCache(
+      ActionResultCache cache =
+          new ActionResultCache(
               otherStore,
               Optional.of(
                   new RemoteActionCache(server, /* required= */ false, fixture.warnings::add)));
@@ -122,7 +122,7 @@ final class RemoteActionCacheTest {
   }
 
   @Test
-  void warnsOnceWhenCacheUpdateIsDenied() throws Exception {
+  void warnsOnceWhenServerDeniesUploads() throws Exception {
     RemoteActionCache remoteCache = fixture.optionalCache(fixture.server());
     fakeServer.fail("UpdateActionResult", Status.PERMISSION_DENIED.withDescription("read only"));
     for (int i = 0; i < 3; i++) {
@@ -134,7 +134,7 @@ final class RemoteActionCacheTest {
         .startsWith("results are not shared: ")
         .contains("does not allow this", "(read only)");
     assertThat(fakeServer.count("UpdateActionResult")).isEqualTo(1);
-    // Lookups still reach the server.
+    // Uploads are now disabled, but lookups still reach the server.
     assertThat(remoteCache.get(fixture.action())).isEmpty();
     assertThat(fakeServer.count("GetActionResult")).isEqualTo(1);
   }
@@ -180,9 +180,9 @@ final class RemoteActionCacheTest {
   @Test
   void acceptsCacheServerWithoutExecutionSupport() throws Exception {
     fakeServer.capabilities = FakeServer.usual().toBuilder().clearExecutionCapabilities().build();
-    try (RemoteCluster cluster = fixture.connectForCaching(fixture.connectionOptions())) {
-      assertThat(cluster.executesActions()).isFalse();
-      assertThat(cluster.actionCache().get(fixture.action())).isEmpty();
+    try (RemoteBuildClient client = fixture.connectForCaching(fixture.connectionOptions())) {
+      assertThat(client.executesActions()).isFalse();
+      assertThat(client.actionCache().get(fixture.action())).isEmpty();
     }
   }
 

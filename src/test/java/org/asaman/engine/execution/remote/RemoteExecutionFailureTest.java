@@ -112,7 +112,8 @@ final class RemoteExecutionFailureTest {
     assertThat(fakeServer.cas.stored).doesNotHaveDuplicates();
   }
 
-  /// Returns true if the server has the folder and all its descendants.
+  /// Returns true if the folder is fully uploaded to the server, including all files and
+  /// subfolders.
   private boolean serverHasTree(Digest folder) throws IOException {
     byte[] message = fakeServer.cas.blobs.get(folder);
     if (message == null) {
@@ -160,7 +161,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void timesOutWhenServerHangs() throws Exception {
-    RemoteServer server = fixture.server(SHORT_TIMEOUTS);
+    RemoteServerSession server = fixture.server(SHORT_TIMEOUTS);
     CountDownLatch unblockServer = new CountDownLatch(1);
     fakeServer.cas.altered =
         content -> {
@@ -170,7 +171,7 @@ final class RemoteExecutionFailureTest {
     Digest digest = fakeServer.cas.put(RemoteServerFixture.WHEEL_BYTES);
     assertThat(
             fixture.expectServerError(() ->
-                new CasClient(server.connection, server.capabilities, fixture.store)
+                new ContentAddressableStorageClient(server.connection, server.capabilities, fixture.store)
                     .download(List.of(digest))))
         .contains("gave no answer in time when asked for content");
     assertThat(fakeServer.count("BatchReadBlobs")).isEqualTo(2);
@@ -205,7 +206,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reattachesToOperationAfterStreamError() throws Exception {
+  void reconnectsToRunningActionAfterStreamError() throws Exception {
     fakeServer.execute =
         (_, responses) -> {
           String name = fakeServer.newName();
@@ -262,7 +263,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reattachesWhenStreamEndsWithoutResult() throws Exception {
+  void reconnectsWhenStreamEndsWithoutResult() throws Exception {
     fakeServer.execute =
         (_, responses) -> {
           String name = fakeServer.newName();
@@ -275,7 +276,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reattachesWhenStreamGoesIdle() throws Exception {
+  void reconnectsWhenStreamGoesIdle() throws Exception {
     ActionExecutor executor = fixture.executor(SHORT_TIMEOUTS);
     fakeServer.execute =
         (_, responses) -> {
@@ -290,7 +291,7 @@ final class RemoteExecutionFailureTest {
 
   @ParameterizedTest
   @EnumSource(names = {"STREAM", "RESPONSE", "OPERATION"})
-  void reuploadsEvictedInput(ErrorLocation errorLocation) throws Exception {
+  void reuploadsInputThatServerEvicted(ErrorLocation errorLocation) throws Exception {
     Digest input = Digest.ofUtf8("input");
     AtomicInteger executions = new AtomicInteger();
     fakeServer.execute =
@@ -308,7 +309,8 @@ final class RemoteExecutionFailureTest {
     assertThat(fakeServer.cas.blobs).containsKey(input);
   }
 
-  /// The parts of an `Execute` call in which a server can report a missing blob.
+  /// Where the fake server puts an error: in the gRPC stream's status, in the `ExecuteResponse`, or
+  /// in the `Operation`.
   enum ErrorLocation {
     STREAM,
     RESPONSE,
@@ -362,7 +364,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void doesNotRetryFailedPreconditionWithoutMissingBlob() throws Exception {
+  void doesNotRetryWhenServerRefusesAction() throws Exception {
     ActionExecutor executor = fixture.executor();
     fakeServer.fail("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
@@ -390,7 +392,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reexecutesCachedFailure() throws Exception {
+  void rerunsActionIfServerReturnsCachedFailure() throws Exception {
     fakeServer.results.put(
         fixture.action().digest(), Reapi.ActionResult.newBuilder().setExitCode(1).build());
     fixture.assertHasWheel(fixture.execute());
@@ -399,7 +401,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void returnsUncachedFailureWithoutRetry() throws Exception {
+  void doesNotRetryBuildThatExitsWithError() throws Exception {
     fakeServer.work =
         _ ->
             Reapi.ActionResult.newBuilder()
@@ -548,7 +550,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void neitherRetriesNorPrintsRejectedCredentials() throws Exception {
+  void redactsCredentialsFromAuthenticationError() throws Exception {
     for (Status.Code code : List.of(Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED)) {
       fakeServer.calls.clear();
       String secret = "Bearer a-very-secret-token";
@@ -602,7 +604,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void appliesBackpressureToFloodingServer() throws Exception {
+  void throttlesServerThatSendsUpdatesTooFast() throws Exception {
     AtomicInteger sentCount = new AtomicInteger();
     ByteString payload = ByteString.copyFrom(new byte[1 << 20]);
     fakeServer.execute =
@@ -684,7 +686,7 @@ final class RemoteExecutionFailureTest {
   }
 
   @Test
-  void reportsMalformedExecuteStream() throws Exception {
+  void reportsMalformedResponseToExecuteCall() throws Exception {
     ActionExecutor executor = fixture.executor();
     fakeServer.garbled.add("Execute");
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))

@@ -34,8 +34,8 @@ import org.asaman.testing.FakeCas;
 import org.asaman.testing.FakeServer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/// Provides a fake remote server that tests can make fail, a local cache, a sample action, and
-/// clients with fast retries.
+/// Sets up remote execution tests: a fake server, a local cache, a sample action and clients with
+/// fast retries.
 final class RemoteServerFixture implements AutoCloseable {
   /// Retries almost immediately, but keeps the timeouts long enough for a slow test machine.
   static final RetryPolicy FAST_RETRIES =
@@ -65,13 +65,14 @@ final class RemoteServerFixture implements AutoCloseable {
     fakeServer.work = _ -> wheelResult();
   }
 
-  /// Returns a result with the sample wheel inside an output folder, as BuildBox servers report
-  /// outputs.
+  /// Returns a successful action result with the sample wheel. The wheel is listed inside an output
+  /// folder, as BuildBox remote execution servers do.
   Reapi.ActionResult wheelResult() {
     return resultWithWheel(WHEEL_BYTES).build();
   }
 
-  /// Stores the wheel on the fake server and returns a result that has it as its output.
+  /// Stores a wheel on the fake server, and returns an action result that lists the wheel as
+  /// output.
   Reapi.ActionResult.Builder resultWithWheel(byte[] wheel) {
     Digest digest = fakeServer.cas.put(wheel);
     MerkleDirectory folder =
@@ -85,8 +86,8 @@ final class RemoteServerFixture implements AutoCloseable {
                 .setTreeDigest(FakeCas.message(fakeServer.cas.put(encodeTree(folder.toBytes())))));
   }
 
-  /// Encodes a REAPI `Tree` with arbitrary bytes as its root. A `BytesValue` has the same wire
-  /// format, since both use field 1.
+  /// Encodes a protobuf `Tree` message whose root directory may be invalid bytes. `Tree.Builder`
+  /// cannot do that, so this uses `BytesValue`, which has the same wire format.
   static byte[] encodeTree(byte[] root) {
     return BytesValue.of(ByteString.copyFrom(root)).toByteArray();
   }
@@ -140,21 +141,21 @@ final class RemoteServerFixture implements AutoCloseable {
     return connection;
   }
 
-  RemoteServer server() throws InterruptedException {
+  RemoteServerSession server() throws InterruptedException {
     return server(FAST_RETRIES);
   }
 
-  RemoteServer server(RetryPolicy retryPolicy) throws InterruptedException {
+  RemoteServerSession server(RetryPolicy retryPolicy) throws InterruptedException {
     return server(openConnection(retryPolicy), /* executesActions= */ true);
   }
 
-  private RemoteServer server(GrpcConnection connection, boolean executesActions)
+  private RemoteServerSession server(GrpcConnection connection, boolean executesActions)
       throws InterruptedException {
-    return new RemoteServer(
-        connection, RemoteCapabilities.query(connection, executesActions), store);
+    return new RemoteServerSession(
+        connection, RemoteServerCapabilities.query(connection, executesActions), store);
   }
 
-  /// Returns an executor for the fake server that skips the worker probe.
+  /// Returns an executor that runs actions on the fake server, without first checking its workers.
   ActionExecutor executor() throws InterruptedException {
     return executor(FAST_RETRIES);
   }
@@ -163,31 +164,31 @@ final class RemoteServerFixture implements AutoCloseable {
     return executor(server(retryPolicy), CachePolicy.USE);
   }
 
-  ActionExecutor executor(RemoteServer server, CachePolicy cachePolicy) {
+  ActionExecutor executor(RemoteServerSession server, CachePolicy cachePolicy) {
     return new RemoteExecutor(server, Optional.empty(), requiredCache(server), cachePolicy, 1);
   }
 
-  RemoteActionCache requiredCache(RemoteServer server) {
+  RemoteActionCache requiredCache(RemoteServerSession server) {
     return new RemoteActionCache(server, /* required= */ true, warnings::add);
   }
 
-  RemoteActionCache optionalCache(RemoteServer server) {
+  RemoteActionCache optionalCache(RemoteServerSession server) {
     return new RemoteActionCache(server, /* required= */ false, warnings::add);
   }
 
-  RemoteCluster connectForExecution(RemoteConnectionOptions options) throws InterruptedException {
+  RemoteBuildClient connectForExecution(RemoteConnectionOptions options) throws InterruptedException {
     return connect(options, /* executesActions= */ true);
   }
 
-  RemoteCluster connectForCaching(RemoteConnectionOptions options) throws InterruptedException {
+  RemoteBuildClient connectForCaching(RemoteConnectionOptions options) throws InterruptedException {
     return connect(options, /* executesActions= */ false);
   }
 
-  private RemoteCluster connect(RemoteConnectionOptions options, boolean executesActions)
+  private RemoteBuildClient connect(RemoteConnectionOptions options, boolean executesActions)
       throws InterruptedException {
-    return new RemoteCluster(
+    return new RemoteBuildClient(
         server(openConnection(options, FAST_RETRIES), executesActions),
-        new RemoteCluster.Usage(executesActions, CachePolicy.USE, 2),
+        new RemoteBuildClient.Usage(executesActions, CachePolicy.USE, 2),
         warnings::add);
   }
 
@@ -203,8 +204,8 @@ final class RemoteServerFixture implements AutoCloseable {
     assertThat(store.read(wheel.orElseThrow())).isEqualTo(WHEEL_BYTES);
   }
 
-  /// Asserts that the call fails with a one-line error that names the server, and caches no wheel.
-  /// Returns the error message.
+  /// Asserts that the call fails with a one-line error that names the server, and returns that
+  /// line. Also asserts that the sample wheel was not cached.
   String expectServerError(ThrowingCallable call) {
     Throwable thrown = catchThrowable(call);
     assertThat(thrown).isInstanceOf(AsamanException.class);

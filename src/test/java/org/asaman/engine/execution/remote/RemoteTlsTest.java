@@ -114,7 +114,7 @@ final class RemoteTlsTest {
   private static RemoteConnectionOptions connectionOptions(
       FakeServer server, String scheme, Optional<String> caName, Optional<String> clientName) {
     return new RemoteConnectionOptions(
-        RemoteAddress.parse(scheme + "://127.0.0.1:" + server.port()),
+        RemoteServerUrl.parse(scheme + "://127.0.0.1:" + server.port()),
         new TreeMap<>(),
         caName.map(name -> certificateFolder.resolve(name + ".pem")),
         clientName.map(name -> certificateFolder.resolve(name + ".pem")),
@@ -145,11 +145,11 @@ final class RemoteTlsTest {
     try (RemoteServerFixture fixture =
             new RemoteServerFixture(
                 workFolder, new FakeServer(serverCredentials("server", /* mutual= */ false)));
-        RemoteCluster cluster =
+        RemoteBuildClient client =
             fixture.connectForExecution(
                 connectionOptions(
                     fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.empty()))) {
-      assertThat(cluster.name()).startsWith("grpcs://");
+      assertThat(client.name()).startsWith("grpcs://");
       assertThat(fixture.fakeServer.count("GetCapabilities")).isEqualTo(1);
     }
   }
@@ -159,11 +159,11 @@ final class RemoteTlsTest {
     try (RemoteServerFixture fixture =
             new RemoteServerFixture(
                 workFolder, new FakeServer(serverCredentials("server", /* mutual= */ true)));
-        RemoteCluster cluster =
+        RemoteBuildClient client =
             fixture.connectForExecution(
                 connectionOptions(
                     fixture.fakeServer, "grpcs", Optional.of("ca"), Optional.of("client")))) {
-      assertThat(cluster.executesActions()).isTrue();
+      assertThat(client.executesActions()).isTrue();
       assertThat(fixture.fakeServer.count("GetCapabilities")).isEqualTo(1);
     }
   }

@@ -12,10 +12,10 @@ import java.util.Optional;
 import org.asaman.engine.execution.action.DigestProtos;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.execution.remote.RemoteCluster.WorkerRequirements;
+import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
-import org.asaman.engine.toolchain.python.PythonLibraryPath;
+import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,23 +25,23 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests the probe that checks remote workers before anything is built on them.
 final class RemoteWorkerProbeTest {
   private RemoteServerFixture fixture;
-  private RemoteCluster cluster;
+  private RemoteBuildClient client;
   private Path python;
   private WorkerRequirements requirements;
 
   @BeforeEach
   void setUp(@TempDir Path folder) throws Exception {
     fixture = new RemoteServerFixture(folder);
-    cluster = fixture.connectForExecution(fixture.connectionOptions());
+    client = fixture.connectForExecution(fixture.connectionOptions());
     python = Files.writeString(folder.resolve("python"), "the interpreter");
     requirements =
         new WorkerRequirements(
-            "/usr/bin/python3", PythonLibraryPath.NONE, List.of(python), Optional.empty());
+            "/usr/bin/python3", PythonSharedLibraryPath.NONE, List.of(python), Optional.empty());
   }
 
   @AfterEach
   void tearDown() {
-    cluster.close();
+    client.close();
     fixture.close();
   }
 
@@ -64,26 +64,26 @@ final class RemoteWorkerProbeTest {
   }
 
   private String probeError() {
-    return fixture.expectServerError(() -> cluster.toolchain(requirements));
+    return fixture.expectServerError(() -> client.toolchain(requirements));
   }
 
   @Test
-  void fingerprintsWorkerToolchainOnce() {
+  void queriesWorkerCompilerVersionsOnlyOnce() {
     stubWorkerReport(
         "/tmp/asaman-workers",
         "the interpreter",
         /* network= */ false,
         "rustc 1.80.0",
         "cc 12.2\\nmore");
-    assertThat(cluster.toolchain(requirements).fingerprint())
+    assertThat(client.toolchain(requirements).fingerprint())
         .isEqualTo("rustc: rustc 1.80.0\ncc: cc 12.2\ncc: more");
-    assertThat(cluster.toolchain(requirements)).isEqualTo(cluster.toolchain(requirements));
+    assertThat(client.toolchain(requirements)).isEqualTo(client.toolchain(requirements));
     assertThat(fixture.fakeServer.count("Execute")).isEqualTo(1);
     assertThat(fixture.warnings).isEmpty();
   }
 
   @Test
-  void rejectsDifferentInterpreterAndCachesFailure() {
+  void rejectsWorkerWithDifferentPython() {
     stubWorkerReport("/tmp/asaman-workers", "another", /* network= */ false);
     String expectedMessage =
         fixture.fakeServer.address()
@@ -96,7 +96,7 @@ final class RemoteWorkerProbeTest {
   }
 
   @Test
-  void rejectsWorkerWithInputsNotAtFileSystemRoot() {
+  void rejectsWorkerWithUnexpectedWorkingDirectory() {
     stubWorkerReport(
         "/worker/build/1/root/tmp/asaman-workers", "the interpreter", /* network= */ false);
     assertThat(probeError())
@@ -107,7 +107,7 @@ final class RemoteWorkerProbeTest {
   @Test
   void warnsIfWorkerHasNetworkAccess() {
     stubWorkerReport("/tmp/asaman-workers", "the interpreter", /* network= */ true);
-    assertThat(cluster.toolchain(requirements)).isNotNull();
+    assertThat(client.toolchain(requirements)).isNotNull();
     assertThat(fixture.warnings).singleElement().asString().contains("have a network");
   }
 
@@ -129,8 +129,8 @@ final class RemoteWorkerProbeTest {
           _ ->
               RemoteServerFixture.resultWithFile(
                   "out/answer.json", fixture.fakeServer.cas.put(report.getBytes(UTF_8)));
-      try (RemoteCluster freshCluster = fixture.connectForExecution(fixture.connectionOptions())) {
-        assertThat(fixture.expectServerError(() -> freshCluster.toolchain(requirements)))
+      try (RemoteBuildClient freshClient = fixture.connectForExecution(fixture.connectionOptions())) {
+        assertThat(fixture.expectServerError(() -> freshClient.toolchain(requirements)))
             .contains("its workers ");
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
@@ -140,8 +140,7 @@ final class RemoteWorkerProbeTest {
     assertThat(probeError()).contains("its workers do not tell what they are");
   }
 
-  /// Creates a small rootfs, as [org.asaman.engine.execution.rootfs.RootfsCache] would materialize
-  /// it.
+  /// Creates a small root file system with three files and a symlink.
   private RootfsDirectory createRootfs(Path folder) throws Exception {
     Files.createDirectories(folder.resolve("usr/bin"));
     Files.createSymbolicLink(folder.resolve("bin"), Path.of("usr/bin"));
@@ -157,14 +156,14 @@ final class RemoteWorkerProbeTest {
   }
 
   @Test
-  void uploadsRootfsAndAcceptsMatchingWorker(@TempDir Path folder) throws Exception {
+  void acceptsWorkerThatUsesUploadedRootfs(@TempDir Path folder) throws Exception {
     RootfsDirectory rootfs = createRootfs(folder);
     requirements =
         new WorkerRequirements(
-            "/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+            "/usr/bin/p0", PythonSharedLibraryPath.NONE, List.of(), Optional.of(rootfs));
     stubWorkerReport(
         "/tmp/asaman-workers", rootfsHashesJson("program 2"), /* network= */ false, "[]");
-    assertThat(cluster.toolchain(requirements)).isEqualTo(SystemToolchain.NONE);
+    assertThat(client.toolchain(requirements)).isEqualTo(SystemToolchain.NONE);
     assertThat(fixture.fakeServer.cas.blobs.get(rootfs.digest())).isNotNull();
     for (int i = 0; i < 3; i++) {
       assertThat(fixture.fakeServer.cas.blobs.get(Digest.ofUtf8("program " + i))).isNotNull();
@@ -177,10 +176,10 @@ final class RemoteWorkerProbeTest {
   }
 
   @Test
-  void rejectsWorkerThatIgnoresRootfs(@TempDir Path folder) throws Exception {
+  void rejectsWorkerThatIgnoresUploadedRootfs(@TempDir Path folder) throws Exception {
     requirements =
         new WorkerRequirements(
-            "/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(createRootfs(folder)));
+            "/usr/bin/p0", PythonSharedLibraryPath.NONE, List.of(), Optional.of(createRootfs(folder)));
     stubWorkerReport(
         "/tmp/asaman-workers", rootfsHashesJson("the worker's own"), /* network= */ false, "[]");
     assertThat(probeError())
@@ -202,9 +201,9 @@ final class RemoteWorkerProbeTest {
     Path _ = Files.writeString(folder.resolve("usr/bin/p1"), "altered");
     requirements =
         new WorkerRequirements(
-            "/usr/bin/p0", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+            "/usr/bin/p0", PythonSharedLibraryPath.NONE, List.of(), Optional.of(rootfs));
     assertThat(
-            org.assertj.core.api.Assertions.catchThrowable(() -> cluster.toolchain(requirements)))
+            org.assertj.core.api.Assertions.catchThrowable(() -> client.toolchain(requirements)))
         .hasMessageContaining("was changed in the cache");
     assertThat(fixture.fakeServer.count("Execute")).isZero();
   }
@@ -219,13 +218,13 @@ final class RemoteWorkerProbeTest {
       RootfsDirectory rootfs = new RootfsDirectory(folder.resolve(name), tree.digest());
       requirements =
           new WorkerRequirements(
-              "/program", PythonLibraryPath.NONE, List.of(), Optional.of(rootfs));
+              "/program", PythonSharedLibraryPath.NONE, List.of(), Optional.of(rootfs));
       stubWorkerReport(
           "/tmp/asaman-workers",
           "{\"/program\": \"%s\"}".formatted(Digest.ofUtf8(name).hash()),
           /* network= */ false,
           "[]");
-      assertThat(cluster.toolchain(requirements)).isEqualTo(SystemToolchain.NONE);
+      assertThat(client.toolchain(requirements)).isEqualTo(SystemToolchain.NONE);
       assertThat(fixture.fakeServer.cas.blobs).containsKey(Digest.ofUtf8(name));
     }
   }

@@ -106,7 +106,7 @@ class ContainerImageTest {
   }
 
   @Test
-  void appliesLayersAndWhiteoutsInOrder() throws IOException {
+  void laterLayersOverwriteAndDeleteEarlierFiles() throws IOException {
     RootfsDirectory rootfs =
         openImage(
             layer("etc/a=1", "etc/b=1", "d/1=1", "d/in/2=1", "usr/lib/c=1", "lib->usr/lib", "f=1"),
@@ -143,7 +143,7 @@ class ContainerImageTest {
   }
 
   @Test
-  void rejectsWhiteoutOfCurrentOrParentFolder() throws IOException {
+  void rejectsLayerThatDeletesCurrentOrParentFolder() throws IOException {
     for (String name : List.of("..", ".", "")) {
       String layer = layer("etc/a=1", ".wh." + name + "=");
       assertThatThrownBy(() -> openImage(layer)).hasMessageContaining("deletes nothing");
@@ -159,7 +159,7 @@ class ContainerImageTest {
   }
 
   @Test
-  void acceptsEmptyLayerAndHardLinkIntoExcludedFolder() throws IOException {
+  void keepsHardLinkedFileWhenLinkTargetIsExcluded() throws IOException {
     String emptyLayer = writeBlob(new byte[1024]);
     assertThat(readFiles(openImage(layer("root/a=1", "etc/b=>root/a"), emptyLayer).folder()))
         .containsEntry("etc/b", "1")

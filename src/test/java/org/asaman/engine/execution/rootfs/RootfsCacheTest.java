@@ -126,7 +126,7 @@ class RootfsCacheTest {
   }
 
   @Test
-  void normalizesTimestampsAndKeepsPycFilesValid() throws Exception {
+  void normalizesTimestampsWithoutInvalidatingPycFiles() throws Exception {
     write("usr/lib/python3/m.py", "", "rw-r--r--");
     ByteBuffer header = ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN);
     byte[] bytecode = header.putInt(0x0a0d0da7).putInt(0).putInt(1_600_000_000).array();
@@ -146,19 +146,19 @@ class RootfsCacheTest {
   void detectsTarChangeDespiteSameSizeAndMtime() throws Exception {
     Path tar = createTar();
     assertThat(HostFileCache.fingerprint(tar)).as("a file of this very moment").isEmpty();
-    Optional<Digest> originalIdentity = awaitIdentity(tar);
+    Optional<Digest> originalFingerprint = awaitFingerprint(tar);
     FileTime modifiedTime = Files.getLastModifiedTime(tar);
     byte[] bytes = Files.readAllBytes(tar);
     String content = new String(bytes, UTF_8).replace("int a;", "int z;");
     Files.writeString(tar, content);
     Files.setLastModifiedTime(tar, modifiedTime);
     assertThat(Files.size(tar)).isEqualTo(bytes.length);
-    assertThat(awaitIdentity(tar)).isNotEqualTo(originalIdentity);
+    assertThat(awaitFingerprint(tar)).isNotEqualTo(originalFingerprint);
   }
 
-  /// Waits until the file is old enough for [HostFileCache#fingerprint] to trust its timestamps,
-  /// and returns that identity.
-  private static Optional<Digest> awaitIdentity(Path tar) throws Exception {
+  /// Waits for the file's fingerprint and returns it. A file that was just modified has none,
+  /// because its timestamps cannot be trusted yet.
+  private static Optional<Digest> awaitFingerprint(Path tar) throws Exception {
     Instant deadline = Instant.now().plusSeconds(10);
     while (HostFileCache.fingerprint(tar).isEmpty() && Instant.now().isBefore(deadline)) {
       Thread.sleep(100);
@@ -168,7 +168,7 @@ class RootfsCacheTest {
   }
 
   @Test
-  void rejectsTarWithHardLinkIntoExcludedFolder() throws Exception {
+  void rejectsTarWithHardLinkToExcludedFile() throws Exception {
     write("home/a", "content", "rw-r--r--");
     Files.createLink(sourceFolder.resolve("usr/z"), sourceFolder.resolve("home/a"));
     assertThat(open(sourceFolder).folder().resolve("usr/z")).hasContent("content");
@@ -207,7 +207,7 @@ class RootfsCacheTest {
   }
 
   @Test
-  void appliesArchiveSizeLimitToFolder() throws Exception {
+  void rejectsFolderThatExceedsSizeLimit() throws Exception {
     try (RandomAccessFile sparseFile =
         new RandomAccessFile(sourceFolder.resolve("usr/sparse").toFile(), "rw")) {
       sparseFile.setLength(15L << 40);

@@ -16,7 +16,7 @@ import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,8 +44,8 @@ final class InterpreterPrefixMountTest {
       Path _ = Files.writeString(file, "secret\n");
     }
     runOnHost("mkfifo", project.resolve("pipe").toString());
-    Interpreter interpreter =
-        Interpreter.probe(project.resolve("bin/python").toString(), System.getenv());
+    PythonInterpreter interpreter =
+        PythonInterpreter.probe(project.resolve("bin/python").toString(), System.getenv());
     assertThat(interpreter.prefix()).isEqualTo(project);
 
     String output =
@@ -77,7 +77,7 @@ final class InterpreterPrefixMountTest {
     assertThat(result.exitCode()).as(result.stdout()).isZero();
   }
 
-  private String runInSandbox(SandboxKind kind, Interpreter python, String script)
+  private String runInSandbox(SandboxKind kind, PythonInterpreter python, String script)
       throws Exception {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       MerkleTreeBuilder tree = new MerkleTreeBuilder();

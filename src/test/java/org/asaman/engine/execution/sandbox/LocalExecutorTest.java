@@ -25,7 +25,7 @@ import org.asaman.engine.execution.action.ActionResult;
 import org.asaman.engine.execution.action.ActionTimeout;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.execution.remote.ActionCache;
+import org.asaman.engine.execution.remote.ActionResultCache;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -311,7 +311,7 @@ final class LocalExecutorTest {
 
   @Test
   void actionCacheMissesWhenBlobIsDeleted() throws IOException, InterruptedException {
-    ActionCache cache = new ActionCache(store, Optional.empty());
+    ActionResultCache cache = new ActionResultCache(store, Optional.empty());
     Digest emptyTree = new MerkleTreeBuilder().store(store);
     Action action =
         new Action(emptyTree, emptyTree, "", ExecutionProperties.DEFAULT, Duration.ZERO);

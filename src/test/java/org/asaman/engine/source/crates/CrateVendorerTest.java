@@ -32,7 +32,7 @@ import org.asaman.engine.host.cache.HostFileCache;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.sdist.CargoFilePaths;
 import org.asaman.engine.source.sdist.SourceTree;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
@@ -346,7 +346,7 @@ class CrateVendorerTest {
                 : new SourceTree.Entry.File(
                     store.put(text.replace("AT", untrustedServer.authority()).getBytes(UTF_8)))));
     SourceTree tree = new SourceTree(entries);
-    Interpreter python = Interpreter.probe("python3", environment);
+    PythonInterpreter python = PythonInterpreter.probe("python3", environment);
     CrateVendorer vendorer =
         new CrateVendorer(
             store,

@@ -41,7 +41,7 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.PyRattlerClient;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
-import org.asaman.engine.toolchain.python.Interpreter;
+import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.PinFile;
@@ -58,7 +58,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Tests pin resolution with the real conda solver against a local channel of tiny packages.
 final class CondaPinResolverTest {
-  private static final Interpreter PYTHON = Interpreter.probe("python3", System.getenv());
+  private static final PythonInterpreter PYTHON = PythonInterpreter.probe("python3", System.getenv());
   private static final String COMPILER_PACKAGES =
       "binutils_impl_linux-64 diffutils gawk gxx_impl_linux-64 gzip make patch pkg-config which zlib";
 

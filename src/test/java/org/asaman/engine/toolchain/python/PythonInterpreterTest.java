@@ -14,11 +14,11 @@ import org.asaman.formats.problem.Problem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class InterpreterTest {
+class PythonInterpreterTest {
   @TempDir Path folder;
 
-  private static Interpreter probeSystemPython() {
-    return Interpreter.probe("python3", System.getenv());
+  private static PythonInterpreter probeSystemPython() {
+    return PythonInterpreter.probe("python3", System.getenv());
   }
 
   private Path writeScript(String name, String text) throws IOException {
@@ -28,7 +28,7 @@ class InterpreterTest {
 
   private static void assertRejected(
       String name, Map<String, String> environment, String expectedMessage) {
-    assertThatThrownBy(() -> Interpreter.probe(name, environment))
+    assertThatThrownBy(() -> PythonInterpreter.probe(name, environment))
         .isInstanceOfSatisfying(
             AsamanException.class,
             e ->
@@ -39,8 +39,8 @@ class InterpreterTest {
   }
 
   @Test
-  void resolvesBinaryToElfExecutable() throws IOException {
-    Interpreter python = probeSystemPython();
+  void resolvesPythonCommandToNativeExecutable() throws IOException {
+    PythonInterpreter python = probeSystemPython();
 
     assertThat(python.binary()).isExecutable().isEqualTo(python.binary().toRealPath());
     assertThat(Files.newInputStream(python.binary()).readNBytes(4))
@@ -48,8 +48,8 @@ class InterpreterTest {
   }
 
   @Test
-  void reportsAllMarkersWithConsistentVersions() {
-    Interpreter python = probeSystemPython();
+  void reportsAllEnvironmentMarkers() {
+    PythonInterpreter python = probeSystemPython();
 
     assertThat(python.markers()).hasSize(11).doesNotContainValue("");
     assertThat(python.version()).startsWith(python.minorVersion() + ".");
@@ -68,25 +68,25 @@ class InterpreterTest {
   }
 
   @Test
-  void resolvesShimScript() throws IOException {
-    Interpreter python = probeSystemPython();
+  void findsInterpreterBehindWrapperScript() throws IOException {
+    PythonInterpreter python = probeSystemPython();
     Path shim =
         writeScript(
             "python3", "#!/bin/sh\necho some notice\nexec '" + python.executable() + "' \"$@\"\n");
 
-    assertThat(Interpreter.probe(shim.toString(), System.getenv())).isEqualTo(python);
-    assertThat(Interpreter.probe("python3", Map.of("PATH", folder.toString()))).isEqualTo(python);
+    assertThat(PythonInterpreter.probe(shim.toString(), System.getenv())).isEqualTo(python);
+    assertThat(PythonInterpreter.probe("python3", Map.of("PATH", folder.toString()))).isEqualTo(python);
   }
 
   @Test
-  void virtualEnvironmentHasOwnPrefixButSameFingerprint() throws IOException {
-    Interpreter python = probeSystemPython();
+  void virtualEnvironmentHasSameFingerprintAsBasePython() throws IOException {
+    PythonInterpreter python = probeSystemPython();
     Path venv = folder.resolve("env");
     Files.createDirectories(venv.resolve("bin"));
     Files.writeString(venv.resolve("pyvenv.cfg"), "home = " + python.binary().getParent() + "\n");
     Files.createSymbolicLink(venv.resolve("bin/python"), python.binary());
 
-    Interpreter venvPython = Interpreter.probe(venv.resolve("bin/python").toString(), Map.of());
+    PythonInterpreter venvPython = PythonInterpreter.probe(venv.resolve("bin/python").toString(), Map.of());
 
     assertThat(venvPython.prefix()).isEqualTo(venv);
     assertThat(venvPython.executable()).isEqualTo(venv.resolve("bin/python"));
@@ -102,7 +102,7 @@ class InterpreterTest {
     Map<String, String> environment =
         new TreeMap<>(Map.of("PATH", "/usr/bin:/bin", "ZZ", "secret"));
 
-    assertThatThrownBy(() -> Interpreter.probe(script.toString(), environment))
+    assertThatThrownBy(() -> PythonInterpreter.probe(script.toString(), environment))
         .hasMessageNotContaining("secret");
   }
 
@@ -128,7 +128,7 @@ class InterpreterTest {
     assertRejected(silentScript, Map.of(), "exit code 0");
     assertRejected(failingScript, Map.of("PATH", "/usr/bin:/bin"), "exit code 7: no way");
     assertRejected(shim, Map.of("PATH", "/usr/bin:/bin"), "exit code 127: not here)");
-    assertThatThrownBy(() -> Interpreter.probe(echoScript, Map.of("PATH", "/usr/bin:/bin")))
+    assertThatThrownBy(() -> PythonInterpreter.probe(echoScript, Map.of("PATH", "/usr/bin:/bin")))
         .satisfies(e -> assertThat(e.getMessage()).contains("no -I").hasSizeLessThan(500));
     assertRejected(badShebangScript, Map.of(), "cannot be started");
   }

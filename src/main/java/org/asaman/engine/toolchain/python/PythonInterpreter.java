@@ -16,23 +16,22 @@ import org.asaman.formats.wheel.WheelTag;
 
 /// The properties of a Python interpreter, collected by running it once.
 ///
-/// @param executable the program to start, with shims resolved; in a virtual environment, the
-///   environment's own Python, which sees its packages
-/// @param binary the executable with symlinks resolved, which new virtual environments link to
+/// @param executable the program to start, such as `.venv/bin/python`; never a wrapper such as a
+///   pyenv shim
+/// @param binary `executable` with symlinks resolved; new virtual environments link to this file
 /// @param prefix `sys.prefix`, which differs from `basePrefix` in a virtual environment
 /// @param sitePackages the path of `site-packages`, relative to a virtual environment's root
 /// @param cacheTag the tag in `.pyc` file names, such as `cpython-312`; empty if bytecode is not
 ///   cached
 /// @param platform `sysconfig.get_platform()`, such as `linux-x86_64`
 /// @param libc the C library and its version, such as `glibc 2.36`; empty if unknown
-/// @param libraries the interpreter's own shared libraries, such as libpython; empty if it is
-///   statically linked
+/// @param libraries shared libraries such as libpython; empty for a statically linked Python
 /// @param configVars the `sysconfig` variables that affect extension modules
-/// @param markers the eleven environment marker variables of PEP 508
+/// @param markers the environment marker values of PEP 508
 /// @param fingerprint sorted `key=value` lines with every property that can affect a wheel
-/// @param context the host or rootfs in which the interpreter runs, and to which all these paths
-///   refer
-public record Interpreter(
+/// @param context where the interpreter runs: on the host, or in the file system given with
+///   `--root`. All paths are as seen from there.
+public record PythonInterpreter(
     Path executable,
     Path binary,
     Path prefix,
@@ -51,29 +50,30 @@ public record Interpreter(
   /// Finds an interpreter on the host and runs it to collect its properties.
   ///
   /// @param pathOrName a path, a program name on `PATH`, or a version such as `3.12`
-  public static Interpreter probe(String pathOrName, Map<String, String> environment) {
+  public static PythonInterpreter probe(String pathOrName, Map<String, String> environment) {
     return probe(pathOrName, environment, ProcessExecutionContext.HOST, HostFileCache.disabled());
   }
 
-  /// Finds an interpreter on the host or in a rootfs, and runs it to collect its properties.
+  /// Finds an interpreter and runs it to collect its properties.
   ///
-  /// @param fileCache caches the probe's output and the digests of the interpreter's files
-  public static Interpreter probe(
+  /// @param context where to look: on the host, or in the file system given with `--root`
+  /// @param fileCache avoids running and hashing an unchanged interpreter again
+  public static PythonInterpreter probe(
       String pathOrName,
       Map<String, String> environment,
       ProcessExecutionContext context,
       HostFileCache fileCache) {
     String program = pathOrName.matches("3(\\.\\d+t?)?") ? "python" + pathOrName : pathOrName;
-    return new InterpreterProbe(program, environment, context, PythonLibraryPath.NONE)
+    return new PythonInterpreterInspector(program, environment, context, PythonSharedLibraryPath.NONE)
         .run(fileCache);
   }
 
   /// Returns a copy whose markers and wheel tags describe another platform. Its paths and
   /// fingerprint remain those of this interpreter.
-  public Interpreter withPlatform(String otherPlatform, String machine) {
+  public PythonInterpreter withPlatform(String otherPlatform, String machine) {
     SortedMap<String, String> newMarkers = new TreeMap<>(markers);
     newMarkers.put("platform_machine", machine);
-    return new Interpreter(
+    return new PythonInterpreter(
         executable,
         binary,
         prefix,
@@ -94,24 +94,25 @@ public record Interpreter(
     return PythonBuildTarget.of(name().minor(), platform);
   }
 
-  /// Returns the Python that launched asaman, if any.
+  /// Returns the Python that ran asaman's launcher script, or empty if Java was started directly.
   public static Optional<Path> launcher() {
     return Optional.ofNullable(System.getProperty("asaman.python")).map(Path::of);
   }
 
-  /// Returns the library path needed by any process that runs this interpreter, directly or as a
-  /// child.
-  public PythonLibraryPath libraryPath() {
+  /// Returns the folders that must be on `LD_LIBRARY_PATH` to start this interpreter.
+  public PythonSharedLibraryPath libraryPath() {
     return installation.libraryPath();
   }
 
-  /// Returns the library path for a process on the host. It is empty for an interpreter in a
-  /// rootfs, because a rootfs must not choose which libraries the host loads.
-  public PythonLibraryPath hostLibraryPath() {
-    return context.isHost() ? libraryPath() : PythonLibraryPath.NONE;
+  /// Returns the folders to add to `LD_LIBRARY_PATH` for a process on the host. Returns none if the
+  /// interpreter comes from `--root`: an untrusted image must not choose the libraries that the
+  /// host loads.
+  public PythonSharedLibraryPath hostLibraryPath() {
+    return context.isHost() ? libraryPath() : PythonSharedLibraryPath.NONE;
   }
 
-  /// Returns the paths that must resolve to the same files inside and outside a sandbox.
+  /// Returns the interpreter's executable and installation folders. A sandbox must expose them at
+  /// the same paths as the host.
   public List<Path> installationPaths() {
     return List.of(
         basePrefix, prefix, installation.prefix(), installation.configuredPrefix(), executable);
@@ -147,16 +148,16 @@ public record Interpreter(
 
   /// Returns one line per installed package, sorted, with its name, version and `RECORD` digest.
   public String listInstalledPackages(Map<String, String> environment) {
-    return new InterpreterProbe(executable.toString(), environment, context, libraryPath())
+    return new PythonInterpreterInspector(executable.toString(), environment, context, libraryPath())
         .listInstalledPackages();
   }
 
   /// Returns the wheel tags that this interpreter supports, most preferred first.
   public List<WheelTag> tags() {
-    return SupportedTags.of(this).all();
+    return SupportedWheelTags.of(this).all();
   }
 
-  /// Creates the error to throw if this interpreter does not meet a run's requirements.
+  /// Creates an error that tells the user why this interpreter cannot be used.
   public AsamanException unsuitableError(String message, String hint) {
     return new AsamanException(new Problem.BadInterpreter(executable.toString(), message, hint));
   }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// The folders that a Python interpreter needs on `LD_LIBRARY_PATH`. Most interpreters need none.
-public record PythonLibraryPath(List<Path> folders) {
-  public static final PythonLibraryPath NONE = new PythonLibraryPath(List.of());
+public record PythonSharedLibraryPath(List<Path> folders) {
+  public static final PythonSharedLibraryPath NONE = new PythonSharedLibraryPath(List.of());
 
   static final String LD_LIBRARY_PATH = "LD_LIBRARY_PATH";
 

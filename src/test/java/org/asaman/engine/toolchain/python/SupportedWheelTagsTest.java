@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SupportedTagsTest {
-  /// Tolerates two differences between pip versions: they rank plain `linux` tags differently, and
-  /// older ones lack `cp3X-none-any`.
+class SupportedWheelTagsTest {
+  /// Compares asaman's wheel tags with those of the installed pip. Ignores what varies between pip
+  /// versions: the position of `linux_*` tags, and whether `cp3X-none-any` is listed.
   @Test
-  void matchesPipTagsAndOrder() throws IOException {
+  void listsSameTagsInSameOrderAsPip() throws IOException {
     List<String> pipTags =
         new ProcessBuilder(
                 "python3",
@@ -20,7 +20,7 @@ class SupportedTagsTest {
             .inputReader()
             .readAllLines();
     List<String> actualTags =
-        Interpreter.probe("python3", System.getenv()).tags().stream()
+        PythonInterpreter.probe("python3", System.getenv()).tags().stream()
             .map(Object::toString)
             .toList();
     assertThat(actualTags)

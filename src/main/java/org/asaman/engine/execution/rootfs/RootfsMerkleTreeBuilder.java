@@ -18,17 +18,19 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.archive.ArchiveMemberSink;
 import org.asaman.formats.digest.Digest;
 
-/// Computes the Merkle digest of a rootfs from its entries, and optionally writes them to a folder.
+/// Computes the Merkle digest of a root file system, and optionally copies the files to a folder.
 ///
-/// File modes are reduced to the executable bit. Folders that sandboxes never take from a rootfs,
-/// such as `/proc` and `/tmp`, are kept but left empty.
-final class RootfsTreeBuilder implements ArchiveMemberSink {
+/// Of a file's permissions, only the executable bit is kept. Folders such as `/proc` and `/tmp` are
+/// left empty, because builds never see their contents.
+final class RootfsMerkleTreeBuilder implements ArchiveMemberSink {
   private final Optional<ArchiveExtractor> extractor;
   private final MerkleTreeBuilder tree = new MerkleTreeBuilder();
   private final Map<String, Node.File> files = new HashMap<>();
 
-  /// @param destination an empty folder to write the entries to; if absent, they are only hashed
-  RootfsTreeBuilder(Optional<Path> destination) throws IOException {
+  /// Starts an empty tree.
+  ///
+  /// @param destination an empty folder to copy the files to; if absent, the files are only hashed
+  RootfsMerkleTreeBuilder(Optional<Path> destination) throws IOException {
     this.extractor = destination.map(folder -> new ArchiveExtractor(new ExtractionDirectory(folder)));
     if (destination.isPresent()) {
       FilePermissions.makeTraversable(destination.get());
@@ -41,7 +43,7 @@ final class RootfsTreeBuilder implements ArchiveMemberSink {
     return slash < 0 || !RootfsDirectory.EXCLUDED_DIRECTORIES.contains(path.substring(0, slash));
   }
 
-  /// Returns the digest of each regular file, keyed by its path resolved against `folder`.
+  /// Returns the digest of each regular file, keyed by the file's path under `folder`.
   Map<Path, Digest> fileDigests(Path folder) {
     return files.entrySet().stream()
         .collect(

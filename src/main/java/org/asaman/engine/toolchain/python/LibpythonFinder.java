@@ -9,22 +9,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 
-/// Finds the shared library folders of a Python whose binary has no rpath to them.
-record PythonLibraryFinder(ProcessExecutionContext context) {
+/// Finds the folders that hold libpython, for interpreters that need `LD_LIBRARY_PATH` to start.
+record LibpythonFinder(ProcessExecutionContext context) {
 
   /// Returns the absolute folders in `LD_LIBRARY_PATH`. Relative ones are dropped, because they
   /// would load code from the working directory.
-  static PythonLibraryPath fromEnvironment(Map<String, String> environment) {
-    return new PythonLibraryPath(
-        Stream.of(environment.getOrDefault(PythonLibraryPath.LD_LIBRARY_PATH, "").split(":"))
+  static PythonSharedLibraryPath fromEnvironment(Map<String, String> environment) {
+    return new PythonSharedLibraryPath(
+        Stream.of(environment.getOrDefault(PythonSharedLibraryPath.LD_LIBRARY_PATH, "").split(":"))
             .filter(folder -> folder.startsWith("/") && !folder.contains("\0"))
             .map(Path::of)
             .toList());
   }
 
-  /// Returns the `lib` and `lib64` folders that exist next to the program's real `bin` folder.
-  PythonLibraryPath findLibraryPath(Path program) {
-    return new PythonLibraryPath(
+  /// Returns a Python's existing `lib` and `lib64` folders, such as `/opt/py/lib` for
+  /// `/opt/py/bin/python`. Resolves symlinks in `program` first.
+  PythonSharedLibraryPath findLibraryPath(Path program) {
+    return new PythonSharedLibraryPath(
         realPath(program).map(Path::getParent).stream()
             .flatMap(bin -> Stream.of("lib", "lib64").map(bin::resolveSibling))
             .filter(folder -> Files.isDirectory(context.toHostPath(folder)))
@@ -33,7 +34,8 @@ record PythonLibraryFinder(ProcessExecutionContext context) {
             .toList());
   }
 
-  /// Returns true if the binary loaded another installation's libpython although it has its own.
+  /// Returns true if Python loaded the wrong libpython. That is the case if the installation of
+  /// `binary` has a different file with the same name as `library`.
   boolean isFromOtherInstallation(Path library, Path binary) {
     List<Path> ownLibraries =
         findLibraryPath(binary).folders().stream()
@@ -43,8 +45,8 @@ record PythonLibraryFinder(ProcessExecutionContext context) {
     return !ownLibraries.isEmpty() && !ownLibraries.contains(library);
   }
 
-  /// Resolves symlinks as a program in the execution context sees them. Returns empty if the path
-  /// does not exist.
+  /// Resolves symlinks. With `--root`, resolves them inside that file system, as in a chroot.
+  /// Returns empty if the path does not exist.
   private Optional<Path> realPath(Path path) {
     try {
       Path hostPath = context.toHostPath(path).toRealPath();

@@ -36,7 +36,7 @@ import org.asaman.formats.problem.AsamanException;
 /// streams large ones.
 ///
 /// Every downloaded blob is verified against its digest.
-record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, CacheStore store) {
+record ContentAddressableStorageClient(GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
   /// Limits a `FindMissingBlobs` request to about 1.5 MB.
   private static final int MAX_DIGESTS_PER_REQUEST = 20_000;
 
@@ -53,9 +53,9 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
   }
 
   /// Returns the blobs that the server does not have.
-  List<UploadBlob> findMissing(Collection<UploadBlob> blobs) throws InterruptedException {
+  List<UploadableBlob> findMissing(Collection<UploadableBlob> blobs) throws InterruptedException {
     Set<Reapi.Digest> missingDigests = new HashSet<>();
-    for (List<UploadBlob> batch :
+    for (List<UploadableBlob> batch :
         blobs.stream().gather(Gatherers.windowFixed(MAX_DIGESTS_PER_REQUEST)).toList()) {
       List<Reapi.Digest> digests =
           batch.stream().map(blob -> DigestProtos.toProto(blob.digest())).toList();
@@ -76,8 +76,8 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
         .toList();
   }
 
-  void upload(Collection<UploadBlob> blobs) throws InterruptedException {
-    for (UploadBlob blob : blobs) {
+  void upload(Collection<UploadableBlob> blobs) throws InterruptedException {
+    for (UploadableBlob blob : blobs) {
       long size = blob.digest().size();
       if (capabilities.maxBlobBytes() > 0 && size > capabilities.maxBlobBytes()) {
         throw connection.retrier.serverError(
@@ -85,15 +85,15 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
             "ask who runs it");
       }
     }
-    transferAll(blobs, UploadBlob::digest, byteStreamClient()::upload, this::uploadBatch);
+    transferAll(blobs, UploadableBlob::digest, byteStreamClient()::upload, this::uploadBatch);
   }
 
-  private void uploadBatch(List<UploadBlob> blobs) throws InterruptedException {
+  private void uploadBatch(List<UploadableBlob> blobs) throws InterruptedException {
     Reapi.BatchUpdateBlobsRequest.Builder request =
         Reapi.BatchUpdateBlobsRequest.newBuilder()
             .setInstanceName(connection.instance())
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256);
-    for (UploadBlob blob : blobs) {
+    for (UploadableBlob blob : blobs) {
       request.addRequests(toBatchEntry(blob));
     }
     long totalBytes = blobs.stream().mapToLong(blob -> blob.digest().size()).sum();
@@ -108,7 +108,7 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
     connection.bytesSent.add(totalBytes);
   }
 
-  private Reapi.BatchUpdateBlobsRequest.Request toBatchEntry(UploadBlob blob) {
+  private Reapi.BatchUpdateBlobsRequest.Request toBatchEntry(UploadableBlob blob) {
     boolean compressed =
         capabilities.supportsZstdBatchUploads() && blob.digest().size() >= MIN_BYTES_TO_COMPRESS;
     ByteString.Output data = ByteString.newOutput();
@@ -136,7 +136,8 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
   ///
   /// @throws MissingBlobException if the server lacks one of the blobs
   void download(Collection<Digest> digests) throws InterruptedException {
-    Digest _ = store.put(new byte[0]); // Servers need not store the empty blob.
+    // Create the empty blob locally, because servers are not required to store it.
+    Digest _ = store.put(new byte[0]);
     List<Digest> uncachedDigests =
         digests.stream().distinct().filter(digest -> !store.has(digest)).toList();
     transferAll(
@@ -169,8 +170,8 @@ record CasClient(GrpcConnection connection, RemoteCapabilities capabilities, Cac
     connection.bytesReceived.add(totalBytes);
   }
 
-  /// Caches one blob of a batch response and removes it from `pendingDigests`. A digest mismatch is
-  /// retried like any other failed call.
+  /// Verifies a downloaded blob, stores it in the local cache, and removes its digest from
+  /// `pendingDigests`. Throws a retryable error if the blob is corrupt.
   private void verifyAndStore(
       Reapi.BatchReadBlobsResponse.Response entry, Map<Reapi.Digest, Digest> pendingDigests) {
     Digest digest = pendingDigests.get(entry.getDigest());

@@ -6,22 +6,22 @@ import org.asaman.engine.execution.action.Action;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.host.cache.CacheStore;
 
-/// Holds a run's state for one server: the connection, the server's capabilities, and the uploader
-/// that tracks which blobs it has.
-final class RemoteServer {
-  /// The platform property that selects a container image on servers that do not support
-  /// [ExecutionProperties#ROOTFS_DIGEST].
+/// The state shared by all calls to one remote build server: the connection, capabilities, uploader
+/// and downloader.
+final class RemoteServerSession {
+  /// The property in `--remote-property container-image=IMAGE`. Users set it for servers that
+  /// cannot run builds in an uploaded root file system.
   private static final String CONTAINER_IMAGE_PROPERTY = "container-image";
 
   final GrpcConnection connection;
   final GrpcRetrier retrier;
-  final RemoteCapabilities capabilities;
+  final RemoteServerCapabilities capabilities;
   final CacheStore store;
   final BlobUploader uploader;
   final ActionResultDownloader resultDownloader;
 
-  RemoteServer(GrpcConnection connection, RemoteCapabilities capabilities, CacheStore store) {
-    CasClient cas = new CasClient(connection, capabilities, store);
+  RemoteServerSession(GrpcConnection connection, RemoteServerCapabilities capabilities, CacheStore store) {
+    ContentAddressableStorageClient cas = new ContentAddressableStorageClient(connection, capabilities, store);
     this.connection = connection;
     this.retrier = connection.retrier;
     this.capabilities = capabilities;
@@ -30,10 +30,10 @@ final class RemoteServer {
     this.resultDownloader = new ActionResultDownloader(store, cas, retrier);
   }
 
-  /// Serializes an action with the user's platform properties added. Without such properties, its
-  /// digest equals the local action digest.
-  UploadBlob serializeAction(Action action) {
-    return UploadBlob.of(action.toBytes(platformProperties(action)));
+  /// Serializes an action for the server, adding the user's `--remote-property` values. Any such
+  /// value changes the action's digest.
+  UploadableBlob serializeAction(Action action) {
+    return UploadableBlob.of(action.toBytes(platformProperties(action)));
   }
 
   private SortedMap<String, String> platformProperties(Action action) {
@@ -46,8 +46,8 @@ final class RemoteServer {
     return properties;
   }
 
-  /// Returns true if the action has a rootfs and the user has not replaced it with a container
-  /// image.
+  /// Returns true if the action's root file system must be uploaded. Returns false if there is
+  /// none, or if the user chose a `container-image` for the workers instead.
   boolean needsRootfsUpload(Action action) {
     return platformProperties(action).containsKey(ExecutionProperties.ROOTFS_DIGEST);
   }

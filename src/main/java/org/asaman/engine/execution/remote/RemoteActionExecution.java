@@ -26,8 +26,9 @@ import org.asaman.formats.digest.Digest;
 
 /// Tracks the remote execution of one action until it finishes or times out. Starts it with
 /// `Execute`, and reattaches with `WaitExecution` whenever the stream breaks or goes idle.
-final class RemoteOperation {
-  /// A stream that stays open longer than this resets the failure count.
+final class RemoteActionExecution {
+  /// If a gRPC stream stayed open this long before failing, earlier failures no longer count
+  /// towards the retry limit.
   private static final Duration HEALTHY_STREAM_DURATION = Duration.ofMinutes(1);
 
   private static final Metadata.Key<com.google.rpc.Status> STATUS_DETAILS_KEY =
@@ -52,9 +53,12 @@ final class RemoteOperation {
   private Instant deadline;
   private boolean executing;
 
-  /// @param executionTimeout counts from when the server reports that the action is executing
-  /// @param timeoutIncludingQueue applies until that report, which some servers never send
-  RemoteOperation(
+  /// Prepares the remote execution of one action.
+  ///
+  /// @param executionTimeout the time limit once the server reports the `EXECUTING` stage
+  /// @param timeoutIncludingQueue the time limit until then. It must also cover execution, because
+  ///   some servers never report that stage.
+  RemoteActionExecution(
       GrpcConnection connection,
       Digest actionDigest,
       boolean skipCacheLookup,
@@ -147,7 +151,8 @@ final class RemoteOperation {
     }
   }
 
-  /// Reports phase changes to the observer, and starts the execution timeout once the action runs.
+  /// Tells the observer whether the action is queued or building. Starts the execution timeout when
+  /// a worker begins the action.
   private void trackStage(Operation operation) {
     Reapi.ExecutionStage.Value stage;
     try {
@@ -225,8 +230,8 @@ final class RemoteOperation {
     }
     failures++;
     if (operationName.isEmpty()) {
-      // The action restarts with its full timeout. Unlike failures, restarts are never reset, so
-      // that a long action cannot restart forever.
+      // The action will run again from the start, with a fresh timeout. Count the restarts, so that
+      // this cannot repeat forever.
       restarts++;
       executing = false;
       deadline = Instant.now().plus(timeoutIncludingQueue);
@@ -237,15 +242,15 @@ final class RemoteOperation {
         Math.max(failures, restarts));
   }
 
-  /// Returns true for `FAILED_PRECONDITION` with a `MISSING` violation, which is how REAPI's
-  /// `Execute` reports missing inputs.
+  /// Returns true if the server rejected an action because an input blob is missing. Servers report
+  /// this as `FAILED_PRECONDITION` with a `MISSING` violation.
   private static boolean isMissingBlobError(StatusRuntimeException e) {
     if (e.getStatus().getCode() != Status.Code.FAILED_PRECONDITION || e.getTrailers() == null) {
       return false;
     }
     com.google.rpc.Status status = e.getTrailers().get(STATUS_DETAILS_KEY);
     List<Any> details = status == null ? List.of() : status.getDetailsList();
-    return details.stream().anyMatch(RemoteOperation::hasMissingViolation);
+    return details.stream().anyMatch(RemoteActionExecution::hasMissingViolation);
   }
 
   private static boolean hasMissingViolation(Any detail) {
@@ -258,8 +263,8 @@ final class RemoteOperation {
     }
   }
 
-  /// Tries to cancel an unfinished operation. A server without cancellation is left to notice that
-  /// no client is waiting.
+  /// Asks the server to cancel the action if it is still running. Ignores errors, because not every
+  /// server supports cancellation.
   private void cancel() {
     if (operationName.isEmpty()) {
       return;

@@ -6,14 +6,14 @@ import java.net.URISyntaxException;
 /// The URL of a Remote Execution API server: `grpc[s]://HOST:PORT[/INSTANCE]`.
 ///
 /// @param tls true for `grpcs`, which encrypts the connection and verifies the server's certificate
-public record RemoteAddress(boolean tls, String host, int port, String instance) {
+public record RemoteServerUrl(boolean tls, String host, int port, String instance) {
   private static final String FORMAT_HINT =
       "write grpc://HOST:PORT or grpcs://HOST:PORT[/INSTANCE]";
 
   /// Parses a server URL.
   ///
   /// @throws IllegalArgumentException if the URL is invalid, with a short reason as its message
-  public static RemoteAddress parse(String text) {
+  public static RemoteServerUrl parse(String text) {
     URI uri;
     try {
       uri = new URI(text);
@@ -34,7 +34,7 @@ public record RemoteAddress(boolean tls, String host, int port, String instance)
       throw new IllegalArgumentException("has more than an instance: " + FORMAT_HINT);
     }
     String instance = uri.getPath().replaceAll("^/|/$", "");
-    return new RemoteAddress(scheme.equals("grpcs"), uri.getHost(), uri.getPort(), instance);
+    return new RemoteServerUrl(scheme.equals("grpcs"), uri.getHost(), uri.getPort(), instance);
   }
 
   @Override

@@ -11,11 +11,12 @@ import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
 import org.asaman.engine.host.concurrent.ParallelTasks;
-import org.asaman.engine.toolchain.python.PythonLibraryPath;
+import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
 
-/// A Remote Execution API server, used either to run actions on its workers or only as a cache.
-public final class RemoteCluster implements AutoCloseable {
-  private final RemoteServer server;
+/// A client for a server that implements Bazel's Remote Execution API. The server either runs
+/// builds on its workers or only caches their results.
+public final class RemoteBuildClient implements AutoCloseable {
+  private final RemoteServerSession server;
   private final Usage usage;
   private final Consumer<String> warnings;
   private final RemoteActionCache actionCache;
@@ -27,40 +28,40 @@ public final class RemoteCluster implements AutoCloseable {
   /// @param cachePolicy decides whether the server may return a cached result instead of executing
   public record Usage(boolean executesActions, CachePolicy cachePolicy, int jobs) {}
 
-  /// The interpreter and files that remote workers must have in common with this machine.
+  /// The Python interpreter and files that a remote worker must have to run builds.
   ///
-  /// @param files local files that must be identical on the workers if actions have no rootfs
+  /// @param files local files that must be identical on the worker; used when no root file system
+  ///   is uploaded
   public record WorkerRequirements(
       String interpreter,
-      PythonLibraryPath libraryPath,
+      PythonSharedLibraryPath libraryPath,
       List<Path> files,
       Optional<RootfsDirectory> rootfs) {}
 
-  /// The executor and system toolchain of workers that passed the [RemoteWorkerProbe].
+  /// The result of a successful check of the remote workers: an executor that runs actions on them,
+  /// and their compiler versions.
   private record ProbedWorkers(ActionExecutor executor, SystemToolchain toolchain) {}
 
-  RemoteCluster(RemoteServer server, Usage usage, Consumer<String> warnings) {
+  RemoteBuildClient(RemoteServerSession server, Usage usage, Consumer<String> warnings) {
     this.server = server;
     this.usage = usage;
     this.warnings = warnings;
     this.actionCache = new RemoteActionCache(server, usage.executesActions(), warnings);
   }
 
-  /// Connects to a server and checks its capabilities.
-  ///
-  /// @param program asaman's name and version, sent as request metadata
-  public static RemoteCluster connect(
+  /// Connects to a remote build server and checks its capabilities.
+  public static RemoteBuildClient connect(
       RemoteConnectionOptions options,
       Usage usage,
-      String program,
+      String clientNameAndVersion,
       CacheStore store,
       Consumer<String> warnings)
       throws InterruptedException {
-    GrpcConnection connection = new GrpcConnection(options, program, RetryPolicy.DEFAULT);
+    GrpcConnection connection = new GrpcConnection(options, clientNameAndVersion, RetryPolicy.DEFAULT);
     try {
-      RemoteCapabilities capabilities =
-          RemoteCapabilities.query(connection, usage.executesActions());
-      return new RemoteCluster(new RemoteServer(connection, capabilities, store), usage, warnings);
+      RemoteServerCapabilities capabilities =
+          RemoteServerCapabilities.query(connection, usage.executesActions());
+      return new RemoteBuildClient(new RemoteServerSession(connection, capabilities, store), usage, warnings);
     } catch (RuntimeException | InterruptedException e) {
       connection.close();
       throw e;
@@ -92,13 +93,13 @@ public final class RemoteCluster implements AutoCloseable {
     return (action, observer) -> probeWorkers(requirements).executor().execute(action, observer);
   }
 
-  /// Returns the identity of the workers' system toolchain, which native builds depend on.
+  /// Returns the versions of the compilers and other system tools on the remote workers.
   public SystemToolchain toolchain(WorkerRequirements requirements) {
     return probeWorkers(requirements).toolchain();
   }
 
-  /// Checks that the workers meet the requirements before anything is built on them. The probe runs
-  /// once per run for each interpreter and rootfs.
+  /// Runs a test action to check that the remote workers have the required Python and files. The
+  /// result is cached for each `requirements` value.
   private ProbedWorkers probeWorkers(WorkerRequirements requirements) {
     return probedWorkers.get(
         requirements,

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class RemoteAddressTest {
+final class RemoteServerUrlTest {
   @ParameterizedTest
   @CsvSource({
     "grpc://host:80, false, host, 80, ''",
@@ -17,11 +17,11 @@ final class RemoteAddressTest {
     "grpc://[::1]:80, false, [::1], 80, ''",
     "grpc://127.0.0.1:65535/, false, 127.0.0.1, 65535, ''"
   })
-  void parsesAndRoundTripsValidUrl(
+  void parsesValidUrl(
       String text, boolean tls, String host, int port, String instance) {
-    RemoteAddress address = RemoteAddress.parse(text);
-    assertThat(address).isEqualTo(new RemoteAddress(tls, host, port, instance));
-    assertThat(RemoteAddress.parse(address.toString())).isEqualTo(address);
+    RemoteServerUrl address = RemoteServerUrl.parse(text);
+    assertThat(address).isEqualTo(new RemoteServerUrl(tls, host, port, instance));
+    assertThat(RemoteServerUrl.parse(address.toString())).isEqualTo(address);
   }
 
   @ParameterizedTest
@@ -43,15 +43,15 @@ final class RemoteAddressTest {
         "grpc://host:-1",
         "unix:/run/socket"
       })
-  void rejectsInvalidUrlWithFormatHint(String text) {
-    assertThatThrownBy(() -> RemoteAddress.parse(text))
+  void showsExpectedFormatForInvalidUrl(String text) {
+    assertThatThrownBy(() -> RemoteServerUrl.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("write grpc://HOST:PORT");
   }
 
   @Test
   void rejectsCredentialsInUrlWithoutPrintingThem() {
-    assertThatThrownBy(() -> RemoteAddress.parse("grpcs://me:secret@host:443"))
+    assertThatThrownBy(() -> RemoteServerUrl.parse("grpcs://me:secret@host:443"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("holds credentials: give them as a header");
   }

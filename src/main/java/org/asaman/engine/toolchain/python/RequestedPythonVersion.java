@@ -17,7 +17,7 @@ import org.asaman.formats.project.ProjectDependencyFiles;
 /// untrusted, so they can select a version but never a program to run.
 ///
 /// @param version such as `3`, `3.12` or `3.12.4`
-public record PythonRequest(
+public record RequestedPythonVersion(
     Path file, String implementation, String version, boolean freeThreaded) {
   private static final int MAX_FILE_BYTES = 64 << 10;
   private static final String CPYTHON = "cpython";
@@ -25,9 +25,9 @@ public record PythonRequest(
       Pattern.compile(
           "(?:python|(cpython|pypy|graalpy))?[-@]?([23](?:\\.\\d{1,3}){0,2})(?:(?:a|b|rc)\\d+)?(t|\\+freethreaded)?(?:[-./].*)?");
 
-  /// Reads a virtual environment's `pyvenv.cfg`. Returns empty if the file is missing or has no
-  /// version.
-  public static Optional<PythonRequest> fromVirtualEnvironment(Path folder) {
+  /// Reads the Python version from a virtual environment's `pyvenv.cfg`. Returns empty if the file
+  /// or the version is missing.
+  public static Optional<RequestedPythonVersion> fromVirtualEnvironment(Path folder) {
     Path file = folder.resolve("pyvenv.cfg");
     Map<String, String> values = new HashMap<>();
     readLines(file)
@@ -39,7 +39,7 @@ public record PythonRequest(
             values.getOrDefault("implementation", "")
                 + values.getOrDefault("version_info", values.getOrDefault("version", "")))
         .map(request ->
-            new PythonRequest(
+            new RequestedPythonVersion(
                 file,
                 Files.isDirectory(folder.resolve("lib/pypy" + request.minor()))
                     ? "pypy"
@@ -49,13 +49,13 @@ public record PythonRequest(
   }
 
   /// Reads a `.python-version` file. Returns empty if its first entry is not a version.
-  public static Optional<PythonRequest> fromVersionFile(Path file) {
+  public static Optional<RequestedPythonVersion> fromVersionFile(Path file) {
     return readLines(file).findFirst().flatMap(line -> parse(file, line.split("\\s", 2)[0]));
   }
 
-  /// Returns true if the interpreter supports the same wheels as the requested Python. The patch
-  /// version may differ.
-  public boolean accepts(Interpreter python) {
+  /// Returns true if the interpreter is the requested Python. Ignores the patch version, which does
+  /// not affect wheel compatibility.
+  public boolean accepts(PythonInterpreter python) {
     return python.implementation().equals(implementation)
         && (python.minorVersion() + ".").startsWith(pythonName().languageVersion() + ".")
         && freeThreaded == python.isFreeThreaded();
@@ -78,11 +78,11 @@ public record PythonRequest(
   /// Parses a request such as `3.12` or `pypy@3.10`. Returns empty if the text is not a version.
   ///
   /// @param file the file that the text came from
-  public static Optional<PythonRequest> parse(Path file, String text) {
+  public static Optional<RequestedPythonVersion> parse(Path file, String text) {
     return Optional.of(REQUEST_PATTERN.matcher(text.toLowerCase(Locale.ROOT)))
         .filter(Matcher::matches)
         .map(matcher ->
-            new PythonRequest(
+            new RequestedPythonVersion(
                 file,
                 Objects.requireNonNullElse(matcher.group(1), CPYTHON),
                 matcher.group(2),

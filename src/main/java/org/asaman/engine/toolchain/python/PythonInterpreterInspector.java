@@ -32,11 +32,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Locates a Python interpreter and runs it in isolated mode (`-I`) to collect its properties.
-record InterpreterProbe(
+record PythonInterpreterInspector(
     String pathOrName,
     Map<String, String> environment,
     ProcessExecutionContext context,
-    PythonLibraryPath libraryPath) {
+    PythonSharedLibraryPath libraryPath) {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String HINT = "pass a Python 3.8 or newer with --python";
   private static final int EXIT_COMMAND_NOT_FOUND = 127;
@@ -51,11 +51,11 @@ record InterpreterProbe(
           "mise.local.toml",
           ".config/mise/config.toml");
 
-  InterpreterProbe {
+  PythonInterpreterInspector {
     environment = context.environment(environment);
   }
 
-  Interpreter run(HostFileCache fileCache) {
+  PythonInterpreter run(HostFileCache fileCache) {
     Path program = locate();
     String cacheKey =
         String.join(
@@ -95,16 +95,18 @@ record InterpreterProbe(
     }
   }
 
-  /// Runs `describe.py` and returns its output. Adds the interpreter's library folders to
-  /// `LD_LIBRARY_PATH` only if it otherwise fails or loads the wrong libpython, because builds
-  /// inherit that path.
+  /// Runs the interpreter with `describe.py`, which prints its properties as JSON.
+  ///
+  /// If Python fails to start or loads the wrong libpython, retries with its `lib` folders on
+  /// `LD_LIBRARY_PATH`. This is only a fallback, because builds then get that variable too.
   private JsonNode describe(Path program) {
-    PythonLibraryFinder libraryFinder = new PythonLibraryFinder(context);
+    LibpythonFinder libraryFinder = new LibpythonFinder(context);
     ChildProcess.ProcessResult result = runScript(program, "describe.py");
     if (result.exitCode() != 0) {
-      // For a shim or a copied executable, only the running interpreter can locate the real binary.
-      // So try to start it with the caller's LD_LIBRARY_PATH.
-      PythonLibraryPath callerLibraryPath = PythonLibraryFinder.fromEnvironment(environment);
+      // Python may have failed to find its libraries. If `program` is a wrapper or a copy, its path
+      // does not reveal where they are. So start Python with the user's LD_LIBRARY_PATH, and ask
+      // where it is installed.
+      PythonSharedLibraryPath callerLibraryPath = LibpythonFinder.fromEnvironment(environment);
       ChildProcess.ProcessResult retryResult =
           callerLibraryPath.folders().isEmpty()
               ? result
@@ -125,7 +127,7 @@ record InterpreterProbe(
         : info;
   }
 
-  private JsonNode describe(Path program, PythonLibraryPath ownLibraryPath) {
+  private JsonNode describe(Path program, PythonSharedLibraryPath ownLibraryPath) {
     ObjectNode info = (ObjectNode) parseOutput(runDescribeScript(program, ownLibraryPath));
     ownLibraryPath.folders().stream()
         .map(Path::toString)
@@ -141,9 +143,11 @@ record InterpreterProbe(
     }
   }
 
-  /// Returns the files whose changes invalidate a cached probe result. Returns empty if the result
-  /// cannot be cached: in a rootfs, or behind a non-pyenv shim, which may switch interpreters
-  /// unnoticed.
+  /// Returns the files to watch when caching an interpreter's properties, such as its binary and
+  /// `pyvenv.cfg`.
+  ///
+  /// Returns empty to disable caching for a Python from `--root`, or behind a wrapper script other
+  /// than pyenv's. Such a wrapper could switch interpreters unnoticed.
   private Optional<List<Path>> cacheDependencies(Path program, JsonNode info) {
     Path binary = Path.of(info.path("binary").asString(""));
     Path folder = program.resolveSibling("");
@@ -165,8 +169,8 @@ record InterpreterProbe(
     return context.isHost() ? Optional.of(files) : Optional.empty();
   }
 
-  /// Returns the shim, its current interpreter, and the files that asdf and mise read to select a
-  /// Python.
+  /// Returns the files that determine which Python an asdf or mise shim starts. These are the shim,
+  /// the current Python binary, and version files such as `.tool-versions`.
   private List<Path> shimFiles(Path shim, JsonNode info) {
     List<Path> files = new ArrayList<>(List.of(shim, parsePath(info.path("binary"))));
     Stream.concat(
@@ -221,15 +225,16 @@ record InterpreterProbe(
   }
 
   private ChildProcess.ProcessResult runDescribeScript(
-      Path program, PythonLibraryPath candidateLibraryPath) {
-    return new InterpreterProbe(pathOrName, environment, context, candidateLibraryPath)
+      Path program, PythonSharedLibraryPath candidateLibraryPath) {
+    return new PythonInterpreterInspector(pathOrName, environment, context, candidateLibraryPath)
         .runScript(program, "describe.py");
   }
 
   private ChildProcess.ProcessResult runScript(Path program, String script) {
     // -S keeps the .pth files of installed packages from running.
     String flags = script.equals("describe.py") ? "-IS" : "-I";
-    // A shim on Windows is a batch file, whose arguments cannot hold a script.
+    // Pass the script on stdin. On Windows, `program` may be a batch file, which cannot take a
+    // multi-line argument.
     List<String> command = List.of(program.toString(), flags, "-");
     try {
       return context.run(
@@ -247,8 +252,8 @@ record InterpreterProbe(
     }
   }
 
-  /// Returns an environment with only the library path, a fixed locale, and the variables that
-  /// shims (pyenv, asdf, mise) need to find their interpreter.
+  /// Returns the environment variables for running Python. Of the user's variables, keeps only
+  /// those that pyenv, asdf and mise need to find an interpreter.
   private Map<String, String> minimalEnvironment() {
     Map<String, String> variables =
         TrackedEnvironmentVariables.of(environment)
@@ -276,9 +281,10 @@ record InterpreterProbe(
     throw interpreterError("is not a working Python 3 (exit code " + details + ")");
   }
 
-  /// Returns the most useful line of a failed program's output: the last, as in a traceback, or the
-  /// first if a shim found no interpreter. The line is truncated, because some programs echo the
-  /// whole script.
+  /// Picks the line of a failed program's output to show to the user. This is normally the last
+  /// line, as in a traceback. For "command not found", it is the first.
+  ///
+  /// The line is truncated, because some programs echo their whole input.
   private static String extractErrorLine(ChildProcess.ProcessResult result) {
     String text = (result.stderr().isBlank() ? result.stdout() : result.stderr()).strip();
     String line =

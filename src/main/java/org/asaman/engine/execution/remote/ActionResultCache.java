@@ -7,13 +7,13 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Caches action results by action digest, locally and optionally on a remote server.
+/// Caches the results of build actions, locally and optionally on a remote server.
 ///
-/// Results from a server are cached under keys specific to that server, so they never reach a run
-/// that does not use the server.
-public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) {
-  /// Returns the locally cached result if its log and outputs are all still cached, and otherwise
-  /// queries the remote cache.
+/// A downloaded result is stored under a key that includes the server's URL. Runs that do not use
+/// that server therefore never see its results.
+public record ActionResultCache(CacheStore store, Optional<RemoteActionCache> remote) {
+  /// Looks up an action's result in the local cache, and then in the remote cache. A result with a
+  /// missing log or output file counts as a miss.
   public Optional<ActionResult> get(Action action) throws InterruptedException {
     Optional<ActionResult> localResult = readCached(action.digest());
     if (localResult.isPresent() || remote.isEmpty()) {
@@ -23,7 +23,7 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) 
     if (cachedRemoteResult.isPresent()) {
       return cachedRemoteResult;
     }
-    // Every action of asaman has outputs, so a result without any is invalid.
+    // Every build action produces files, so treat a result without outputs as a cache miss.
     Optional<ActionResult> remoteResult =
         remote.get().get(action).filter(result -> !result.outputs().isEmpty());
     remoteResult.ifPresent(
@@ -48,7 +48,7 @@ public record ActionCache(CacheStore store, Optional<RemoteActionCache> remote) 
   private Optional<ActionResult> readCached(Digest key) {
     return store
         .findValue(key)
-        .flatMap(ActionCache::parse)
+        .flatMap(ActionResultCache::parse)
         .filter(result -> store.has(result.log()))
         .filter(result -> result.outputs().stream().allMatch(file -> store.has(file.digest())));
   }

@@ -17,7 +17,7 @@ import org.asaman.formats.wheel.WheelTag;
 /// 656).
 ///
 /// @param sysconfigPlatform `sysconfig.get_platform()`, such as `linux-x86_64`
-public record SupportedTags(
+public record SupportedWheelTags(
     String implementation,
     String minorVersion,
     String sysconfigPlatform,
@@ -28,13 +28,14 @@ public record SupportedTags(
   private static final Map<Integer, String> LEGACY_MANYLINUX_PREFIXES =
       Map.of(17, "manylinux2014_", 12, "manylinux2010_", 5, "manylinux1_");
 
-  /// On Linux this means glibc 2.17, the oldest that asaman builds on. On macOS it means Darwin 17.
+  /// The oldest OS release to compute wheel tags for. The number stands for both glibc 2.17 (the
+  /// oldest that asaman builds on) and macOS's Darwin 17.
   private static final int OLDEST_OS_RELEASE = 17;
 
   private static final int NEWEST_OS_RELEASE = 60;
 
-  public static SupportedTags of(Interpreter python) {
-    return new SupportedTags(
+  public static SupportedWheelTags of(PythonInterpreter python) {
+    return new SupportedWheelTags(
         python.implementation(),
         python.minorVersion(),
         python.platform(),
@@ -43,15 +44,15 @@ public record SupportedTags(
         python.markers());
   }
 
-  /// Returns the tags of a CPython on Linux, which need not be installed.
-  public static SupportedTags ofCPython(PythonVersionName python, String platform, String glibc) {
-    return new SupportedTags("cpython", "", platform, "glibc " + glibc, Map.of(), Map.of())
+  /// Returns the wheel tags of a CPython version on Linux. That version need not be installed.
+  public static SupportedWheelTags ofCPython(PythonVersionName python, String platform, String glibc) {
+    return new SupportedWheelTags("cpython", "", platform, "glibc " + glibc, Map.of(), Map.of())
         .withPython(python);
   }
 
   /// Returns the tags of another Python version on the same platform.
-  public SupportedTags withPython(PythonVersionName python) {
-    return new SupportedTags(
+  public SupportedWheelTags withPython(PythonVersionName python) {
+    return new SupportedWheelTags(
         implementation,
         python.languageVersion(),
         sysconfigPlatform,
@@ -61,11 +62,12 @@ public record SupportedTags(
         markers);
   }
 
-  /// Returns this Python's tags on each older and newer release of glibc or macOS, newest first.
-  public Stream<SupportedTags> acrossOsReleases() {
+  /// Returns the wheel tags that this Python would support on other OS releases: one set per glibc
+  /// or macOS version, newest first.
+  public Stream<SupportedWheelTags> acrossOsReleases() {
     return descendingRange(NEWEST_OS_RELEASE, OLDEST_OS_RELEASE)
         .mapToObj(release ->
-            new SupportedTags(
+            new SupportedWheelTags(
                 implementation,
                 minorVersion,
                 sysconfigPlatform,
@@ -152,7 +154,8 @@ public record SupportedTags(
             }
           });
     } else {
-      // musl does not report its version, which has been 1.2 since 2020.
+      // Without glibc, assume musl 1.2, the current series since 2020. musl does not report its
+      // version.
       descendingRange(2, 0)
           .forEach(minor -> platforms.add("musllinux_1_" + minor + "_" + architecture));
     }

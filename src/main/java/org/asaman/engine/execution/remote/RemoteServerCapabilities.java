@@ -4,27 +4,29 @@ import build.bazel.remote.execution.v2.CapabilitiesGrpc;
 import build.bazel.remote.execution.v2.Reapi;
 import build.bazel.semver.SemVer;
 
-/// The parts of a server's REAPI `GetCapabilities` response that asaman uses.
+/// The limits and features that a Remote Execution API server reports in `GetCapabilities`.
 ///
 /// @param maxBlobBytes 0 if there is no limit
 /// @param supportsZstd true if streams and batch downloads may be compressed
 /// @param allowsCacheUpdates true if clients may write to the action cache
-record RemoteCapabilities(
+record RemoteServerCapabilities(
     long maxBatchBytes,
     long maxBlobBytes,
     boolean supportsZstd,
     boolean supportsZstdBatchUploads,
     boolean allowsCacheUpdates) {
-  /// Leaves room for digests and framing below gRPC's default message limit of 4 MiB.
+  /// The batch size if the server reports no limit. It is a little below gRPC's default message
+  /// limit of 4 MiB, to leave room for metadata.
   private static final long DEFAULT_BATCH_BYTES = 4_000_000;
 
-  /// Caps the server's own limit, because larger batches gain nothing.
+  /// The largest batch to send, even if the server allows more. Larger batches are no faster.
   private static final long MAX_BATCH_BYTES = 16_000_000;
 
-  /// Queries a server's capabilities, and throws unless it supports REAPI v2 and SHA-256.
+  /// Queries a server's capabilities. Throws unless the server supports SHA-256 and version 2 of
+  /// the Remote Execution API.
   ///
   /// @param requireExecution true to also reject a server that is only a cache
-  static RemoteCapabilities query(GrpcConnection connection, boolean requireExecution)
+  static RemoteServerCapabilities query(GrpcConnection connection, boolean requireExecution)
       throws InterruptedException {
     GrpcRetrier retrier = connection.retrier.withPolicy(connection.retryPolicy.failFast());
     Reapi.GetCapabilitiesRequest request =
@@ -51,7 +53,7 @@ record RemoteCapabilities(
       throw retrier.serverError("cannot build with SHA-256", "name another server");
     }
     long serverBatchLimit = cache.getMaxBatchTotalSizeBytes();
-    return new RemoteCapabilities(
+    return new RemoteServerCapabilities(
         serverBatchLimit <= 0 ? DEFAULT_BATCH_BYTES : Math.min(serverBatchLimit, MAX_BATCH_BYTES),
         cache.getMaxCasBlobSizeBytes(),
         cache.getSupportedCompressorsList().contains(Reapi.Compressor.Value.ZSTD),
@@ -59,7 +61,8 @@ record RemoteCapabilities(
         cache.getActionCacheUpdateCapabilities().getUpdateEnabled());
   }
 
-  /// Returns true if the server supports REAPI v2, which is assumed if it reports no version.
+  /// Returns true if the server supports version 2 of the Remote Execution API, or reports no
+  /// version.
   private static boolean supportsVersion2(Reapi.ServerCapabilities capabilities) {
     SemVer low = capabilities.getLowApiVersion();
     SemVer high = capabilities.getHighApiVersion();
