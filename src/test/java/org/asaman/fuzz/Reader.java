@@ -20,8 +20,8 @@ import org.asaman.formats.config.ConfigReader;
 import org.asaman.formats.evidence.InTotoStatement;
 import org.asaman.formats.evidence.RejectedStatementException;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.MetadataHeaders;
-import org.asaman.formats.requirements.RequirementsFuzz;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
+import org.asaman.formats.requirements.RequirementsParserFuzzTarget;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.RecordFuzzTarget;
 import org.asaman.formats.wheel.ValidatedWheel;
@@ -32,12 +32,12 @@ import org.asaman.proof.project.ProjectFuzz;
 /// The readers of what strangers write. Whatever they get, they read it as others do, or refuse it
 /// with a problem.
 enum Reader {
-  VERSION(data -> RequirementsFuzz.compareWithPackaging("version", "v", data)),
-  SPECIFIER(data -> RequirementsFuzz.compareWithPackaging("spec", "s", data)),
-  MARKER(data -> RequirementsFuzz.compareWithPackaging("marker", "m", data)),
-  REQUIREMENT(data -> RequirementsFuzz.compareWithPackaging("requirement", "r", data)),
-  WHEEL_NAME(data -> RequirementsFuzz.compareWithPackaging("wheel", "f", data)),
-  REQUIREMENTS(data -> RequirementsFuzz.compareWithPip(data, Folder.PATH)),
+  VERSION(data -> RequirementsParserFuzzTarget.compareWithPackaging("version", "v", data)),
+  SPECIFIER(data -> RequirementsParserFuzzTarget.compareWithPackaging("spec", "s", data)),
+  MARKER(data -> RequirementsParserFuzzTarget.compareWithPackaging("marker", "m", data)),
+  REQUIREMENT(data -> RequirementsParserFuzzTarget.compareWithPackaging("requirement", "r", data)),
+  WHEEL_NAME(data -> RequirementsParserFuzzTarget.compareWithPackaging("wheel", "f", data)),
+  REQUIREMENTS(data -> RequirementsParserFuzzTarget.compareWithPip(data, Folder.PATH)),
   TOML(data -> {
     String text = new String(data, UTF_8);
     var _ = TomlTableReader.parse("file", text, "");
@@ -61,7 +61,7 @@ enum Reader {
     var _ = BuildRecord.read(write("wheel.build.json", data));
   }),
   METADATA(data -> {
-    var _ = MetadataHeaders.parse(data);
+    var _ = PackageMetadataHeaders.parse(data);
   }),
   RECORD(RecordFuzzTarget::read),
   SETUP_PY(data -> ProjectFuzz.read("setup.py", data)),

@@ -43,7 +43,7 @@ import org.asaman.apps.cli.terminal.ProgramVersion;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.SecretRedactor;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.problem.SpellingSuggester;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import picocli.CommandLine;
@@ -320,7 +320,7 @@ public final class Program implements CurrentProgram {
         console.problem(known.problem());
         yield ExitCode.of(known.problem());
       }
-      case SetupException setup -> {
+      case MachineSetupException setup -> {
         int code = failure(setup.error());
         // A failed login must not look like a finding.
         yield setup.error().problem() instanceof Problem.IndexFailed ? ExitCode.USAGE : code;

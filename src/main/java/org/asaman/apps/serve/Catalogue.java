@@ -18,7 +18,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.proof.model.Dependency;
 
@@ -179,19 +179,19 @@ final class Catalogue {
 
   private void askForNewest(IndexProjectPage project) {
     try {
-      List<String> _ = askForNewest(project, SpecifierSet.ANY, 0);
+      List<String> _ = askForNewest(project, VersionSpecifierSet.ANY, 0);
     } catch (AsamanException _) {
       // The index contradicts itself; installers get the reason.
     }
   }
 
   /// Has the newest release verified that a requirement allows, and gives its hashes.
-  List<String> askForNewest(ProjectName name, SpecifierSet wanted, int priority) {
+  List<String> askForNewest(ProjectName name, VersionSpecifierSet wanted, int priority) {
     return of(name).map(offer -> askForNewest(offer.project(), wanted, priority)).orElse(List.of());
   }
 
   private List<String> askForNewest(
-      IndexProjectPage project, SpecifierSet wanted, int priority) {
+      IndexProjectPage project, VersionSpecifierSet wanted, int priority) {
     List<Version> versions =
         project.files().stream()
             .filter(file -> file.yanked().isEmpty() && file.supportsPython(verifier.python()))

@@ -11,7 +11,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.ScratchFolder;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.proof.model.Artifact;
 import org.asaman.proof.model.Cause;
 import org.asaman.proof.model.RepositoryOutcome;
@@ -126,7 +126,7 @@ final class Workers implements AutoCloseable {
       why = ProblemFormatter.oneLine(e.problem());
       // What it says of the wheel itself is no exception but a report.
       mayPass = !wheel.isSource() || e.problem().isTransient();
-    } catch (SetupException e) {
+    } catch (MachineSetupException e) {
       // It says nothing about the wheel, which waits until the machine is repaired.
       String reason = ProblemFormatter.oneLine(e.error().problem());
       write(() -> wheels.postpone(wheel, name, Duration.ofMinutes(10), reason));

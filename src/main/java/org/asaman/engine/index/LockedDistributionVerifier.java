@@ -14,10 +14,10 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.problem.MachineSetupException;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 
@@ -60,9 +60,9 @@ public final class LockedDistributionVerifier {
   /// @param release the project and version that `pinFile` claims for it
   /// @param url the download URL in `pinFile`, if any
   public record Pin(
-      PinFile pinFile, Release release, String filename, Digest digest, Optional<URI> url) {
+      PinnedBuildInputsFile pinFile, Release release, String filename, Digest digest, Optional<URI> url) {
     boolean isWheel() {
-      return ArchiveExtensions.isWheel(filename);
+      return ArchiveFileExtensions.isWheel(filename);
     }
 
     AsamanException notListedError() {
@@ -79,7 +79,7 @@ public final class LockedDistributionVerifier {
   ///
   /// Files in an offline bundle are skipped, because `asaman bundle` has already checked them.
   public void requireListed(Pin pin) {
-    if (pin.pinFile().kind() != PinFile.Kind.BUNDLE) {
+    if (pin.pinFile().kind() != PinnedBuildInputsFile.Kind.BUNDLE) {
       Pin _ =
           checkedPins.get(
               pin,
@@ -119,7 +119,7 @@ public final class LockedDistributionVerifier {
           return;
         }
       }
-    } catch (AsamanException | SetupException e) {
+    } catch (AsamanException | MachineSetupException e) {
       if (pin.pinFile().strict()) {
         throw e;
       }
@@ -149,8 +149,8 @@ public final class LockedDistributionVerifier {
   /// @return empty if the index provides no time, or if the file comes from an offline bundle or
   ///   `--find-links`
   public Optional<Instant> findUploadTime(
-      PinFile pinFile, Release release, Optional<String> filename) {
-    if (pinFile.kind() == PinFile.Kind.BUNDLE) {
+      PinnedBuildInputsFile pinFile, Release release, Optional<String> filename) {
+    if (pinFile.kind() == PinnedBuildInputsFile.Kind.BUNDLE) {
       return Optional.empty();
     }
     Digest key =
@@ -164,7 +164,7 @@ public final class LockedDistributionVerifier {
       Optional<Instant> time = fetchUploadTime(release, filename);
       store.putValue(key, time.map(Instant::toString).orElse(NO_UPLOAD_TIME));
       return time;
-    } catch (AsamanException | SetupException e) {
+    } catch (AsamanException | MachineSetupException e) {
       if (pinFile.strict()) {
         throw e;
       }
@@ -198,7 +198,7 @@ public final class LockedDistributionVerifier {
   /// may spell its name differently.
   private static boolean matchesName(DistributionFile file, Release release, String filename) {
     return file.belongsTo(release)
-        && (ArchiveExtensions.isWheel(filename)
+        && (ArchiveFileExtensions.isWheel(filename)
             ? file.filename().equals(filename)
             : !file.isWheel());
   }

@@ -14,7 +14,7 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 
 /// An HTTP server on 127.0.0.1 for subprocesses such as uv, so that asaman can make their index
 /// requests for them. Its URLs start with a random secret, which keeps other users of the machine
@@ -47,7 +47,7 @@ public final class LoopbackServer implements AutoCloseable {
           try {
             handler.handle(
                 exchange.getRequestURI().getPath().substring(secretPrefix.length()), exchange);
-          } catch (AsamanException | SetupException e) {
+          } catch (AsamanException | MachineSetupException e) {
             firstError.updateAndGet(earlierError -> earlierError.or(() -> Optional.of(e)));
             exchange.sendResponseHeaders(424, -1);
           } finally {

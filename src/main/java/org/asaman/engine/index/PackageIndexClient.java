@@ -36,7 +36,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -181,7 +181,7 @@ public final class PackageIndexClient {
     if (!noIndex) {
       try {
         Optional<IndexProjectPage> _ = freshListing.get();
-      } catch (SetupException e) {
+      } catch (MachineSetupException e) {
         // A SetupException, such as for expired credentials, would stop a long-running asaman
         // server. Throw an ordinary error, which fails only this request.
         throw e.error();

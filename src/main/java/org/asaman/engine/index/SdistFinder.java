@@ -11,7 +11,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.PrereleaseMode;
@@ -19,7 +19,7 @@ import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Selects the sdist that satisfies a requirement, and downloads it.
@@ -64,7 +64,7 @@ public record SdistFinder(PackageIndexClient index) {
   /// count only if requested, or if nothing else matches.
   public SdistCandidate selectBest(
       ProjectName project,
-      SpecifierSet specifier,
+      VersionSpecifierSet specifier,
       PrereleaseMode prereleases,
       Version python,
       List<Hash> hashes) {
@@ -78,7 +78,7 @@ public record SdistFinder(PackageIndexClient index) {
   /// Like [#selectBest], but ignores files uploaded at or after `cutoff`, and returns empty if
   /// nothing matches.
   public Optional<SdistCandidate> findNewestBefore(
-      ProjectName project, SpecifierSet specifier, Version python, Instant cutoff) {
+      ProjectName project, VersionSpecifierSet specifier, Version python, Instant cutoff) {
     return index
         .findProject(project)
         .flatMap(listing ->
@@ -100,7 +100,7 @@ public record SdistFinder(PackageIndexClient index) {
   }
 
   private static Optional<SdistCandidate> pickBest(
-      List<SdistCandidate> sdists, SpecifierSet specifier, PrereleaseMode prereleases) {
+      List<SdistCandidate> sdists, VersionSpecifierSet specifier, PrereleaseMode prereleases) {
     return specifier
         .selectNewest(sdists.stream().map(SdistCandidate::version).toList(), prereleases)
         .flatMap(version -> filterByVersion(sdists, version).findFirst());
@@ -145,7 +145,7 @@ public record SdistFinder(PackageIndexClient index) {
   /// Returns the sdists that match `==version`. As in pip, `1.0` also matches `1.0+local`.
   private static Stream<SdistCandidate> filterByVersion(
       List<SdistCandidate> sdists, Version version) {
-    SpecifierSet pin = SpecifierSet.pinnedTo(version);
+    VersionSpecifierSet pin = VersionSpecifierSet.pinnedTo(version);
     return sdists.stream().filter(sdist -> pin.contains(sdist.version()));
   }
 
@@ -156,7 +156,7 @@ public record SdistFinder(PackageIndexClient index) {
   /// Returns true if a `requires-python` specifier allows the version. As in pip, an invalid
   /// specifier allows every version.
   public static boolean allowsPython(String requiresPython, Version python) {
-    return ExceptionTranslator.tryParse(() -> SpecifierSet.parse(requiresPython).contains(python))
+    return ExceptionTranslator.tryParse(() -> VersionSpecifierSet.parse(requiresPython).contains(python))
         .orElse(true);
   }
 
@@ -167,7 +167,7 @@ public record SdistFinder(PackageIndexClient index) {
         || !(line.target() instanceof RequirementTarget.Named(Requirement requirement))) {
       return Stream.concat(
               line.target().fileName().stream(), line.files().stream().map(LockedFile::name))
-          .filter(ArchiveExtensions::isWheel)
+          .filter(ArchiveFileExtensions::isWheel)
           .toList();
     }
     Predicate<DistributionFile> isAllowed =
@@ -235,7 +235,7 @@ public record SdistFinder(PackageIndexClient index) {
   }
 
   private static Problem explainNoMatch(
-      IndexProjectPage listing, SpecifierSet specifier, List<SdistCandidate> candidates) {
+      IndexProjectPage listing, VersionSpecifierSet specifier, List<SdistCandidate> candidates) {
     Stream<Version> versions =
         candidates.stream()
             .map(SdistCandidate::version)

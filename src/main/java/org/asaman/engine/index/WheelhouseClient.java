@@ -20,7 +20,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
@@ -131,7 +131,7 @@ public final class WheelhouseClient {
     }
     try {
       return fatalMiss.isPresent() ? fatalMiss.get() : search(request);
-    } catch (SetupException e) {
+    } catch (MachineSetupException e) {
       return recordFatalError(MissReason.UNAUTHORIZED, e.error());
     } catch (AsamanException e) {
       return recordFatalError(MissReason.REQUEST_FAILED, e);

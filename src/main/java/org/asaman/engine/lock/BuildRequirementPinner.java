@@ -41,7 +41,7 @@ import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.engine.toolchain.hermetic.CondaPinUpgrader;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 
 /// Asks each package's build backend for its build requirements, and pins them in a lock entry.
@@ -53,7 +53,7 @@ public final class BuildRequirementPinner {
   private final WheelBuilder builder;
   private final BuildToolPrefetcher prefetcher;
   private final LockEntryFactory entryFactory;
-  private final PinFile pinFile;
+  private final PinnedBuildInputsFile pinFile;
   private final Optional<CondaUpgradeScope> upgradeScope;
   private final ProgressListener listener;
 

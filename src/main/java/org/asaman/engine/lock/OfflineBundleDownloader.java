@@ -35,7 +35,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.PackageBuildConfig.ExtraSource;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Downloads the files that `asaman bundle` packs for offline builds: sdists, extra source
 /// archives, published wheels, build tools, conda packages and Rust crates.
@@ -182,7 +182,7 @@ public final class OfflineBundleDownloader {
     return add("wheels", wheel.fileName(), wheel.digest());
   }
 
-  private ValueOrProblem<Integer> addCrates(PackageBuildPlan packagePlan, PinFile pinFile)
+  private ValueOrProblem<Integer> addCrates(PackageBuildPlan packagePlan, PinnedBuildInputsFile pinFile)
       throws InterruptedException {
     LockedPackage entry = lockEntry(packagePlan);
     return ValueOrProblem.capture(

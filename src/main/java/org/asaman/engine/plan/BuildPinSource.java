@@ -12,7 +12,7 @@ import org.asaman.engine.source.crates.LockedCrates;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Says where the versions of a package's build tools, compilers and libraries come from, such as a
 /// lock file.
@@ -21,7 +21,7 @@ public sealed interface BuildPinSource {
   record None() implements BuildPinSource {}
 
   /// The versions come from the package's entry in asaman's lock file.
-  record Locked(PinFile pinFile, BuildLock lock, LockedPackage entry) implements BuildPinSource {
+  record Locked(PinnedBuildInputsFile pinFile, BuildLock lock, LockedPackage entry) implements BuildPinSource {
     public Path file() {
       return pinFile.path();
     }
@@ -50,7 +50,7 @@ public sealed interface BuildPinSource {
   ///
   /// @param tools empty if asaman must resolve the build tools, as in a normal build
   record Recorded(
-      PinFile file,
+      PinnedBuildInputsFile file,
       Optional<List<PinnedBuildRequirement>> tools,
       List<String> dynamicRequires,
       LockedCrates crates,

@@ -18,7 +18,7 @@ import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Lists the packages to build or download for one Python and platform. The plan is complete before
 /// the first build starts.
@@ -106,8 +106,8 @@ public record BuildPlan(
 
   /// Returns the version specifier of each required package, such as `==1.16.0` for `six`. A URL or
   /// path requirement allows any version.
-  public Map<ProjectName, SpecifierSet> specifiersByProject() {
-    Map<ProjectName, SpecifierSet> specifiers = new HashMap<>();
+  public Map<ProjectName, VersionSpecifierSet> specifiersByProject() {
+    Map<ProjectName, VersionSpecifierSet> specifiers = new HashMap<>();
     inputs.stream()
         .flatMap(input -> input.lines().stream())
         .forEach(line ->
@@ -117,7 +117,7 @@ public record BuildPlan(
                         name,
                         line.target() instanceof RequirementTarget.Named(Requirement requirement)
                             ? requirement.specifier()
-                            : SpecifierSet.ANY)));
+                            : VersionSpecifierSet.ANY)));
     return specifiers;
   }
 

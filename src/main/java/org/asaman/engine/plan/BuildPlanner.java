@@ -40,7 +40,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -282,7 +282,7 @@ public record BuildPlanner(
     }
     Map<Path, BuildRequest> locks = new LinkedHashMap<>();
     request.requirements().stream()
-        .filter(file -> PipedInput.capturedText(file).isEmpty())
+        .filter(file -> PipedInputBuffer.capturedText(file).isEmpty())
         .forEach(file ->
             locks.put(
                 BuildLockFile.pathFor(file), request.withOnlyInputs(List.of(file), List.of())));

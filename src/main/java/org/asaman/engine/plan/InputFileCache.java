@@ -30,7 +30,7 @@ import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.ProjectName;
@@ -60,7 +60,7 @@ public final class InputFileCache {
   /// @param contentForUpdate like `content`, but after a bad Git merge it returns the part that is
   ///   still valid
   public record LazyLock(
-      PinFile file,
+      PinnedBuildInputsFile file,
       Supplier<LockHeader> header,
       Supplier<Optional<MultiTargetBuildLock>> content,
       Supplier<Optional<MultiTargetBuildLock>> contentForUpdate) {
@@ -83,16 +83,16 @@ public final class InputFileCache {
 
   public LazyLock lockOf(Path requirements) {
     return cachedLock(
-        new PinFile(BuildLockFile.pathFor(requirements), PinFile.Kind.REQUIREMENTS_LOCK),
+        new PinnedBuildInputsFile(BuildLockFile.pathFor(requirements), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK),
         requirements);
   }
 
   LazyLock lockOfProject(Path folder) {
     return cachedLock(
-        new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK), folder);
+        new PinnedBuildInputsFile(BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK), folder);
   }
 
-  private LazyLock cachedLock(PinFile pinFile, Path input) {
+  private LazyLock cachedLock(PinnedBuildInputsFile pinFile, Path input) {
     return locks.computeIfAbsent(
         pinFile.path(),
         file -> {

@@ -8,7 +8,7 @@ import org.asaman.engine.lock.file.BuildLockFile;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 
 /// A local project folder to build.
@@ -33,8 +33,8 @@ public record LocalProjectBuildPlan(
     return new LocalProjectBuildPlan(folder, installer, oldLock, Optional.empty(), /* strict= */ false);
   }
 
-  public PinFile pinFile() {
-    return new PinFile(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK, strict);
+  public PinnedBuildInputsFile pinFile() {
+    return new PinnedBuildInputsFile(BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK, strict);
   }
 
   /// Returns the project's pip or uv settings: those saved in its lock file if it has one, and the

@@ -34,7 +34,7 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.SettingsOrderRestorer;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -161,7 +161,7 @@ public record LockFreshness(
 
   /// Throws if the lock is too outdated to build from. Differences with one of the
   /// `toleratedReasons`, such as changed pip or uv settings, do not block a build.
-  public void requireUsable(PinFile file) {
+  public void requireUsable(PinnedBuildInputsFile file) {
     Set<Reason> toleratedReasons =
         EnumSet.of(Reason.UNSELECTED, Reason.PUBLISHED_WHEELS, Reason.INSTALLER_SETTINGS, Reason.CUTOFF_DATE);
     AsamanException.throwIfAny(

@@ -22,7 +22,7 @@ import org.asaman.engine.service.request.LockUpdateOptions;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 
@@ -38,7 +38,7 @@ import org.asaman.formats.requirements.RequirementLine;
 /// @param upgradeScope the conda packages to upgrade in `retainedEntries`; only for hermetic builds
 public record LockUpdatePlan(
     BuildPlan unlockedPlan,
-    PinFile file,
+    PinnedBuildInputsFile file,
     boolean fromSource,
     ProjectConfig config,
     List<PackageBuildPlan> lockedPackages,

@@ -15,7 +15,7 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 
@@ -85,7 +85,7 @@ public record OutputFolderInputFilter(Path outputFolder, List<RequirementLine> l
       case RequirementTarget.Url url -> contains(url.uri());
       case RequirementTarget.Named _ ->
           line.index()
-              .flatMap(LockedIndex::address)
+              .flatMap(LockedPackageIndex::address)
               .filter(
                   indexUrl -> contains(indexUrl, Path.of(line.origin().file()).resolveSibling("")))
               .isPresent();

@@ -13,7 +13,7 @@ import org.asaman.engine.lock.file.LockedInterpreter;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.engine.toolchain.python.SupportedWheelTags;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -43,7 +43,7 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   ///
   /// @param pythons the interpreters on this machine, with the default one first
   public void requireBestMatch(
-      PinFile file, Supplier<List<PythonInterpreter>> pythons, Supplier<PackageIndexClient> index) {
+      PinnedBuildInputsFile file, Supplier<List<PythonInterpreter>> pythons, Supplier<PackageIndexClient> index) {
     Release release = WheelName.parse(wheel.filename()).release();
     List<BestWheelSelector> selectors =
         candidateTagSets(pythons).map(tags -> new BestWheelSelector(tags::all)).toList();
@@ -82,7 +82,7 @@ public record PinnedWheelValidator(BuildLock lock, RequirementLine line, Distrib
   /// Throws if the wheel was renamed, meaning that the index lists its hash under another file
   /// name. Only the index can reveal this. A requirements file has no file names, and
   /// `--find-links` may serve the renamed copy.
-  private void requireFilenameMatchesIndex(PinFile file, Release release, PackageIndexClient index) {
+  private void requireFilenameMatchesIndex(PinnedBuildInputsFile file, Release release, PackageIndexClient index) {
     List<String> filenames =
         index.findProjectOnIndex(release.name()).stream()
             .flatMap(project -> project.files().stream())

@@ -24,7 +24,7 @@ import org.asaman.engine.service.request.ToolchainOptions;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -186,10 +186,10 @@ record RequirementsBuildPlanner(
         + input.path();
   }
 
-  private PinFile pinFile() {
+  private PinnedBuildInputsFile pinFile() {
     return request
         .bundle()
-        .map(bundle -> new PinFile(bundle, PinFile.Kind.BUNDLE))
+        .map(bundle -> new PinnedBuildInputsFile(bundle, PinnedBuildInputsFile.Kind.BUNDLE))
         .orElse(lockFile.file());
   }
 

@@ -14,7 +14,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Finds the Python interpreters that `asaman verify` uses.
@@ -135,7 +135,7 @@ public record VerificationPythonFinder(
   public static PythonInterpreter firstCompatible(List<Path> files, List<PythonInterpreter> interpreters) {
     List<PythonInterpreter> candidates = interpreters;
     for (Path file : files) {
-      Optional<SpecifierSet> requiresPython = DependencyFileReader.requiresPython(file);
+      Optional<VersionSpecifierSet> requiresPython = DependencyFileReader.requiresPython(file);
       if (requiresPython.isPresent()) {
         candidates =
             candidates.stream()

@@ -4,14 +4,14 @@ import java.util.Optional;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.source.fetch.SdistRequest;
 import org.asaman.formats.config.ProjectConfig;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.RequirementLine;
 
 /// A requirement whose published wheel is downloaded instead of built, because of `only-binary`.
 ///
 /// @param lockedWheel the wheel that the build lock pins, if any
 public record WheelDownloadPlan(
-    RequirementLine line, Optional<DistributionFile> lockedWheel, Optional<PinFile> lockFile) {
+    RequirementLine line, Optional<DistributionFile> lockedWheel, Optional<PinnedBuildInputsFile> lockFile) {
   public SdistRequest toSdistRequest() {
     return new SdistRequest.FromRequirement(line, ProjectConfig.NONE, Optional.empty());
   }

@@ -24,7 +24,7 @@ import org.asaman.engine.toolchain.hermetic.CondaUpgradeScope;
 import org.asaman.engine.toolchain.platform.DistroPackageNames;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Provides Python, compilers and libraries entirely from pinned conda-forge packages, with nothing
 /// from the host.
@@ -105,7 +105,7 @@ final class HermeticTargetSystem implements TargetSystem {
   }
 
   @Override
-  public void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {
+  public void checkPins(PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {
     pinCheck.validate(file, source, sharedToolchain.with(source.pins()), listener);
   }
 

@@ -20,7 +20,7 @@ import org.asaman.engine.toolchain.hermetic.CondaPinValidator;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Provides builds with the conda-forge compilers selected by `--toolchain`. Everything else,
 /// including Python, comes from `base`: the host or a container image.
@@ -36,7 +36,7 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {
+  public void checkPins(PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {
     pinCheck.validate(file, source, packages, listener);
   }
 

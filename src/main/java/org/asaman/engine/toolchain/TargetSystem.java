@@ -38,7 +38,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.buildrecord.BuildRecord;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Provides the Python, compilers, libraries and root file system that builds use. They come from
 /// the host, a container image or conda-forge. Callers must not depend on which implementation they
@@ -125,7 +125,7 @@ public sealed interface TargetSystem
 
   /// Throws if `file`, such as a lock file, lists conda packages that neither `source` nor the
   /// user's settings ask for.
-  default void checkPins(PinFile file, SourcePackage source, ProgressListener listener) {}
+  default void checkPins(PinnedBuildInputsFile file, SourcePackage source, ProgressListener listener) {}
 
   /// Returns those of a build's conda packages that were published after `cutoff`. The list is
   /// empty unless builds use `--hermetic`.

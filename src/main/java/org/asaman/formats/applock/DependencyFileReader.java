@@ -15,13 +15,13 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsReader;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Reads a project's dependencies from a requirements file or a lock such as `uv.lock`. The file
 /// name determines the format.
@@ -94,7 +94,7 @@ public record DependencyFileReader(
       return lock().orElse(null) instanceof UvLock uvLock && uvLock.hasOverrides();
     }
 
-    public Optional<SpecifierSet> requiresPython() {
+    public Optional<VersionSpecifierSet> requiresPython() {
       return lock.flatMap(ParsedLockFile::requiresPython);
     }
   }
@@ -173,7 +173,7 @@ public record DependencyFileReader(
   /// `uv.lock`. Callers identify the package manager by that name. Other paths are returned
   /// unchanged.
   public static Path withStandardLockName(Path file) {
-    return PipedInput.capturedText(file)
+    return PipedInputBuffer.capturedText(file)
         .flatMap(_ -> PackageManager.detectFormat(file))
         .map(format -> file.resolveSibling(format.lockName()))
         .orElse(file);
@@ -185,7 +185,7 @@ public record DependencyFileReader(
 
   /// Returns the Python versions that a lock supports. Returns empty for a requirements file, which
   /// does not record them.
-  public static Optional<SpecifierSet> requiresPython(Path file) {
+  public static Optional<VersionSpecifierSet> requiresPython(Path file) {
     return PackageManager.detectFormat(file)
         .flatMap(format -> format.readLock(file).requiresPython());
   }

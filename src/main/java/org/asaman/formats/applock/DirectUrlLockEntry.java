@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.requirements.ArchiveExtensions;
-import org.asaman.formats.requirements.DirectSource;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.Marker;
@@ -72,7 +72,7 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
   static Optional<RequirementTarget> parseArchive(
       String location, Path lock, ProjectName name, Optional<Marker> marker) {
     String path = location.replaceFirst("[?#].*", "").replace("file:///${PROJECT_ROOT}", ".");
-    if (!ArchiveExtensions.isSdist(path) && !ArchiveExtensions.isWheel(path)) {
+    if (!ArchiveFileExtensions.isSdist(path) && !ArchiveFileExtensions.isWheel(path)) {
       return Optional.empty();
     }
     return ExceptionTranslator.tryParse(() ->
@@ -101,8 +101,8 @@ record DirectUrlLockEntry(TomlTableReader entry, ProjectName name, Optional<Mark
         .toList();
   }
 
-  private DirectSource directSource() {
-    return new DirectSource(
+  private DependencyUrlOrPath directSource() {
+    return new DependencyUrlOrPath(
         findStrings(
                 "git",
                 "url",

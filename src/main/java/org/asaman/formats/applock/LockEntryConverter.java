@@ -15,19 +15,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.requirements.ArchiveExtensions;
-import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
-import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.LockedFile;
-import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -121,7 +121,7 @@ final class LockEntryConverter {
     boolean isInside = !path.matches("(?s)[/\\\\~].*|.*[:$].*") && !segments.contains("..");
     return isInside
         && (segments.isEmpty()
-            || (editable && !ArchiveExtensions.isWheel(path) && !ArchiveExtensions.isSdist(path)));
+            || (editable && !ArchiveFileExtensions.isWheel(path) && !ArchiveFileExtensions.isSdist(path)));
   }
 
   static RequirementLine workspaceProject(TomlTableReader entry, Optional<Marker> marker) {
@@ -133,12 +133,12 @@ final class LockEntryConverter {
             .orElse(entry);
     boolean editable =
         source.isString("editable") || source.isTrue("editable") || entry.isTrue("develop");
-    Optional<LocalFolder> folder =
+    Optional<LocalProjectFolder> folder =
         Stream.of("editable", "directory", "path", "url")
             .filter(source::isString)
             .findFirst()
             .flatMap(
-                key -> LocalFolder.resolve(source.string(key), editable, Path.of(entry.file())));
+                key -> LocalProjectFolder.resolve(source.string(key), editable, Path.of(entry.file())));
     return create(
         entry,
         new RequirementTarget.WorkspaceProject(nameIfValid(entry), marker, folder),
@@ -160,7 +160,7 @@ final class LockEntryConverter {
     return List.of(file.parseRequired("hash", Hash::parse));
   }
 
-  static RequirementLine withIndex(Optional<LockedIndex> index, RequirementLine line) {
+  static RequirementLine withIndex(Optional<LockedPackageIndex> index, RequirementLine line) {
     return new RequirementLine(
         line.origin(), line.target(), line.hashes(), Map.of(), line.files(), index);
   }
@@ -181,7 +181,7 @@ final class LockEntryConverter {
   /// Creates a `name==version` requirement for a lock entry, with the given hashes.
   static RequirementLine pinned(
       TomlTableReader entry, ProjectName name, List<Hash> hashes, Optional<Marker> marker) {
-    SpecifierSet pin = SpecifierSet.pinnedTo(entry.parseRequired("version", Version::parse));
+    VersionSpecifierSet pin = VersionSpecifierSet.pinnedTo(entry.parseRequired("version", Version::parse));
     Requirement requirement = new Requirement(name, new TreeSet<>(), pin, marker, Optional.empty());
     return create(entry, new RequirementTarget.Named(requirement), hashes);
   }
@@ -204,7 +204,7 @@ final class LockEntryConverter {
       }
     }
     List<LockedFile> sdists =
-        lockedFiles.stream().filter(file -> ArchiveExtensions.isSdist(file.name())).toList();
+        lockedFiles.stream().filter(file -> ArchiveFileExtensions.isSdist(file.name())).toList();
     RequirementLine line =
         pinned(
             entry,
@@ -228,13 +228,13 @@ final class LockEntryConverter {
     return names.isEmpty()
         ? List.of("")
         : names.stream()
-            .filter(name -> name.equals(names.getFirst()) || ArchiveExtensions.isWheel(name))
+            .filter(name -> name.equals(names.getFirst()) || ArchiveFileExtensions.isWheel(name))
             .toList();
   }
 
   private static String fileName(String location) {
     String path = location.replaceFirst("[?#].*", "");
-    return DirectReference.percentDecode(path.substring(path.lastIndexOf('/') + 1));
+    return UrlOrPathRequirement.percentDecode(path.substring(path.lastIndexOf('/') + 1));
   }
 
   static RequirementLine create(

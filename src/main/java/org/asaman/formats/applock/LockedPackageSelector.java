@@ -15,8 +15,8 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
-import org.asaman.formats.requirements.LockedIndex;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.LockedPackageIndex;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -29,7 +29,7 @@ record LockedPackageSelector(Path file, ParsedLockFile contents, Supplier<Map<St
   /// Parses a TOML lock from a file or a pipe.
   static TomlTableReader readToml(Path file) {
     String text =
-        PipedInput.capturedText(file)
+        PipedInputBuffer.capturedText(file)
             .orElseGet(() -> TomlTableReader.readText(file, TomlTableReader.MAX_LOCK_BYTES, ""));
     return TomlTableReader.parseLock(file.toString(), text, "");
   }
@@ -58,7 +58,7 @@ record LockedPackageSelector(Path file, ParsedLockFile contents, Supplier<Map<St
         RequirementTarget target,
         List<Hash> hashes,
         List<LockedFile> files,
-        Optional<LockedIndex> index) {}
+        Optional<LockedPackageIndex> index) {}
     Set<Key> seenKeys = new HashSet<>();
     return requirements.stream()
         .filter(

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.Specifier;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifier;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// A requirement in a normalized form, so that `pyproject.toml` and `uv.lock` can be compared.
@@ -38,8 +38,8 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
     return ProjectName.of(name.replaceFirst("\\[.*", ""));
   }
 
-  SpecifierSet specifier() {
-    return SpecifierSet.parse(String.join(",", versionClauses.orElse(Set.of())));
+  VersionSpecifierSet specifier() {
+    return VersionSpecifierSet.parse(String.join(",", versionClauses.orElse(Set.of())));
   }
 
   boolean isInGroup() {
@@ -117,7 +117,7 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
           new Requirement(
               entry.parseRequired("name", ProjectName::of),
               new TreeSet<>(entry.strings("extras")),
-              entry.parseOptional("specifier", SpecifierSet::parse).orElse(SpecifierSet.ANY),
+              entry.parseOptional("specifier", VersionSpecifierSet::parse).orElse(VersionSpecifierSet.ANY),
               entry.parseOptional("marker", Marker::parse),
               Optional.empty());
       result.addAll(
@@ -149,7 +149,7 @@ record NormalizedUvRequirement(String section, String name, Optional<Set<String>
         withVersions
             ? Optional.of(
                 requirement.specifier().clauses().stream()
-                    .map(Specifier::canonical)
+                    .map(VersionSpecifier::canonical)
                     .collect(Collectors.toSet()))
             : Optional.empty();
     return requirement.appliesTo(markers, Set.of())

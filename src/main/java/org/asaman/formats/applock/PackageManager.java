@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.PipedInputBuffer;
 
 /// The package managers whose projects asaman reads.
 ///
@@ -83,7 +83,7 @@ public enum PackageManager {
         .filter(adapter -> adapter.recognizesName(file))
         .findFirst()
         .or(() ->
-            PipedInput.capturedText(file)
+            PipedInputBuffer.capturedText(file)
                 .flatMap(text ->
                     lockAdapters()
                         .filter(adapter -> adapter.lockSignature().matcher(text).find())

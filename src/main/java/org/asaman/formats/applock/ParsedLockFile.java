@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// A parsed lock such as `uv.lock` or `poetry.lock`, with one implementation per format. A
 /// malformed entry is returned as a [RequirementTarget.Invalid] instead of failing the whole file.
@@ -22,7 +22,7 @@ interface ParsedLockFile {
   /// Returns the dependency groups that the user must ask for with `--group`, such as `dev`.
   List<String> optionalGroups();
 
-  Optional<SpecifierSet> requiresPython();
+  Optional<VersionSpecifierSet> requiresPython();
 
   /// Compares the lock with its manifest, such as `pyproject.toml`, and records the differences in
   /// `lockCheck`.

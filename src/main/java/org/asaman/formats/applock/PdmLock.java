@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `pdm.lock`. PDM records extras as groups, so `pyproject.toml` is needed to tell them
@@ -129,8 +129,8 @@ record PdmLock(Path file, TomlTableReader metadata, List<TomlTableReader> entrie
   }
 
   @Override
-  public Optional<SpecifierSet> requiresPython() {
-    List<SpecifierSet> ranges =
+  public Optional<VersionSpecifierSet> requiresPython() {
+    List<VersionSpecifierSet> ranges =
         metadata.tables("targets").stream()
             .flatMap(target ->
                 PoetryVersionConstraint.parse(target.optionalString("requires_python").orElse("*"))

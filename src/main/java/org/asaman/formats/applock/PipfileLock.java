@@ -14,19 +14,19 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.DirectSource;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LineLocation;
-import org.asaman.formats.requirements.LocalFolder;
-import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.LocalProjectFolder;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
@@ -104,7 +104,7 @@ final class PipfileLock implements ParsedLockFile {
   }
 
   static PipfileLock read(Path file) {
-    Optional<String> pipedText = PipedInput.capturedText(file);
+    Optional<String> pipedText = PipedInputBuffer.capturedText(file);
     if (pipedText.isEmpty() && !Files.isRegularFile(FileAccessTracker.track(file))) {
       throw AsamanException.badFile(file, Files.exists(file) ? "is not a file" : "not found", "");
     }
@@ -206,7 +206,7 @@ final class PipfileLock implements ParsedLockFile {
   /// Returns empty, because a `Pipfile.lock` does not restrict the Python version. Pipenv only
   /// warns about a mismatch.
   @Override
-  public Optional<SpecifierSet> requiresPython() {
+  public Optional<VersionSpecifierSet> requiresPython() {
     return Optional.empty();
   }
 
@@ -242,7 +242,7 @@ final class PipfileLock implements ParsedLockFile {
     if (sourceKey.isEmpty()) {
       String version =
           entry.text("version").orElseThrow(() -> new IllegalArgumentException("has no 'version'"));
-      SpecifierSet specifier = version.equals("*") ? SpecifierSet.ANY : SpecifierSet.parse(version);
+      VersionSpecifierSet specifier = version.equals("*") ? VersionSpecifierSet.ANY : VersionSpecifierSet.parse(version);
       RequirementTarget target =
           new RequirementTarget.Named(
               new Requirement(name, new TreeSet<>(), specifier, marker, Optional.empty()));
@@ -270,7 +270,7 @@ final class PipfileLock implements ParsedLockFile {
               marker,
               sourceKey
                   .flatMap(entry::text)
-                  .flatMap(location -> LocalFolder.resolve(location, editable, file))));
+                  .flatMap(location -> LocalProjectFolder.resolve(location, editable, file))));
     }
     Optional<RequirementTarget> buildableTarget =
         purpose == BuildOrInstall.INSTALL
@@ -290,8 +290,8 @@ final class PipfileLock implements ParsedLockFile {
     if (buildableTarget.isPresent()) {
       return new RequirementLine(entry.origin(), buildableTarget.get(), entry.hashes(), Map.of());
     }
-    DirectSource directSource =
-        new DirectSource(
+    DependencyUrlOrPath directSource =
+        new DependencyUrlOrPath(
             Stream.of(sourceKey.get(), "ref", "subdirectory")
                 .flatMap(key -> entry.text(key).stream())
                 .collect(Collectors.joining(" ")));
@@ -301,7 +301,7 @@ final class PipfileLock implements ParsedLockFile {
 
   /// Looks up a package index by name in the lock's `_meta.sources`. If `name` is empty, returns
   /// the first index.
-  private Optional<LockedIndex> findIndex(Optional<String> name) {
+  private Optional<LockedPackageIndex> findIndex(Optional<String> name) {
     JsonNode source =
         meta.path("sources")
             .valueStream()
@@ -309,7 +309,7 @@ final class PipfileLock implements ParsedLockFile {
                 candidate -> name.isEmpty() || candidate.path("name").stringValueOpt().equals(name))
             .findFirst()
             .orElse(JSON.missingNode());
-    return LockedIndex.of(
+    return LockedPackageIndex.of(
         source.path("url").stringValueOpt(), name.or(() -> source.path("name").stringValueOpt()));
   }
 

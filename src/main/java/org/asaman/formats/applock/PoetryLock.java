@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `poetry.lock`, and selects the packages for the requested groups and extras. The `main`
@@ -143,7 +143,7 @@ record PoetryLock(
   }
 
   @Override
-  public Optional<SpecifierSet> requiresPython() {
+  public Optional<VersionSpecifierSet> requiresPython() {
     return root.table("metadata")
         .optionalString("python-versions")
         .map(text -> PoetryVersionConstraint.parsePython(text).alternatives())
@@ -176,7 +176,7 @@ record PoetryLock(
       return new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
     }
     return LockEntryConverter.withIndex(
-        LockedIndex.of(source.optionalString("url"), source.optionalString("reference")),
+        LockedPackageIndex.of(source.optionalString("url"), source.optionalString("reference")),
         LockEntryConverter.indexRelease(entry, filesOf(entry, name), marker, purpose));
   }
 

@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// A version constraint in Poetry's syntax, such as `^1.2 || ~2.0`.
-public record PoetryVersionConstraint(List<SpecifierSet> alternatives) {
+public record PoetryVersionConstraint(List<VersionSpecifierSet> alternatives) {
   private static final Pattern CARET_OR_TILDE_PATTERN =
       Pattern.compile("([~^])(\\d{1,9}(?:\\.\\d{1,9}){0,2}).*");
 
@@ -21,7 +21,7 @@ public record PoetryVersionConstraint(List<SpecifierSet> alternatives) {
       return new PoetryVersionConstraint(
           Stream.of(text.split("\\|\\|?", -1)).map(PoetryVersionConstraint::parseClauses).toList());
     } catch (IllegalArgumentException _) {
-      return new PoetryVersionConstraint(List.of(SpecifierSet.ANY));
+      return new PoetryVersionConstraint(List.of(VersionSpecifierSet.ANY));
     }
   }
 
@@ -44,8 +44,8 @@ public record PoetryVersionConstraint(List<SpecifierSet> alternatives) {
         .orElse(true);
   }
 
-  private static SpecifierSet parseClauses(String text) {
-    return SpecifierSet.parse(
+  private static VersionSpecifierSet parseClauses(String text) {
+    return VersionSpecifierSet.parse(
         Stream.of(text.replaceAll("([<>=~^])\\s+", "$1").split("[,\\s]+"))
             .filter(clause -> !clause.isEmpty() && !clause.equals("*"))
             .map(PoetryVersionConstraint::toPep440)

@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads `pylock.toml` (PEP 751).
@@ -80,8 +80,8 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
   }
 
   @Override
-  public Optional<SpecifierSet> requiresPython() {
-    return root.parseOptional("requires-python", SpecifierSet::parse);
+  public Optional<VersionSpecifierSet> requiresPython() {
+    return root.parseOptional("requires-python", VersionSpecifierSet::parse);
   }
 
   private RequirementLine toRequirement(
@@ -108,7 +108,7 @@ record PylockToml(Path folder, TomlTableReader root) implements ParsedLockFile {
           : new DirectUrlLockEntry(entry, name, marker).toRequirement(purpose);
     }
     return LockEntryConverter.withIndex(
-        LockedIndex.of(entry.optionalString("index"), Optional.empty()),
+        LockedPackageIndex.of(entry.optionalString("index"), Optional.empty()),
         LockEntryConverter.pinnedWithFiles(
             entry,
             name,

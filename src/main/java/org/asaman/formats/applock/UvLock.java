@@ -12,10 +12,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
 
@@ -95,8 +95,8 @@ record UvLock(
   }
 
   @Override
-  public Optional<SpecifierSet> requiresPython() {
-    return root.parseOptional("requires-python", SpecifierSet::parse);
+  public Optional<VersionSpecifierSet> requiresPython() {
+    return root.parseOptional("requires-python", VersionSpecifierSet::parse);
   }
 
   List<TomlTableReader> memberEntries() {
@@ -244,7 +244,7 @@ record UvLock(
       files.removeIf(file -> sdistLacksHash || !file.has("hash"));
     }
     return LockEntryConverter.withIndex(
-        LockedIndex.of(source.optionalString("registry"), Optional.empty()),
+        LockedPackageIndex.of(source.optionalString("registry"), Optional.empty()),
         LockEntryConverter.pinnedWithFiles(
             entry, name, files, file -> requireHash(file, name), Optional.empty(), purpose));
   }

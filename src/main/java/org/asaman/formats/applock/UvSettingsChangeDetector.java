@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
@@ -86,15 +86,15 @@ record UvSettingsChangeDetector(UvLock lock, Map<String, String> markers) {
             .flatMap(folder ->
                 PyprojectDependencies.readNextTo(PackageManager.UV.lockIn(folder)).stream())
             .toList();
-    Optional<SpecifierSet> declaredRange =
+    Optional<VersionSpecifierSet> declaredRange =
         members.stream()
             .flatMap(member ->
                 member
                     .root()
                     .tableAt("project")
-                    .parseOptional("requires-python", SpecifierSet::parse)
+                    .parseOptional("requires-python", VersionSpecifierSet::parse)
                     .stream())
-            .reduce(SpecifierSet::and);
+            .reduce(VersionSpecifierSet::and);
     // Skip the comparison if a member's pyproject.toml is missing, as in a Docker build that has
     // copied only the root's.
     return declaredRange.isEmpty()

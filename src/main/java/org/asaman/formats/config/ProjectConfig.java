@@ -12,7 +12,7 @@ import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// The parsed asaman settings of a project, from `asaman.toml` or `[tool.asaman]`.
@@ -63,7 +63,7 @@ public record ProjectConfig(
   }
 
   /// One `[packages.NAME]` table, with the versions of the package that it applies to.
-  public record PackageEntry(ProjectName name, SpecifierSet versions, PackageBuildConfig settings) {
+  public record PackageEntry(ProjectName name, VersionSpecifierSet versions, PackageBuildConfig settings) {
     public boolean appliesTo(ProjectName project, Version version) {
       return name.equals(project) && versions.contains(version);
     }

@@ -9,11 +9,11 @@ import java.util.Objects;
 
 /// An error that the user can fix, described by a [Problem].
 ///
-/// Any exception other than this one and [SetupException] is a bug, and ends the program with exit
+/// Any exception other than this one and [MachineSetupException] is a bug, and ends the program with exit
 /// code 70.
 public final class AsamanException extends RuntimeException {
-  /// Hints for operating system errors whose fix does not depend on the file. They override the
-  /// caller's hint.
+  /// Maps system-wide errors, such as a full disk, to advice for the user. This advice replaces the
+  /// hint that the caller passed.
   private static final Map<String, String> HINTS_BY_OS_ERROR =
       Map.of(
           "No space left on device",
@@ -37,7 +37,6 @@ public final class AsamanException extends RuntimeException {
     this.problem = problem;
   }
 
-  /// Returns the error for a file or folder that cannot be read.
   public static AsamanException unreadable(Object file, IOException cause) {
     return badFile(file, "cannot be read", cause, "");
   }
@@ -62,7 +61,7 @@ public final class AsamanException extends RuntimeException {
     return badFile(file == null ? "a file" : file, "cannot be read or written", cause, "");
   }
 
-  /// Returns the error for a file or folder that is unsuitable for its purpose.
+  /// Returns an error about a file or folder, displayed as `FILE: MESSAGE; HINT`.
   public static AsamanException badFile(Object file, String message, String hint) {
     return new AsamanException(new Problem.BadFile(file.toString(), message, hint));
   }
@@ -73,7 +72,7 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.BadArchive(archive.toString(), member, message));
   }
 
-  /// Returns the error for a wheel that is rejected as a whole.
+  /// Returns an error about a whole wheel, rather than one file in it.
   public static AsamanException badWheel(Object wheel, String message) {
     return new AsamanException(new Problem.BadWheel(wheel.toString(), "", message));
   }
@@ -88,12 +87,15 @@ public final class AsamanException extends RuntimeException {
     return new AsamanException(new Problem.NotFound(description, location, hint));
   }
 
-  public static AsamanException staleLock(PinFile lock, String message) {
+  public static AsamanException staleLock(PinnedBuildInputsFile lock, String message) {
     return new AsamanException(new Problem.StaleLock(lock, message, ""));
   }
 
-  /// Attributes a failure to install build requirements to the package `subject`, because several
-  /// packages can wait for the same requirements. Returns any other error unchanged.
+  /// If this error is about installing build requirements, returns a copy that names the package
+  /// `subject`. Otherwise returns this error.
+  ///
+  /// Several packages can share one installation, and each should report the failure under its own
+  /// name.
   public AsamanException forPackage(String subject) {
     return problem instanceof Problem.UnresolvedBuildRequirements failure
             && !failure.subject().equals(subject)
@@ -111,8 +113,7 @@ public final class AsamanException extends RuntimeException {
     }
   }
 
-  /// Throws one exception for all `problems`, unless the list is empty. A single problem is not
-  /// wrapped.
+  /// Throws one exception that reports all `problems`. Does nothing if the list is empty.
   public static void throwIfAny(List<Problem> problems) {
     if (problems.size() == 1) {
       throw new AsamanException(problems.getFirst());

@@ -34,8 +34,8 @@ public final class ExceptionTranslator {
     }
   }
 
-  /// Returns the result of `parser`. On an [IllegalArgumentException], throws the error that
-  /// `errorFactory` creates from its message.
+  /// Returns the result of `parser`. If it throws an [IllegalArgumentException], passes the message
+  /// to `errorFactory` and throws the resulting error.
   public static <T> T parse(Supplier<T> parser, Function<String, AsamanException> errorFactory) {
     try {
       return parser.get();

@@ -10,7 +10,7 @@ import java.util.Optional;
 /// package.
 public sealed interface Problem {
 
-  /// Returns the problem for a package that does not fit in memory.
+  /// Returns the error to report when processing a package runs out of memory.
   static Problem tooLarge(String subject) {
     return new BuildFailed(
         subject,
@@ -48,7 +48,7 @@ public sealed interface Problem {
   record InvalidInput(String file, int line, int column, String message, String hint)
       implements Problem {}
 
-  /// A file or folder that cannot be read or written, or is unsuitable for its purpose.
+  /// A file or folder that cannot be read or written, or has the wrong type or content.
   record BadFile(String path, String message, String hint) implements Problem {}
 
   /// A rejected archive. `member` is the offending entry, or empty if the whole archive is invalid.
@@ -74,7 +74,7 @@ public sealed interface Problem {
   /// @param isMissingSdist true if the release exists but has no usable sdist
   record NotFound(String description, String location, String hint, boolean isMissingSdist)
       implements Problem {
-    /// The start of the description when a release has only wheels.
+    /// The prefix of `description` when a release has no sdist.
     public static final String SDIST = "source distribution";
 
     public NotFound(String description, String location, String hint) {
@@ -106,24 +106,27 @@ public sealed interface Problem {
     }
   }
 
-  /// A build lock that no longer matches the request or the source.
+  /// A lock file from `asaman lock` that no longer matches the requirements or the source code.
   ///
   /// @param message describes what changed
   /// @param projectToUpgrade the project to suggest for `asaman lock --upgrade`, or empty
-  record StaleLock(PinFile lock, String message, String projectToUpgrade) implements Problem {}
+  record StaleLock(PinnedBuildInputsFile lock, String message, String projectToUpgrade) implements Problem {}
 
-  /// A pin that is inconsistent with the source, the settings or the index. `hint` assumes that the
-  /// file was not tampered with, and may be empty.
-  record InvalidPin(PinFile file, String message, String hint) implements Problem {}
+  /// An entry in a lock or similar file that contradicts the package's source, the user's settings
+  /// or the index.
+  ///
+  /// @param hint the fix to suggest if the cause is a mistake rather than tampering; may be empty
+  record InvalidPin(PinnedBuildInputsFile file, String message, String hint) implements Problem {}
 
-  /// A generated file that would change if it were regenerated. `differences` are printed below the
-  /// message.
+  /// A generated file that is out of date. `differences` lists what regenerating it would change.
   record Outdated(String file, String message, List<String> differences, String hint)
       implements Problem {}
 
-  /// A cycle of build dependencies, possibly of a single package. `seed` is a project whose
-  /// published wheel would break the cycle.
-  record DependencyCycle(List<String> packages, String seed) implements Problem {}
+  /// Packages that need each other to build, or one package that needs itself.
+  ///
+  /// @param suggestedSeed the project to suggest for `--seed`, which breaks the cycle by starting
+  ///   from a published wheel
+  record DependencyCycle(List<String> packages, String suggestedSeed) implements Problem {}
 
   /// A failed build.
   ///
@@ -164,14 +167,14 @@ public sealed interface Problem {
   /// An internal error in asaman that fails one package without affecting the others.
   record Bug(String subject, RuntimeException cause) implements Problem {}
 
-  /// Wraps a problem with the location of the requirement that led to it. The requirement itself is
-  /// well-formed.
+  /// Adds a requirement's file and line to an error that occurred after parsing, such as a failed
+  /// download.
   record AtLine(String file, int line, Problem problem) implements Problem {}
 
-  /// Wraps a problem with the package `subject`, which is only needed to build other packages.
+  /// A failure in a package that the user did not request, but that other packages need to build.
   record BuildDependencyFailed(String subject, Problem problem) implements Problem {}
 
-  /// The failures of a run that continued after some packages failed.
+  /// All package failures of one run, reported together at the end.
   ///
   /// @param summaryLines one line for each failed package
   /// @param command the command to suggest running next; empty if none helps

@@ -110,7 +110,7 @@ public final class ProblemFormatter {
                 + " to be built; take "
                 + (isSelfCycle ? "it" : "one of them")
                 + " as a wheel first, such as with --seed "
-                + p.seed());
+                + p.suggestedSeed());
       }
       case Problem.BuildFailed p -> {
         List<String> hintLines = p.hint().lines().toList();
@@ -153,12 +153,10 @@ public final class ProblemFormatter {
     };
   }
 
-  /// Returns `firstLine` followed by the indented details.
   private static Stream<String> withDetails(String firstLine, List<String> details) {
     return Stream.concat(Stream.of(firstLine), details.stream().map(line -> "  | " + line));
   }
 
-  /// Formats a problem and applies `mapper` to its first line.
   private static Stream<String> mapFirstLine(Problem problem, UnaryOperator<String> mapper) {
     List<String> lines = formatUnescaped(problem).toList();
     return Stream.concat(Stream.of(mapper.apply(lines.getFirst())), lines.stream().skip(1));
@@ -186,7 +184,7 @@ public final class ProblemFormatter {
     };
   }
 
-  private static String invalidPinHint(PinFile file) {
+  private static String invalidPinHint(PinnedBuildInputsFile file) {
     String advice = "see who changed it, then run asaman lock --upgrade";
     return switch (file.kind()) {
       case PROJECT_LOCK -> advice + " " + file.path().resolveSibling(".");

@@ -5,18 +5,18 @@ import java.util.regex.Pattern;
 /// Redacts URL credentials and query strings in text that asaman echoes, such as a mistyped
 /// argument.
 public final class SecretRedactor {
-  /// Matches a URL with `?` and then `@` before its path. The secret may be a password or a query
-  /// string, so everything after the scheme is redacted.
+  /// Matches a URL such as `https://me:se?cret@host`. The `?` could be part of a password or start
+  /// a query string, so everything after the scheme is redacted.
   private static final Pattern AMBIGUOUS_URL_PATTERN =
       Pattern.compile("(://?)[^/\\s?]*+\\?[^/\\s]*@\\S*[^\\s']");
 
-  /// Matches a query string. Without a URL scheme, `?NAME=` is required, so that a question mark in
-  /// a file name does not match.
+  /// Matches a URL's query string. In text without a URL scheme, matches only `?NAME=…`, so a file
+  /// name such as `what?.txt` is left alone.
   private static final Pattern QUERY_PATTERN =
       Pattern.compile("(:/[^\\s?]*+\\?|\\?(?=[\\w-]++=))\\S*[^\\s']");
 
-  /// Matches `user:password@`. Also accepts `:/`, because a URL that was parsed as a path has lost
-  /// one slash.
+  /// Matches `://user:password@`. Also accepts a single slash, because parsing a URL as a file path
+  /// turns `https://` into `https:/`.
   private static final Pattern CREDENTIALS_PATTERN = Pattern.compile("(://?)(?!git@)[^/\\s]+@");
 
   private SecretRedactor() {}

@@ -9,7 +9,8 @@ import java.util.stream.IntStream;
 public final class SpellingSuggester {
   private SpellingSuggester() {}
 
-  /// Returns the candidate closest to `word`, if it is close enough for `word` to be a typo of it.
+  /// Returns the candidate that `word` is most likely a typo of, or empty if none is similar
+  /// enough.
   public static Optional<String> suggest(String word, Collection<String> candidates) {
     return candidates.stream()
         .min(Comparator.comparingInt(candidate -> editDistance(candidate, word)))

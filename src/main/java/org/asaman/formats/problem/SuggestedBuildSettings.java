@@ -4,23 +4,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Settings that may fix a package's failed build. `asaman sync --fix` writes them to the user's
-/// settings, so no value may be copied from a build log: every name comes from asaman's built-in
-/// tables or from the application's lock.
+/// Settings that may fix a package's failed build.
 ///
-/// The component names appear in stored data, so do not rename them.
+/// `asaman sync --fix` writes them to the user's settings file, so never copy a value from an
+/// untrusted build log. Take values only from asaman's built-in tables or from the user's lock
+/// file.
 ///
 /// @param packages the project name, with a version if the suggestion applies only to that version
 /// @param reason why the build needs these settings, without a final period
-/// @param lists the values to append to each list setting
+/// @param lists the values to append to settings such as `libraries`
 /// @param environment the complete new value of each environment variable
 public record SuggestedBuildSettings(
     String packages,
     String reason,
     Map<Setting, List<String>> lists,
     Map<String, String> environment) {
-  /// The list settings that a suggestion may extend. None of them enables network access or
-  /// disables a check.
+  /// The settings that `asaman sync --fix` may append to. They are safe to change automatically:
+  /// none enables network access or disables a check.
   public enum Setting {
     LIBRARIES,
     BUILD_REQUIRES,

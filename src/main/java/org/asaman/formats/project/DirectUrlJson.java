@@ -1,7 +1,7 @@
 package org.asaman.formats.project;
 
 import java.util.Optional;
-import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.GitSource;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
@@ -19,13 +19,13 @@ public final class DirectUrlJson {
 
   /// Returns the local folder that a package was installed from. Returns empty for any other
   /// origin, or for invalid JSON.
-  public static Optional<DirectReference> parseSourceFolder(byte[] content, ProjectName name) {
+  public static Optional<UrlOrPathRequirement> parseSourceFolder(byte[] content, ProjectName name) {
     try {
       JsonNode json = JsonMapper.shared().readTree(content);
       return Optional.of(json.path("url").asString(""))
           .filter(url -> url.startsWith("file:") && json.has("dir_info"))
           .map(url ->
-              new DirectReference(
+              new UrlOrPathRequirement(
                   Optional.of(name),
                   url,
                   json.at("/dir_info/editable").asBoolean(false),

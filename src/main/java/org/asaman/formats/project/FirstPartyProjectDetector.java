@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.DirectReference;
-import org.asaman.formats.requirements.DirectSource;
-import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
+import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -40,7 +40,7 @@ public final class FirstPartyProjectDetector {
   /// Classifies a path or URL requirement. Returns a `WorkspaceProject` for the user's code, such
   /// as `-e .`, and a `NonIndexDependency` for a third-party folder with a known project name.
   /// Otherwise returns empty.
-  public Optional<RequirementTarget> identify(DirectReference reference) {
+  public Optional<RequirementTarget> identify(UrlOrPathRequirement reference) {
     Optional<Path> folder = reference.resolveFolder(workingFolder).map(RealPath::of);
     if (folder.isEmpty()) {
       return isCurrentCheckout(reference)
@@ -48,7 +48,7 @@ public final class FirstPartyProjectDetector {
               new RequirementTarget.WorkspaceProject(
                   reference.name(),
                   reference.marker(),
-                  Optional.of(LocalFolder.editableAt(projectRoots.getFirst()))))
+                  Optional.of(LocalProjectFolder.editableAt(projectRoots.getFirst()))))
           : Optional.empty();
     }
     Optional<ProjectName> declaredName = readName(folder.get());
@@ -60,21 +60,21 @@ public final class FirstPartyProjectDetector {
           new RequirementTarget.WorkspaceProject(
               name,
               reference.marker(),
-              Optional.of(new LocalFolder(folder.get(), reference.editable()))));
+              Optional.of(new LocalProjectFolder(folder.get(), reference.editable()))));
     }
     return name.map(projectName ->
         new RequirementTarget.NonIndexDependency(
             projectName,
             readVersion(folder.get()),
             reference.marker(),
-            new DirectSource(reference.location())));
+            new DependencyUrlOrPath(reference.location())));
   }
 
   /// Returns true for `-e git+URL@COMMIT` if the user has `COMMIT` checked out. `pip freeze` prints
   /// the user's editable project in this form.
   ///
   /// The commit is compared because any repository could use the same project name.
-  private boolean isCurrentCheckout(DirectReference reference) {
+  private boolean isCurrentCheckout(UrlOrPathRequirement reference) {
     return reference.editable()
         && reference.location().matches("git\\+[^?]*")
         && projectRoots.stream()

@@ -84,8 +84,8 @@ public record IniFile(Map<String, Map<String, String>> sections) {
     return text.replace("%%", "%");
   }
 
-  /// Returns an option's interpolated value. The lookup treats `-` as `_`, as setuptools does, and
-  /// ignores case, as older setuptools did.
+  /// Returns an option's value, with `%(name)s` references expanded. For compatibility with all
+  /// setuptools versions, option names ignore case and treat `-` as `_`.
   public Optional<String> option(String section, String name) {
     return section(section).entrySet().stream()
         .filter(option -> option.getKey().replace('-', '_').equalsIgnoreCase(name))

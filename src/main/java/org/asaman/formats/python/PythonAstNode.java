@@ -34,8 +34,8 @@ public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children
     OPERATOR,
     /// `a if condition else b`. The children are `a`, the condition and `b`.
     CONDITIONAL,
-    /// A comprehension. The children are the element or pair, followed by the [#FOR] clauses and
-    /// conditions.
+    /// A comprehension, `[x for x in items if condition]`. The children are the result expression,
+    /// followed by the [#FOR] clauses and conditions.
     COMPREHENSION,
     /// Syntax that asaman does not analyze, such as a lambda, a slice or `raise`.
     OTHER,
@@ -43,15 +43,15 @@ public record PythonAstNode(Kind kind, String text, List<PythonAstNode> children
     /// An assignment. The children are the targets followed by the value. In an augmented
     /// assignment the text is the operator, such as `+` for `+=`.
     ASSIGN,
-    /// One imported name. The text is the local name, and the child is the fully qualified name.
+    /// One imported name. For `from a import b as c`, the text is `c` and the child is `a.b`.
     IMPORT,
     /// An `if` statement. The children are the condition, the body and the `else` block.
     IF,
-    /// A loop or a comprehension clause. The children are the target, the iterable and, for a loop,
-    /// the body.
+    /// `for x in items`, as a loop or in a comprehension. The children are `x`, `items` and, for a
+    /// loop, the body.
     FOR,
-    /// A `try` statement. The children are the body including `else`, the `finally` block, and each
-    /// `except` block.
+    /// A `try` statement. The first child holds the `try` and `else` blocks, and the second the
+    /// `finally` block. The remaining children are the `except` blocks.
     TRY,
     /// A function definition. The text is the name, and the children are the parameter list and the
     /// body.

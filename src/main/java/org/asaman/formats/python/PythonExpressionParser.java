@@ -7,13 +7,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.formats.python.PythonAstNode.Kind;
 
-/// A recursive-descent parser for Python expressions. [PythonParser] also uses it as its token
-/// cursor.
+/// A recursive-descent parser for Python expressions. It owns the token stream, so [PythonParser]
+/// also reads its tokens through this class.
 final class PythonExpressionParser {
   private static final int MAX_DEPTH = 100;
 
-  /// The binary operators, from lowest to highest precedence. Operators share a level where no
-  /// caller depends on their relative precedence.
+  /// The binary operators, from lowest to highest precedence. Some of Python's levels are merged,
+  /// such as `|` and `&`, because no caller depends on the difference.
   private static final List<Set<String>> PRECEDENCE_LEVELS =
       List.of(
           Set.of("or"),

@@ -200,8 +200,8 @@ public final class PythonParser {
     do {
       String name = parser.skip("*") ? "*" : parseDottedName();
       PythonAstNode qualifiedName = PythonAstNode.of(Kind.NAME, modulePrefix + name);
-      // `import a.b` really binds `a`. That needs no node, because an unbound name resolves to
-      // itself.
+      // In Python, `import a.b` also defines `a`. No node is emitted for `a`, because callers treat
+      // an undefined name as the module of that name.
       imports.add(
           PythonAstNode.of(
               Kind.IMPORT, parser.skip("as") ? parser.next().text() : name, qualifiedName));

@@ -14,8 +14,8 @@ public record GitSource(
     String repositoryUrl, String commit, String subdirectory, Optional<String> revision) {
   private static final String COMMIT_REGEX = "[0-9a-f]{40}(?:[0-9a-f]{24})?";
 
-  /// Excludes URLs that Git could interpret as a command-line option or as a remote helper such as
-  /// `ext::`.
+  /// Matches URLs that are safe to pass to Git. Excludes those that Git could take for a
+  /// command-line option, or for a remote helper such as `ext::`.
   private static final String SAFE_URL_REGEX =
       "(?:(?:https?|ssh|git|file)://(?!-)|\\w[\\w.-]*@\\w[\\w.-]*:(?!:))[^\\s\\p{Cntrl}]+";
 
@@ -37,7 +37,7 @@ public record GitSource(
             .replaceFirst("(://[^/]*/[^@]*)@.*", "$1");
     List<String> segments =
         subdirectory
-            .or(() -> lastMatch(SUBDIRECTORY_PATTERN, url).map(DirectReference::percentDecode))
+            .or(() -> lastMatch(SUBDIRECTORY_PATTERN, url).map(UrlOrPathRequirement::percentDecode))
             .stream()
             .flatMap(path -> Stream.of(path.split("/")))
             .filter(segment -> !segment.matches("\\.?"))
@@ -54,11 +54,11 @@ public record GitSource(
                 repositoryUrl,
                 commitId,
                 String.join("/", segments),
-                lastMatch(REVISION_PATTERN, url).map(DirectReference::percentDecode)));
+                lastMatch(REVISION_PATTERN, url).map(UrlOrPathRequirement::percentDecode)));
   }
 
-  /// Returns a copy with `lockedRevision`, if present. Some locks store the requested revision
-  /// separately from the URL.
+  /// Returns a copy whose requested branch or tag is `lockedRevision`, if present. Some lock files
+  /// store that in a separate field instead of the URL.
   public GitSource withRevision(Optional<String> lockedRevision) {
     return new GitSource(repositoryUrl, commit, subdirectory, lockedRevision.or(() -> revision));
   }
@@ -67,7 +67,7 @@ public record GitSource(
     return pattern.matcher(text).results().map(match -> match.group(1)).reduce((_, last) -> last);
   }
 
-  /// Returns the file name suffix of the archive that asaman creates from this commit.
+  /// Returns `-COMMIT.tar.gz`, the end of the file name when this commit is packed as an archive.
   public String archiveSuffix() {
     return "-" + commit + ".tar.gz";
   }
@@ -79,6 +79,6 @@ public record GitSource(
   /// Returns `git+URL@COMMIT`, without credentials.
   @Override
   public String toString() {
-    return "git+" + new DirectSource(repositoryUrl).text() + "@" + commit;
+    return "git+" + new DependencyUrlOrPath(repositoryUrl).text() + "@" + commit;
   }
 }

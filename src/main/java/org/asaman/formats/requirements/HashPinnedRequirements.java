@@ -16,16 +16,15 @@ import java.util.regex.Pattern;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// The normalized content of a hash-pinned requirements file, used to check that two such files
-/// mean the same to an installer. Equality ignores comments, whitespace and the order of
-/// requirements.
+/// A requirements file with hashes, normalized for comparison. Two files are equal if they differ
+/// only in comments, whitespace or the order of requirements.
 ///
-/// @param options the option lines, in file order
+/// @param options lines such as `--index-url URL`, in file order
 /// @param pins pairs of a requirement and its set of hashes
 public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
 
-  /// Matches line breaks and encoding declarations that pip honors but uv does not, and other
-  /// control characters.
+  /// Matches text that pip and uv may read differently: unusual line breaks, control characters,
+  /// and `coding:` declarations other than UTF-8.
   private static final Pattern AMBIGUOUS_TEXT_PATTERN =
       Pattern.compile(
           "[\\p{Cc}\\u2028\\u2029&&[^\t\r\n]]|\r(?!\n)|coding[:=]\\s*+(?!(?i)utf-?8\\s)");
@@ -34,16 +33,16 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
       Pattern.compile("[=:$\\\\]|(?<![A-Za-z0-9])-");
   private static final Pattern WHITESPACE_PATTERN = Pattern.compile("[ \t]++");
 
-  /// Reads a file in the encoding of its byte order mark, or else as UTF-8. A `coding:` comment is
-  /// ignored, because Java and Python disagree on other encodings.
+  /// Reads a file as UTF-8, unless it starts with another encoding's byte order mark. Ignores
+  /// `coding:` comments, because Java and Python decode some encodings differently.
   public static String readText(Path file, String hint) {
     try {
-      if (!FileAccessTracker.isRegularFile(file) || Files.size(file) > PipedInput.MAX_BYTES) {
+      if (!FileAccessTracker.isRegularFile(file) || Files.size(file) > PipedInputBuffer.MAX_BYTES) {
         throw AsamanException.badFile(
-            file, "is no file of at most " + (PipedInput.MAX_BYTES >> 20) + " MiB", hint);
+            file, "is no file of at most " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB", hint);
       }
       return RequirementsFileDecoder.decode(
-          FileAccessTracker.read(file, PipedInput.MAX_BYTES), _ -> UTF_8);
+          FileAccessTracker.read(file, PipedInputBuffer.MAX_BYTES), _ -> UTF_8);
     } catch (IOException e) {
       throw AsamanException.unreadable(file, e);
     } catch (IllegalArgumentException e) {
@@ -65,7 +64,7 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
     HashPinnedRequirements requirements =
         new HashPinnedRequirements(new ArrayList<>(), new HashSet<>());
     try {
-      for (LogicalLine line : LogicalLine.parseAll(text, Map.of())) {
+      for (LogicalRequirementsLine line : LogicalRequirementsLine.parseAll(text, Map.of())) {
         if (line.rawText().startsWith("-")) {
           requirements.options.add(WHITESPACE_PATTERN.matcher(line.rawText()).replaceAll(" "));
         } else {
@@ -78,11 +77,11 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
     }
   }
 
-  /// Returns true if pip could find a second requirement or option within this line.
+  /// Returns true if this line could smuggle in a second line that only pip sees.
   ///
-  /// With an encoding such as Latin-1, pip treats the byte 0x85 inside a UTF-8 character as a line
-  /// break. Plain words after that byte are harmless: they have no hash, so pip refuses to install
-  /// anything.
+  /// Some UTF-8 characters, such as `Å`, contain the byte 0x85. If pip decodes the file as Latin-1,
+  /// it takes that byte for a line break. Plain words after the break are harmless: pip rejects
+  /// them as a requirement without a hash.
   private static boolean hasHiddenLine(String latin1Line) {
     int lineBreak = latin1Line.indexOf(0x85);
     return lineBreak >= 0
@@ -98,9 +97,9 @@ public record HashPinnedRequirements(List<String> options, Set<List<?>> pins) {
   private static List<?> parsePin(String line) {
     int optionsStart = line.contains(" --") ? line.indexOf(" --") : line.length();
     Set<Hash> hashes = new HashSet<>();
-    for (RequirementsOption.Occurrence option :
-        RequirementsOption.parse(ShellTokenizer.split(line.substring(optionsStart)))) {
-      if (option.option() != RequirementsOption.HASH) {
+    for (PipOption.Occurrence option :
+        PipOption.parse(ShellTokenizer.split(line.substring(optionsStart)))) {
+      if (option.option() != PipOption.HASH) {
         throw new IllegalArgumentException("it is no hash");
       }
       hashes.add(Hash.parse(option.value()));

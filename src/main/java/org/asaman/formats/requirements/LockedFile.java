@@ -3,12 +3,12 @@ package org.asaman.formats.requirements;
 import java.time.Instant;
 import java.util.Optional;
 
-/// A wheel or sdist that a lock lists. An installer selects the file by name and then verifies its
-/// hash.
+/// The name and hash of a wheel or sdist, as listed in a lock file such as `uv.lock`. Installers
+/// select a file by name and then verify its hash.
 ///
-/// The names of this record and its components appear in stored data, so do not rename them.
+/// Do not rename this record or its fields: its `toString()` is part of a cache key.
 ///
-/// @param uploaded the upload time according to the lock
+/// @param uploaded when the file was uploaded to the index, according to the lock file
 public record LockedFile(String name, Hash hash, Optional<Instant> uploaded) {
   public LockedFile(String name, Hash hash) {
     this(name, hash, Optional.empty());

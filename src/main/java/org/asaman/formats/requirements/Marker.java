@@ -9,28 +9,28 @@ import java.util.Set;
 /// `toString()` matches Python's `packaging` library: double quotes, single spaces and no redundant
 /// parentheses.
 public sealed interface Marker {
-  /// A wildcard environment that matches every platform and Python version. Only comparisons of
-  /// extras and dependency groups can evaluate to false in it.
+  /// A wildcard environment in which every platform or Python version condition is true. Conditions
+  /// on extras and dependency groups are still evaluated.
   Map<String, String> ANY_PLATFORM = Map.of("*", "*");
 
   static Marker parse(String text) {
     return new MarkerParser(new Pep508Scanner(text)).parse();
   }
 
-  /// Evaluates the marker in `environment`, which has PEP 508's eleven variables and optionally
-  /// `extra`.
+  /// Returns true if the marker holds in `environment`, which maps variables such as `os_name` to
+  /// their values. Only `extra` may be omitted.
   ///
   /// @throws IllegalArgumentException if a variable is undefined or a comparison is invalid
   default boolean evaluate(Map<String, String> environment) {
     return evaluate(environment, Map.of());
   }
 
-  /// Like [#evaluate(Map)], but also takes the set-valued variables: `extras`, `dependency_groups`
-  /// and, for `uv.lock`, `extra`.
+  /// Like [#evaluate(Map)], but also supports variables that hold a set of names, as in `"dev" in
+  /// dependency_groups`. In `uv.lock`, `extra` is such a set too.
   boolean evaluate(Map<String, String> environment, Map<String, Set<String>> setVariables);
 
-  /// Returns true if the marker applies `<`, `<=`, `>` or `>=` to a version variable and an invalid
-  /// version, as in `python_version < "<3.10"`. Installers evaluate such markers differently.
+  /// Returns true if the marker uses `<`, `<=`, `>` or `>=` with a malformed version, as in
+  /// `python_version < "<3.10"`. Installers disagree on the result of such markers.
   boolean hasInvalidVersionOrdering();
 
   /// One side of a comparison: a variable such as `os_name`, or a string literal without its
@@ -131,12 +131,12 @@ public sealed interface Marker {
           /* equal= */ false);
     }
 
-    /// Compares the values as versions if `variable` is a version variable and the right side forms
-    /// a valid specifier. Otherwise compares them as strings.
+    /// Compares the values as PEP 440 versions for variables such as `python_version`. Compares
+    /// them as strings for other variables, or if the right side is not a version.
     private boolean compare(String variable, String leftValue, String rightValue) {
       if (VERSION_VARIABLES.contains(variable)) {
         try {
-          return Specifier.parse(operator + rightValue)
+          return VersionSpecifier.parse(operator + rightValue)
               .contains(leftValue, Version.tryParse(leftValue));
         } catch (IllegalArgumentException _) {
           // Not a version specifier, so fall back to comparing strings.
@@ -145,8 +145,8 @@ public sealed interface Marker {
       return applyOperator(rightValue.contains(leftValue), leftValue.equals(rightValue));
     }
 
-    /// Applies the operator to unordered values: `<=` and `>=` mean equality, and `<` and `>` are
-    /// always false.
+    /// Applies the operator to values that are not versions. These have no order, so `<=` and `>=`
+    /// test equality, and `<` and `>` are always false.
     private boolean applyOperator(boolean contained, boolean equal) {
       return switch (operator) {
         case "in" -> contained;

@@ -12,7 +12,7 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
   private static final Pattern NAME_PATTERN =
       Pattern.compile("[a-z0-9]|[a-z0-9][a-z0-9._-]*[a-z0-9]", Pattern.CASE_INSENSITIVE);
 
-  /// This limit is longer than any file name, so it excludes no real project.
+  /// No valid project exceeds this length, because its name must fit into a file name.
   private static final int MAX_LENGTH = 1000;
 
   private static final int MAX_DISPLAY_LENGTH = 200;
@@ -32,7 +32,6 @@ public record ProjectName(String value) implements Comparable<ProjectName> {
     return new ProjectName(name);
   }
 
-  /// Parses a project name, or returns empty if it is invalid.
   public static Optional<ProjectName> tryParse(String text) {
     return ExceptionTranslator.tryParse(() -> of(text));
   }

@@ -21,8 +21,8 @@ public record Release(ProjectName name, Version version) implements Comparable<R
     return ProjectName.normalize(projectName).equals(name.value());
   }
 
-  /// Returns true if building `source` can produce this release. A build may add a local version
-  /// label, as in `1.0+cpu`.
+  /// Returns true if this release equals `source`, or only adds a local version label. For example,
+  /// building the sdist of `1.0` may produce `1.0+cpu`.
   public boolean isBuildOf(Release source) {
     return equals(source) || withoutLocal().equals(source);
   }

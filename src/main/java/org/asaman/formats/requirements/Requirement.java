@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record Requirement(
     ProjectName name,
     SortedSet<String> extras,
-    SpecifierSet specifier,
+    VersionSpecifierSet specifier,
     Optional<Marker> marker,
     Optional<String> url) {
   private static final String WORD_CHAR = "[\\p{L}\\p{N}_]";
@@ -34,7 +34,7 @@ public record Requirement(
     SortedSet<String> extras = parseExtras(scanner);
     scanner.skipSpaces();
     Optional<String> url = parseUrl(scanner);
-    SpecifierSet specifier = url.isPresent() ? SpecifierSet.ANY : parseSpecifiers(scanner);
+    VersionSpecifierSet specifier = url.isPresent() ? VersionSpecifierSet.ANY : parseSpecifiers(scanner);
     scanner.skipSpaces();
     Optional<Marker> marker = Optional.empty();
     if (!scanner.atEnd()) {
@@ -49,10 +49,10 @@ public record Requirement(
     return new Requirement(new ProjectName(name), extras, specifier, marker, url);
   }
 
-  /// Returns true if the marker is absent, or matches the environment with `extra` set to `""` or
-  /// to any requested extra.
+  /// Returns true if this requirement has no marker, or its marker holds in the environment.
   ///
-  /// @param requestedExtras the enabled extras of the project that declares this requirement
+  /// @param requestedExtras the enabled extras. For example, `pytest; extra == "test"` applies only
+  ///   if they include `test`
   public boolean appliesTo(Map<String, String> markerEnvironment, Set<String> requestedExtras) {
     return marker
         .map(condition ->
@@ -104,14 +104,14 @@ public record Requirement(
     return Optional.of(scanner.consume(URL).orElseThrow(() -> scanner.expected("a URL")));
   }
 
-  private static SpecifierSet parseSpecifiers(Pep508Scanner scanner) {
+  private static VersionSpecifierSet parseSpecifiers(Pep508Scanner scanner) {
     boolean isParenthesized = scanner.skip('(');
     scanner.skipSpaces();
-    List<String> clauses = parseCommaSeparated(scanner, Specifier.PATTERN);
+    List<String> clauses = parseCommaSeparated(scanner, VersionSpecifier.PATTERN);
     if (isParenthesized && !scanner.skip(')')) {
       throw scanner.expected("')'");
     }
-    return SpecifierSet.parse(String.join(",", clauses));
+    return VersionSpecifierSet.parse(String.join(",", clauses));
   }
 
   /// Formats the requirement as Python's `packaging` does, but with the normalized project name.

@@ -6,19 +6,19 @@ import java.util.Optional;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 
-/// A requirement from a requirements file or a lock, with its location, hashes and options.
+/// A requirement from a requirements file or a lock file, with its location, hashes and options.
 ///
 /// @param hashes the allowed file hashes, from `--hash` and from the URL fragment
 /// @param configSettings the `--config-settings` values for the build backend, by key
-/// @param files the file name for each hash, if the lock lists file names
-/// @param index the index that the lock specifies for this package
+/// @param files the wheels and sdists that the lock file lists by name, if any
+/// @param index the package index that the lock file names for this package
 public record RequirementLine(
     LineLocation origin,
     RequirementTarget target,
     List<Hash> hashes,
     Map<String, List<String>> configSettings,
     List<LockedFile> files,
-    Optional<LockedIndex> index) {
+    Optional<LockedPackageIndex> index) {
   public RequirementLine(
       LineLocation origin,
       RequirementTarget target,
@@ -27,8 +27,8 @@ public record RequirementLine(
     this(origin, target, hashes, configSettings, List.of(), Optional.empty());
   }
 
-  /// Returns true if no remote change can make this requirement resolve to a different version or
-  /// content.
+  /// Returns true if no server can change what this requirement installs. That holds for a local
+  /// archive, a Git commit, or an exact version or URL with a hash.
   public boolean isPinnedOrLocal() {
     return switch (target) {
       case RequirementTarget.Named(Requirement requirement) ->
@@ -48,8 +48,8 @@ public record RequirementLine(
         reason -> origin.error(reason, ""));
   }
 
-  /// Returns true if the requirement has no hash although it could have one. Git commits and
-  /// folders, for example, cannot.
+  /// Returns true if the requirement is missing a hash. Always false for Git commits and folders,
+  /// which cannot have one.
   public boolean lacksHash() {
     return hashes.isEmpty()
         && !(target instanceof RequirementTarget.Unbuildable
@@ -67,21 +67,23 @@ public record RequirementLine(
                 .flatMap(ProjectName::tryParse));
   }
 
-  /// Returns true if the requirement identifies the exact source to build. Several hashes without
-  /// file names do not, because most of them belong to wheels.
+  /// Returns true if the requirement identifies exactly which source archive to build.
+  ///
+  /// `foo==1.0` with several `--hash` options does not: it is unknown which hash belongs to the
+  /// sdist.
   public boolean pinsSdist() {
     return !(target instanceof RequirementTarget.Named)
         || (files.isEmpty()
             ? hashes.size() == 1
-            : files.stream().anyMatch(file -> ArchiveExtensions.isSdist(file.name())));
+            : files.stream().anyMatch(file -> ArchiveFileExtensions.isSdist(file.name())));
   }
 
-  /// Returns true if the requirement points directly to a wheel, or lists its files and none is an
-  /// sdist.
+  /// Returns true if the requirement offers no sdist: it points directly to a wheel, or its lock
+  /// entry lists only wheels.
   public boolean listsOnlyWheels() {
-    return target.fileName().filter(ArchiveExtensions::isWheel).isPresent()
+    return target.fileName().filter(ArchiveFileExtensions::isWheel).isPresent()
         || (!files.isEmpty()
-            && files.stream().noneMatch(file -> ArchiveExtensions.isSdist(file.name())));
+            && files.stream().noneMatch(file -> ArchiveFileExtensions.isSdist(file.name())));
   }
 
   /// Returns the hashes of the listed wheels, or all hashes if the file names are unknown.
@@ -89,13 +91,13 @@ public record RequirementLine(
     return files.isEmpty()
         ? hashes
         : files.stream()
-            .filter(file -> ArchiveExtensions.isWheel(file.name()))
+            .filter(file -> ArchiveFileExtensions.isWheel(file.name()))
             .map(LockedFile::hash)
             .toList();
   }
 
-  /// Returns the allowed hashes for a file. If the requirement lists file names, an unlisted file
-  /// has none.
+  /// Returns the hashes that `fileName` may have. If the lock lists files by name, returns only
+  /// this file's hashes, or none if it is unlisted.
   public List<Hash> hashesOf(String fileName) {
     return files.isEmpty()
         ? hashes
@@ -105,14 +107,13 @@ public record RequirementLine(
             .toList();
   }
 
-  /// Returns the problem that prevents building this requirement, if any. An archive must have a
-  /// supported format. If `hashesRequired` is set, the requirement also needs a pinned version and
-  /// a hash.
+  /// Returns an error if the requirement points to an unsupported archive format. With
+  /// `hashesRequired`, an unpinned version or a missing hash is an error too.
   public Optional<Problem> validateForBuild(boolean hashesRequired) {
     Optional<String> archiveName = target.fileName();
     if (archiveName.isPresent()
-        && !ArchiveExtensions.isSdist(archiveName.get())
-        && !ArchiveExtensions.isWheel(archiveName.get())) {
+        && !ArchiveFileExtensions.isSdist(archiveName.get())
+        && !ArchiveFileExtensions.isWheel(archiveName.get())) {
       return Optional.of(
           origin.problem(
               "'" + archiveName.get() + "' is not an archive that can be read",
@@ -135,8 +136,8 @@ public record RequirementLine(
     return Optional.empty();
   }
 
-  /// Returns this requirement narrowed by a constraint on the same project. The specifiers are
-  /// combined. If both list hashes, only the common ones remain.
+  /// Applies an entry of a constraints file (`-c`) to this requirement. The result has the version
+  /// specifiers of both. If both list hashes, only the common hashes remain.
   RequirementLine withConstraint(
       Requirement constraint, LineLocation constraintOrigin, List<Hash> constraintHashes) {
     RequirementTarget constrainedTarget =

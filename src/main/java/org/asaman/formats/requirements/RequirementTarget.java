@@ -88,8 +88,8 @@ public sealed interface RequirementTarget {
     }
   }
 
-  /// A Git commit to build. Verification represents Git dependencies as [NonIndexDependency]
-  /// instead.
+  /// A Git commit to build. Commands that only verify wheels use [NonIndexDependency] for Git
+  /// dependencies instead.
   record Git(
       ProjectName project, Optional<Version> version, Optional<Marker> marker, GitSource source)
       implements RequirementTarget {
@@ -122,7 +122,7 @@ public sealed interface RequirementTarget {
 
   /// A dependency that comes from a repository, a URL or a path instead of an index.
   record NonIndexDependency(
-      ProjectName project, Optional<Version> version, Optional<Marker> marker, DirectSource source)
+      ProjectName project, Optional<Version> version, Optional<Marker> marker, DependencyUrlOrPath source)
       implements Unbuildable {
     @Override
     public Optional<ProjectName> name() {
@@ -135,12 +135,13 @@ public sealed interface RequirementTarget {
     }
   }
 
-  /// The user's own project, or a member of its workspace. Only `asaman sync` installs it.
+  /// The project that the user is developing, or a member of its workspace. Only `asaman sync`
+  /// installs such projects.
   ///
-  /// @param folder empty if only the project's dependencies are installed, and not the project
-  ///   itself
+  /// @param folder the folder to install from; empty if only the project's dependencies are
+  ///   installed
   record WorkspaceProject(
-      Optional<ProjectName> name, Optional<Marker> marker, Optional<LocalFolder> folder)
+      Optional<ProjectName> name, Optional<Marker> marker, Optional<LocalProjectFolder> folder)
       implements Unbuildable {
     @Override
     public String toString() {
@@ -148,8 +149,8 @@ public sealed interface RequirementTarget {
     }
   }
 
-  /// An entry that could not be parsed or evaluated. It is reported as a separate result, so that
-  /// the run can continue.
+  /// A requirement that could not be parsed or evaluated. It carries its error, so that the other
+  /// requirements can still be processed.
   record Invalid(Optional<ProjectName> name, Optional<Version> version, Problem problem)
       implements Unbuildable {
     @Override

@@ -69,8 +69,8 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
     return VCS_SCHEMES.contains(plus < 0 ? scheme : scheme.substring(0, plus));
   }
 
-  /// Parses the path of a local archive, or returns empty if the text is a named requirement.
-  /// Throws for a folder or a missing archive.
+  /// Parses a path such as `./foo-1.0.tar.gz`. Returns empty for a requirement such as `foo==1.0`.
+  /// Throws if the path is a folder or the archive does not exist.
   private Optional<RequirementTarget> parseLocalArchive(String text, Optional<Marker> marker) {
     Matcher matcher = EXTRAS_PATTERN.matcher(text);
     boolean hasExtras = matcher.matches();
@@ -79,7 +79,7 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
     if (looksLikePath(text) && FileAccessTracker.isDirectory(path)) {
       throw folderError(text);
     }
-    if (!ArchiveExtensions.isArchive(name)) {
+    if (!ArchiveFileExtensions.isArchive(name)) {
       return Optional.empty();
     }
     if (!FileAccessTracker.isRegularFile(path)) {
@@ -128,8 +128,8 @@ record RequirementTargetParser(Path workingFolder, LineLocation origin, List<Has
                       "pin a whole git commit (@HASH), or " + USE_RELEASE_HINT));
       return new RequirementTarget.Git(
           name.orElseGet(() ->
-              DirectReference.parse(text, /* editable= */ false)
-                  .flatMap(DirectReference::name)
+              UrlOrPathRequirement.parse(text, /* editable= */ false)
+                  .flatMap(UrlOrPathRequirement::name)
                   .orElseThrow(() -> origin.error("names no project", "write NAME @ URL"))),
           Optional.empty(),
           marker,

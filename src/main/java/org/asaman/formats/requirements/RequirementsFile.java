@@ -20,7 +20,7 @@ public record RequirementsFile(
     List<Path> files,
     List<RequirementLine> lines,
     List<RequirementLine> constraints,
-    List<OptionLine> optionLines) {
+    List<PipOptionLine> optionLines) {
 
   public RequirementsFileOptions options() {
     return RequirementsFileOptions.of(optionLines);
@@ -46,7 +46,8 @@ public record RequirementsFile(
     return applicableLines;
   }
 
-  /// Narrows a requirement by each constraint on its project whose marker matches the environment.
+  /// Applies the matching entries of constraints files (`-c`) to a requirement. Skips constraints
+  /// whose marker is false.
   public RequirementLine applyConstraints(
       RequirementLine line, Map<String, String> markerEnvironment) {
     RequirementLine result = line;
@@ -60,8 +61,8 @@ public record RequirementsFile(
     return result;
   }
 
-  /// Returns a copy in which each requirement with an invalid marker or conflicting constraints is
-  /// replaced by an `Invalid` entry.
+  /// Returns a copy with each unusable requirement replaced by [RequirementTarget.Invalid]. A
+  /// requirement is unusable if its marker is invalid or it conflicts with a constraint.
   public RequirementsFile markInvalidLines(Map<String, String> markerEnvironment) {
     return new RequirementsFile(
         path,

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Decodes a requirements file using its byte order mark, a PEP 263 `coding:` comment in its first
-/// two lines, or else UTF-8.
+/// Decodes the bytes of a requirements file. The encoding comes from a byte order mark or a
+/// `coding:` comment (PEP 263), and defaults to UTF-8.
 ///
 /// Unlike pip, this never falls back to the locale's encoding, because the file could then mean
 /// something different on another machine.
@@ -40,8 +40,9 @@ final class RequirementsFileDecoder {
     return decode(content, RequirementsFileDecoder::declaredCharset);
   }
 
-  /// Decodes a file, calling `fallbackCharset` to choose the encoding if there is no byte order
-  /// mark. The function receives the content as Latin-1 text.
+  /// Decodes a file in the encoding of its byte order mark, if it has one.
+  ///
+  /// @param fallbackCharset chooses the encoding otherwise, given the content decoded as Latin-1
   static String decode(byte[] content, Function<String, Charset> fallbackCharset) {
     String latin1Text = new String(content, StandardCharsets.ISO_8859_1);
     for (Map.Entry<String, Charset> bom : BYTE_ORDER_MARKS) {
@@ -57,7 +58,7 @@ final class RequirementsFileDecoder {
     // tolerate them there.
     boolean invalidOnlyInComments =
         lenientText.contains("\ufffd")
-            && LogicalLine.parseAll(lenientText, Map.of()).stream()
+            && LogicalRequirementsLine.parseAll(lenientText, Map.of()).stream()
                 .noneMatch(line -> line.expandedText().contains("\ufffd"));
     return invalidOnlyInComments ? lenientText : decodeStrictly(ByteBuffer.wrap(content), charset);
   }

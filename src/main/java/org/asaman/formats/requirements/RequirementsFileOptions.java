@@ -25,29 +25,29 @@ public record RequirementsFileOptions(
     List<String> trustedHosts) {
   private static final String ALL_PROJECTS = ":all:";
 
-  static RequirementsFileOptions of(List<OptionLine> lines) {
+  static RequirementsFileOptions of(List<PipOptionLine> lines) {
     Optional<String> indexUrl = Optional.empty();
     List<String> extraIndexUrls = new ArrayList<>();
     boolean noIndex = false;
     Map<String, PrereleaseMode> prereleases = new TreeMap<>();
-    for (OptionLine optionLine : lines) {
-      List<OptionLine> line = List.of(optionLine);
+    for (PipOptionLine optionLine : lines) {
+      List<PipOptionLine> line = List.of(optionLine);
       // Like pip, apply the index options in a fixed order, regardless of their order on the line.
-      if (!optionValues(line, RequirementsOption.NO_INDEX).isEmpty()) {
+      if (!optionValues(line, PipOption.NO_INDEX).isEmpty()) {
         noIndex = true;
         indexUrl = Optional.empty();
         extraIndexUrls.clear();
       }
-      for (String url : optionValues(line, RequirementsOption.INDEX_URL)) {
+      for (String url : optionValues(line, PipOption.INDEX_URL)) {
         if (!noIndex && !url.isEmpty()) {
           indexUrl = Optional.of(url);
           extraIndexUrls.clear();
         }
       }
       if (!noIndex) {
-        extraIndexUrls.addAll(optionValues(line, RequirementsOption.EXTRA_INDEX_URL));
+        extraIndexUrls.addAll(optionValues(line, PipOption.EXTRA_INDEX_URL));
       }
-      for (RequirementsOption.Occurrence occurrence : optionLine.options()) {
+      for (PipOption.Occurrence occurrence : optionLine.options()) {
         switch (occurrence.option()) {
           case PRE -> applyProjectList(prereleases, ALL_PROJECTS, PrereleaseMode.ALLOW);
           case ALL_RELEASES ->
@@ -62,22 +62,25 @@ public record RequirementsFileOptions(
         indexUrl,
         extraIndexUrls,
         noIndex,
-        optionValues(lines, RequirementsOption.FIND_LINKS),
+        optionValues(lines, PipOption.FIND_LINKS),
         prereleases,
-        !optionValues(lines, RequirementsOption.REQUIRE_HASHES).isEmpty(),
-        optionValues(lines, RequirementsOption.TRUSTED_HOST));
+        !optionValues(lines, PipOption.REQUIRE_HASHES).isEmpty(),
+        optionValues(lines, PipOption.TRUSTED_HOST));
   }
 
-  public static List<String> optionValues(List<OptionLine> lines, RequirementsOption option) {
+  public static List<String> optionValues(List<PipOptionLine> lines, PipOption option) {
     return lines.stream()
         .flatMap(line -> line.options().stream())
         .filter(occurrence -> occurrence.option() == option)
-        .map(RequirementsOption.Occurrence::value)
+        .map(PipOption.Occurrence::value)
         .toList();
   }
 
-  /// Sets `mode` for each project in a comma-separated list, from left to right. As in pip, `:all:`
-  /// replaces all earlier entries, and `:none:` removes those with this mode.
+  /// Applies the value of an option such as `--no-binary a,b`, setting `mode` for each listed
+  /// project.
+  ///
+  /// As in pip, `:all:` replaces all earlier entries, and `:none:` undoes earlier uses of the same
+  /// option.
   private static <T> void applyProjectList(Map<String, T> modeByProject, String names, T mode) {
     for (String name : names.split(",", -1)) {
       switch (name) {
@@ -96,12 +99,14 @@ public record RequirementsFileOptions(
         name.value(), prereleases.getOrDefault(ALL_PROJECTS, PrereleaseMode.IF_NEEDED));
   }
 
-  /// Returns a predicate for the normalized project names whose wheels both pip and uv exclude.
-  /// When `--no-binary` and `--only-binary` conflict, pip follows the last option, while uv follows
-  /// `--only-binary`.
-  public static Predicate<String> noBinary(List<OptionLine> lines) {
+  /// Returns a predicate that is true for a normalized project name if `--no-binary` forbids its
+  /// wheels.
+  ///
+  /// If `--only-binary` names the project too, pip obeys the later option, but uv obeys
+  /// `--only-binary`. The predicate is true only if both tools would refuse the wheels.
+  public static Predicate<String> noBinary(List<PipOptionLine> lines) {
     List<String> onlyBinaryNames =
-        optionValues(lines, RequirementsOption.ONLY_BINARY).stream()
+        optionValues(lines, PipOption.ONLY_BINARY).stream()
             .flatMap(names -> Stream.of(names.split(",")))
             .map(ProjectName::normalize)
             .toList();
@@ -109,13 +114,13 @@ public record RequirementsFileOptions(
     lines.stream()
         .flatMap(line -> line.options().stream())
         .filter(occurrence ->
-            occurrence.option() == RequirementsOption.NO_BINARY
-                || occurrence.option() == RequirementsOption.ONLY_BINARY)
+            occurrence.option() == PipOption.NO_BINARY
+                || occurrence.option() == PipOption.ONLY_BINARY)
         .forEach(occurrence ->
             applyProjectList(
                 noBinaryByProject,
                 occurrence.value(),
-                occurrence.option() == RequirementsOption.NO_BINARY));
+                occurrence.option() == PipOption.NO_BINARY));
     return name ->
         !onlyBinaryNames.contains(name)
             && noBinaryByProject.getOrDefault(

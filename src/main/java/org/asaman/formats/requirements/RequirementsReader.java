@@ -28,25 +28,25 @@ import org.asaman.formats.snapshot.FileAccessTracker;
 ///
 /// It is deliberately stricter than pip, and rejects:
 ///
-/// - Editables, folders, VCS URLs without a pinned commit and subdirectories of archives, which
-///   cannot be built reproducibly.
+/// - Sources that cannot be built reproducibly: editables, folders, VCS URLs without a commit hash,
+///   and subdirectories of archives.
 /// - `-r` or `-c` with an HTTP URL, whose content can change.
 /// - Hashes of the wrong length, and weak hashes in a URL fragment.
 /// - Invalid UTF-8 without a declared encoding, which pip decodes using the locale.
 /// - Constraints with extras or a URL.
-/// - Input that pip silently ignores: stray arguments, global options on a requirement's line,
-///   other options next to `-r` or `-c`, and per-requirement options without a requirement.
+/// - Misplaced arguments that pip silently ignores, such as `--index-url` on a requirement's line
+///   or `--hash` on a line of its own.
 ///
 /// @param workingFolder the base for relative archive paths
-/// @param forInstall true if the file lists packages to install rather than to build, which allows
-///   folders and VCS URLs
-/// @param localProjectResolver recognizes references to local projects; the user's own projects are
-///   always accepted
+/// @param forInstall true if the packages will be installed rather than built. Folders and VCS URLs
+///   are then allowed
+/// @param localProjectResolver recognizes local projects, such as `-e .`. Members of the user's
+///   workspace are always allowed
 public record RequirementsReader(
     Map<String, String> environment,
     Path workingFolder,
     boolean forInstall,
-    Function<DirectReference, Optional<RequirementTarget>> localProjectResolver) {
+    Function<UrlOrPathRequirement, Optional<RequirementTarget>> localProjectResolver) {
   private static final Pattern PINNED_NAME_PATTERN =
       Pattern.compile("([\\w.-]++)(?:\\[[^\\]]*+])?\\s*+==");
   private static final Pattern GENERATED_HEADER_PATTERN =
@@ -54,7 +54,8 @@ public record RequirementsReader(
   private static final int MAX_INCLUDED_FILES = 1000;
   private static final Pattern HTTP_URL_PATTERN = Pattern.compile("(?i)https?:.*");
 
-  /// Creates a reader for standalone files, which recognizes no local projects.
+  /// Creates a reader for requirements files outside any project. It rejects local folders such as
+  /// `-e .`.
   public RequirementsReader(Map<String, String> environment, Path workingFolder) {
     this(environment, workingFolder, /* forInstall= */ false, _ -> Optional.empty());
   }
@@ -62,13 +63,13 @@ public record RequirementsReader(
   /// Creates a reader for a list of packages to install. It does not expand environment variables.
   public static RequirementsReader forInstallation(
       Path workingFolder,
-      Function<DirectReference, Optional<RequirementTarget>> localProjectResolver) {
+      Function<UrlOrPathRequirement, Optional<RequirementTarget>> localProjectResolver) {
     return new RequirementsReader(
         Map.of(), workingFolder, /* forInstall= */ true, localProjectResolver);
   }
 
-  /// Returns true if uv, pip-compile or PDM generated the file. If such a file lists no
-  /// requirements, the project really has no dependencies.
+  /// Returns true if the header says that uv, pip-compile or PDM generated the file. Callers use
+  /// this to tell a project without dependencies from an accidentally empty file.
   public static boolean isGeneratedByResolver(Path file) {
     return ExceptionTranslator.read(
         file, () -> GENERATED_HEADER_PATTERN.matcher(readText(file)).find());
@@ -96,7 +97,7 @@ public record RequirementsReader(
   private final class FileParser {
     private final List<RequirementLine> lines = new ArrayList<>();
     private final List<RequirementLine> constraints = new ArrayList<>();
-    private final List<OptionLine> optionLines = new ArrayList<>();
+    private final List<PipOptionLine> optionLines = new ArrayList<>();
     private final List<Problem> problems;
     private final Deque<Path> includeStack = new ArrayDeque<>();
     private final List<Path> files = new ArrayList<>();
@@ -131,11 +132,11 @@ public record RequirementsReader(
     }
 
     private void parseText(Path file, String text, boolean isConstraint) {
-      List<LogicalLine> logicalLines = LogicalLine.parseAll(text, environment);
+      List<LogicalRequirementsLine> logicalLines = LogicalRequirementsLine.parseAll(text, environment);
       int problemsBefore = problems.size();
       int linesBefore = lines.size();
       List<String> unrecognizedLines = new ArrayList<>();
-      for (LogicalLine line : logicalLines) {
+      for (LogicalRequirementsLine line : logicalLines) {
         LineLocation origin = new LineLocation(file.toString(), line.number());
         try {
           parseLine(line, origin, file, isConstraint);
@@ -162,11 +163,13 @@ public record RequirementsReader(
       }
     }
 
-    /// Records an invalid line. In a list of packages to install, an invalid requirement becomes an
-    /// `Invalid` entry, which verification reports separately. An invalid option or constraint
-    /// always fails the file, because it could change the meaning of every other line.
+    /// Adds the error for an invalid line to `problems`, which fails the whole file.
+    ///
+    /// With `forInstall`, an invalid requirement is kept as [RequirementTarget.Invalid] instead, so
+    /// the others can still be verified. Invalid options and constraints always fail the file,
+    /// because they can affect every line.
     private void recordInvalidLine(
-        LogicalLine line, LineLocation origin, Problem problem, boolean isConstraint) {
+        LogicalRequirementsLine line, LineLocation origin, Problem problem, boolean isConstraint) {
       if (!forInstall || isConstraint || line.expandedText().matches("-(?!e|-editable).*")) {
         problems.add(problem);
         return;
@@ -182,10 +185,10 @@ public record RequirementsReader(
               Map.of()));
     }
 
-    /// Parses a reference to one of the user's own projects or, if `forInstall` is set, any direct
-    /// reference. Returns empty for other requirements.
+    /// Parses a URL or path that points into the user's workspace, such as `-e .`. With
+    /// `forInstall`, accepts any URL or path. Returns empty for all other requirements.
     private Optional<RequirementTarget> parseDirectReference(String text, boolean editable) {
-      return DirectReference.parse(text, editable)
+      return UrlOrPathRequirement.parse(text, editable)
           .flatMap(reference ->
               forInstall
                   ? localProjectResolver
@@ -196,19 +199,20 @@ public record RequirementsReader(
                       .filter(RequirementTarget.WorkspaceProject.class::isInstance));
     }
 
-    private void parseLine(LogicalLine line, LineLocation origin, Path file, boolean isConstraint) {
+    private void parseLine(LogicalRequirementsLine line, LineLocation origin, Path file, boolean isConstraint) {
       int optionsStart = findOptionsStart(line.expandedText());
       String requirement = PythonWhitespace.strip(line.expandedText().substring(0, optionsStart));
-      // uv writes a marker after an editable requirement.
+      // Split off the marker that uv may write after an editable, as in `-e ./foo ; os_name ==
+      // "nt"`.
       String[] parts =
           line.expandedText()
               .substring(optionsStart)
               .split(" ; ", line.expandedText().matches("(-e|--editable).*") ? 2 : 1);
-      List<RequirementsOption.Occurrence> options =
-          RequirementsOption.parse(ShellTokenizer.split(parts[0]));
+      List<PipOption.Occurrence> options =
+          PipOption.parse(ShellTokenizer.split(parts[0]));
       Optional<String> editableTarget =
           options.stream()
-              .filter(occurrence -> occurrence.option() == RequirementsOption.EDITABLE)
+              .filter(occurrence -> occurrence.option() == PipOption.EDITABLE)
               .findFirst()
               .map(occurrence -> occurrence.value() + (parts.length > 1 ? " ; " + parts[1] : ""));
       long directiveCount =
@@ -223,7 +227,7 @@ public record RequirementsReader(
         lines.add(new RequirementLine(origin, directTarget.get(), List.of(), Map.of()));
         return;
       }
-      if (hasOption(options, RequirementsOption.EDITABLE)) {
+      if (hasOption(options, PipOption.EDITABLE)) {
         throw origin.error(
             "an editable requirement cannot be built reproducibly",
             "name a release (NAME==VERSION) or an archive with its hash");
@@ -232,13 +236,13 @@ public record RequirementsReader(
         RequirementLine requirementLine = parseRequirement(requirement, options, origin);
         (isConstraint ? constraints : lines)
             .add(isConstraint ? requireValidConstraint(requirementLine) : requirementLine);
-      } else if (hasOption(options, RequirementsOption.REQUIREMENT)
-          || hasOption(options, RequirementsOption.CONSTRAINT)) {
+      } else if (hasOption(options, PipOption.REQUIREMENT)
+          || hasOption(options, PipOption.CONSTRAINT)) {
         parseInclude(options, origin, file);
       } else {
         rejectIfAny(
             options.stream()
-                .filter(occurrence -> occurrence.option() == RequirementsOption.FIND_LINKS)
+                .filter(occurrence -> occurrence.option() == PipOption.FIND_LINKS)
                 .skip(1),
             origin,
             "must stand on a line of its own");
@@ -246,15 +250,16 @@ public record RequirementsReader(
             options.stream().filter(occurrence -> occurrence.option().isPerRequirement()),
             origin,
             "stands on a line without a requirement");
-        // uv ignores `--no-binary` in a constraints file, and still installs those wheels.
-        Predicate<RequirementsOption.Occurrence> isEffective =
+        // When listing packages to install, drop `--no-binary` from a constraints file. uv ignores
+        // it there, and installs wheels anyway.
+        Predicate<PipOption.Occurrence> isEffective =
             occurrence ->
                 !isConstraint
                     || !forInstall
-                    || occurrence.option() != RequirementsOption.NO_BINARY
+                    || occurrence.option() != PipOption.NO_BINARY
                     || occurrence.value().equals(":none:");
         optionLines.add(
-            new OptionLine(
+            new PipOptionLine(
                 origin,
                 line.rawText(),
                 options.stream()
@@ -265,7 +270,7 @@ public record RequirementsReader(
     }
 
     private RequirementLine parseRequirement(
-        String text, List<RequirementsOption.Occurrence> options, LineLocation origin) {
+        String text, List<PipOption.Occurrence> options, LineLocation origin) {
       rejectIfAny(
           options.stream().filter(occurrence -> !occurrence.option().isPerRequirement()),
           origin,
@@ -274,10 +279,10 @@ public record RequirementsReader(
       RequirementTarget target =
           new RequirementTargetParser(workingFolder, origin, hashes).parse(text);
       Map<String, List<String>> settings = new LinkedHashMap<>();
-      for (RequirementsOption.Occurrence occurrence : options) {
-        if (occurrence.option() == RequirementsOption.HASH) {
+      for (PipOption.Occurrence occurrence : options) {
+        if (occurrence.option() == PipOption.HASH) {
           hashes.add(Hash.parse(occurrence.value()));
-        } else if (occurrence.option() == RequirementsOption.CONFIG_SETTINGS) {
+        } else if (occurrence.option() == PipOption.CONFIG_SETTINGS) {
           String[] setting = occurrence.value().split("=", 2);
           if (setting.length < 2) {
             throw new IllegalArgumentException("'" + occurrence.value() + "' is not KEY=VALUE");
@@ -289,15 +294,15 @@ public record RequirementsReader(
     }
 
     private void parseInclude(
-        List<RequirementsOption.Occurrence> options, LineLocation origin, Path file) {
+        List<PipOption.Occurrence> options, LineLocation origin, Path file) {
       if (options.size() > 1) {
         throw origin.error("-r and -c stand alone on their line", "split the line");
       }
-      RequirementsOption.Occurrence include = options.getFirst();
+      PipOption.Occurrence include = options.getFirst();
       parseFile(
           resolveInclude(include.value(), origin, file),
           origin,
-          include.option() == RequirementsOption.CONSTRAINT);
+          include.option() == PipOption.CONSTRAINT);
     }
 
     private Path resolveInclude(String name, LineLocation origin, Path file) {
@@ -317,19 +322,19 @@ public record RequirementsReader(
   }
 
   private static boolean hasOption(
-      List<RequirementsOption.Occurrence> options, RequirementsOption option) {
+      List<PipOption.Occurrence> options, PipOption option) {
     return options.stream().anyMatch(occurrence -> occurrence.option() == option);
   }
 
   /// Makes a `--find-links` path absolute if it exists relative to the requirements file. Returns
   /// other options unchanged.
-  private static RequirementsOption.Occurrence resolveFindLinks(
-      Path file, RequirementsOption.Occurrence occurrence) {
-    if (occurrence.option() == RequirementsOption.FIND_LINKS) {
+  private static PipOption.Occurrence resolveFindLinks(
+      Path file, PipOption.Occurrence occurrence) {
+    if (occurrence.option() == PipOption.FIND_LINKS) {
       try {
         Path path = file.resolveSibling(occurrence.value()).toAbsolutePath().normalize();
         return FileAccessTracker.exists(path)
-            ? new RequirementsOption.Occurrence(occurrence.option(), path.toString())
+            ? new PipOption.Occurrence(occurrence.option(), path.toString())
             : occurrence;
       } catch (InvalidPathException _) {
         // The value is a URL, not a path.
@@ -339,7 +344,7 @@ public record RequirementsReader(
   }
 
   private static void rejectIfAny(
-      Stream<RequirementsOption.Occurrence> options, LineLocation origin, String reason) {
+      Stream<PipOption.Occurrence> options, LineLocation origin, String reason) {
     options
         .findFirst()
         .ifPresent(occurrence -> {
@@ -366,16 +371,16 @@ public record RequirementsReader(
   }
 
   private static String readText(Path file) throws IOException {
-    byte[] content = PipedInput.read(file);
-    if (content.length > PipedInput.MAX_BYTES) {
-      throw new IllegalArgumentException("larger than " + (PipedInput.MAX_BYTES >> 20) + " MiB");
+    byte[] content = PipedInputBuffer.read(file);
+    if (content.length > PipedInputBuffer.MAX_BYTES) {
+      throw new IllegalArgumentException("larger than " + (PipedInputBuffer.MAX_BYTES >> 20) + " MiB");
     }
     return RequirementsFileDecoder.decode(content);
   }
 
-  /// Returns true if the file is probably not a requirements file: most lines are unrecognized, and
-  /// typos are an unlikely cause.
-  private static boolean looksLikeOtherFormat(List<LogicalLine> lines, int unrecognizedCount) {
+  /// Returns true if the file is probably TOML, JSON or another format, because most of its lines
+  /// failed to parse. One or two bad lines are usually treated as typos instead.
+  private static boolean looksLikeOtherFormat(List<LogicalRequirementsLine> lines, int unrecognizedCount) {
     return unrecognizedCount * 2 > lines.size()
         && (unrecognizedCount > 2
             || (unrecognizedCount == 2 && lines.size() == 2)
@@ -384,7 +389,7 @@ public record RequirementsReader(
 
   /// Replaces a parser's error message with a generic one if it may quote a password or the value
   /// of an environment variable.
-  private static String redactMessage(String message, LogicalLine line) {
+  private static String redactMessage(String message, LogicalRequirementsLine line) {
     return message.contains("'")
             && (!line.expandedText().equals(line.rawText()) || line.expandedText().contains("://"))
             && !line.expandedText().startsWith("-")

@@ -4,7 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Prevents input files from expanding the environment variables that hold asaman's own secrets.
+/// Hides asaman's secrets, such as `ASAMAN_GIT_TOKENS`, from `${VARIABLE}` expansion in input
+/// files.
 public final class SecretEnvironmentVariables {
   private static final Set<String> SECRET_NAMES =
       Set.of("ASAMAN_GIT_TOKENS", "ASAMAN_KEY_PASSPHRASE", "ASAMAN_REMOTE_HEADER");

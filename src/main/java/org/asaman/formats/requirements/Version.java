@@ -138,8 +138,8 @@ public record Version(
     return new Version(epoch, release, pre, preNumber, post, BigInteger.ZERO, List.of());
   }
 
-  /// Returns the lowest version above all versions that share the first `length` release numbers.
-  /// For `1.2.3` and length 2, that is `1.3.dev0`.
+  /// Returns the exclusive upper bound of a prefix match. For `1.2.3` and length 2, the prefix is
+  /// `1.2.*` and the result is `1.3.dev0`.
   Version firstAfterPrefix(int length) {
     List<BigInteger> nextRelease = new ArrayList<>(release.subList(0, length));
     nextRelease.set(length - 1, nextRelease.get(length - 1).add(BigInteger.ONE));

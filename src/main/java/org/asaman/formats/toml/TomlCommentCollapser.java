@@ -13,21 +13,20 @@ import org.tomlj.internal.TomlLexer;
 import org.tomlj.internal.antlr.v4.runtime.CharStreams;
 import org.tomlj.internal.antlr.v4.runtime.Token;
 
-/// Replaces each long run of comments and blank lines in a TOML document with a one-line
-/// placeholder comment.
+/// Works around tomlj 2.2 taking cubic time to parse a long block of comments or blank lines.
+/// Replaces each such block with a one-line placeholder comment. Multi-line strings are left
+/// unchanged.
 ///
-/// tomlj 2.2 takes cubic time to parse such a run. Its own lexer identifies the lines inside
-/// multi-line strings, so no value changes. A byte order mark is removed too, because uv accepts
-/// one and tomlj does not.
+/// Also strips a byte order mark, which uv accepts but tomlj rejects.
 final class TomlCommentCollapser {
-  /// The number of lines preserved at the start of a run of comments, counting the line before the
-  /// run. The run's last line is preserved too.
+  /// The number of lines to keep before the placeholder when a comment block is collapsed: the line
+  /// above the block, and the block's first three lines.
   private static final int LEADING_LINES_TO_KEEP = 4;
 
   private static final Pattern COMMENT_OR_BLANK_PATTERN =
       Pattern.compile("[ \t]*+(#[^\\x00-\\x08\\x0a-\\x1f\\x7f\\p{Cs}]*+)?\r?");
 
-  /// The prefix is random, so that an input file cannot forge a placeholder.
+  /// The start of each placeholder comment. It is random, so that an input file cannot forge one.
   private static final String PLACEHOLDER_PREFIX =
       "# " + ThreadLocalRandom.current().nextLong() + ":";
 
@@ -35,7 +34,8 @@ final class TomlCommentCollapser {
 
   private final List<String> originals = new ArrayList<>();
 
-  /// Maps the line number after each placeholder to the total number of lines removed above it.
+  /// Maps a line number in the collapsed text to the number of lines removed above it. Has one
+  /// entry per collapsed block.
   private final NavigableMap<Integer, Integer> lineOffsets = new TreeMap<>(Map.of(0, 0));
 
   private final String byteOrderMark;
@@ -55,8 +55,8 @@ final class TomlCommentCollapser {
     return new TomlCommentCollapser(text, /* replaceAllComments= */ false);
   }
 
-  /// Like [#forReading], but replaces every comment with a placeholder, because tomlj changes the
-  /// spacing of comments that it moves.
+  /// Replaces every comment with a placeholder, not only long blocks. This protects comments during
+  /// an edit, because tomlj changes the spacing of comments that it moves.
   static TomlCommentCollapser forEditing(String text) {
     return new TomlCommentCollapser(text, /* replaceAllComments= */ true);
   }
@@ -65,7 +65,7 @@ final class TomlCommentCollapser {
     return text;
   }
 
-  /// Returns the byte order mark that the original starts with, or an empty string.
+  /// Returns the byte order mark that was stripped from the input, or an empty string.
   String byteOrderMark() {
     return byteOrderMark;
   }

@@ -56,8 +56,8 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
     for (Map.Entry<String, Object> entry : values.entrySet()) {
       editedText = applyValue(entry.getKey(), entry.getValue(), collapser, editedText);
     }
-    // Detect CRLF here: tomlj overlooks line endings inside a value, and the file may have no
-    // others.
+    // Restore CRLF line endings. tomlj fails to detect them if the file's only line breaks are
+    // inside a value, such as a multi-line array.
     boolean isCrlf = text.contains("\n") && !text.replace("\r\n", "").contains("\n");
     return collapser.byteOrderMark()
         + collapser.expand(isCrlf ? editedText.replaceAll("\r?\n", "\r\n") : editedText);
@@ -129,7 +129,7 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
                 default -> root.set(keyPath, value);
               }
             });
-    // Preserve the comments from inside a replaced value by moving them above its key.
+    // Comments inside the old value may have been dropped by the edit. Re-add them above the key.
     Set<String> commentLines = new LinkedHashSet<>(TomlCommentCollapser.findPlaceholders(text));
     TomlCommentCollapser.findPlaceholders(editedText).forEach(commentLines::remove);
     if (value instanceof Change change) {
@@ -189,8 +189,7 @@ public record TomlEdit(List<String> tablePath, Map<String, Object> values) {
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
-  /// Normalizes an array element, so that equivalent package, group or extra names compare as
-  /// equal.
+  /// Normalizes an array element as a package name, so that `Foo_Bar` matches `foo-bar`.
   private static String normalize(Object value) {
     return ProjectName.normalize(value.toString());
   }

@@ -27,7 +27,8 @@ public final class TomlLiterals {
     return text.append('"').toString();
   }
 
-  /// Like [#string], but also escapes invisible characters, which a reviewer could not see.
+  /// Like [#string], but also escapes invisible characters, so that nothing is hidden from someone
+  /// reviewing the file.
   public static String printableString(String value) {
     return string(value)
         .codePoints()

@@ -63,7 +63,8 @@ public final class TomlTableReader {
   private static final Pattern LINE_NUMBER_PATTERN =
       Pattern.compile("(?<= at line )\\d{1,9}(?=, column )");
 
-  /// Shorter documents need no truncation, because tomlj recovers from their syntax errors quickly.
+  /// Documents shorter than this skip [#truncateAfterSyntaxError]. tomlj's slow error recovery only
+  /// matters for long documents.
   private static final int MIN_LENGTH_TO_TRUNCATE = 8000;
 
   private final String file;
@@ -111,7 +112,7 @@ public final class TomlTableReader {
     }
   }
 
-  /// Like [#read], but errors have no hint.
+  /// Like [#read], but adds no advice to error messages.
   public static TomlTableReader readSettings(Path file, long maxBytes) {
     return read(file, maxBytes, "");
   }
@@ -121,8 +122,8 @@ public final class TomlTableReader {
     return parse(file, text, hint, TomlTableReader::truncateAfterSyntaxError);
   }
 
-  /// Parses a lock file of the user's project, skipping the initial scan for syntax errors. This is
-  /// faster for valid TOML, but can be much slower for invalid TOML.
+  /// Parses a large, probably valid file such as `uv.lock`. Skips the extra pass of
+  /// [#truncateAfterSyntaxError], so valid TOML parses faster but invalid TOML can be very slow.
   public static TomlTableReader parseLock(String file, String text, String hint) {
     return parse(file, text, hint, UnaryOperator.identity());
   }
@@ -146,8 +147,8 @@ public final class TomlTableReader {
     return root;
   }
 
-  /// Truncates the text shortly after its first syntax error, because tomlj's error recovery takes
-  /// quadratic time. The result still contains that error.
+  /// Cuts off the text shortly after its first syntax error, if any. tomlj still reports that
+  /// error, but does not spend quadratic time on error recovery in the rest.
   private static String truncateAfterSyntaxError(String text) {
     if (text.length() < MIN_LENGTH_TO_TRUNCATE) {
       return text;
@@ -480,8 +481,8 @@ public final class TomlTableReader {
             });
   }
 
-  /// Returns the tables in the array of arrays at `key`, skipping inner elements that are not
-  /// tables.
+  /// Reads a value such as `[[{a = 1}, {a = 2}], [{a = 3}]]` as lists of tables. Skips inner
+  /// elements that are not tables.
   public List<List<TomlTableReader>> tableLists(String key) {
     return mapElements(
         key,

@@ -9,10 +9,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// The fields of METADATA or PKG-INFO that decide what gets installed. The values are normalized.
 /// That is enough for a quick check or a note, but cannot prove two files equivalent, because an
@@ -45,7 +45,7 @@ public record CoreMetadata(List<Interpretation> interpretations) {
     String headerText = new String(content, UTF_8).split("\n\r?\n", 2)[0];
     return new CoreMetadata(
         Stream.of(
-                MetadataHeaders.parse(content),
+                PackageMetadataHeaders.parse(content),
                 parseLeniently(headerText),
                 parseLeniently(headerText.replaceAll("\r\n?", "\n")))
             .distinct()
@@ -55,16 +55,16 @@ public record CoreMetadata(List<Interpretation> interpretations) {
   }
 
   /// Parses headers, skipping malformed lines instead of stopping at the first one.
-  private static MetadataHeaders parseLeniently(String headerText) {
-    return new MetadataHeaders(
+  private static PackageMetadataHeaders parseLeniently(String headerText) {
+    return new PackageMetadataHeaders(
         Stream.of(headerText.split("\n(?![ \t])"))
             .map(line -> line.split(":", 2))
             .filter(parts -> parts.length == 2)
-            .map(parts -> new MetadataHeaders.Field(parts[0].strip(), parts[1]))
+            .map(parts -> new PackageMetadataHeaders.Field(parts[0].strip(), parts[1]))
             .toList());
   }
 
-  private static Interpretation interpret(MetadataHeaders headers) {
+  private static Interpretation interpret(PackageMetadataHeaders headers) {
     Set<String> requirements = normalizedValues(headers, "Requires-Dist", Requirement::parse);
     Set<String> extras = normalizedValues(headers, "Provides-Extra", ProjectName::normalize);
     Set<String> referencedNames =
@@ -80,14 +80,14 @@ public record CoreMetadata(List<Interpretation> interpretations) {
     return new Interpretation(
         normalizedValues(headers, "Name", ProjectName::normalize),
         requirements,
-        normalizedValues(headers, "Requires-Python", SpecifierSet::parse),
+        normalizedValues(headers, "Requires-Python", VersionSpecifierSet::parse),
         extras);
   }
 
   private static Set<String> normalizedValues(
-      MetadataHeaders headers, String fieldName, Function<String, Object> parser) {
+      PackageMetadataHeaders headers, String fieldName, Function<String, Object> parser) {
     Set<String> values = new TreeSet<>();
-    for (MetadataHeaders.Field header : headers.fields()) {
+    for (PackageMetadataHeaders.Field header : headers.fields()) {
       if (!header.name().equalsIgnoreCase(fieldName)) {
         continue;
       }

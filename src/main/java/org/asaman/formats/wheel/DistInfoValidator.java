@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
 
@@ -29,7 +29,7 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
   private static final Pattern UNSAFE_CHARACTER_PATTERN = Pattern.compile("[/\\\\:\\p{Cc}]");
 
   void checkMetadata(String path, byte[] content) {
-    MetadataHeaders headers = MetadataHeaders.parse(content);
+    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
     String formatVersion = headers.requiredValue("Metadata-Version");
     // Accept any 1.x or 2.x, because a new minor version only adds fields.
     if (!formatVersion.matches("[12]\\.[0-9]{1,9}")) {
@@ -46,7 +46,7 @@ record DistInfoValidator(WheelName wheelName, WheelErrorCollector errors) {
 
   /// Validates the WHEEL file, and returns its `Root-Is-Purelib` value.
   boolean checkWheel(String path, byte[] content) {
-    MetadataHeaders headers = MetadataHeaders.parse(content);
+    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
     String formatVersion = headers.requiredValue("Wheel-Version");
     // Older tools may install a wheel with a newer minor version, but not a newer major one.
     if (!formatVersion.matches("1\\.[0-9]{1,9}")) {

@@ -13,7 +13,7 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.Requirement;
 
 /// Reads files from a wheel's `.dist-info` folder without validating the wheel.
@@ -29,8 +29,8 @@ public final class WheelMetadataReader {
   private WheelMetadataReader() {}
 
   /// Returns the headers of METADATA, which are empty if the wheel has no such file.
-  public static MetadataHeaders readHeaders(Path wheel) {
-    return MetadataHeaders.parse(readMetadata(wheel, MAX_METADATA_BYTES).orElse(new byte[0]));
+  public static PackageMetadataHeaders readHeaders(Path wheel) {
+    return PackageMetadataHeaders.parse(readMetadata(wheel, MAX_METADATA_BYTES).orElse(new byte[0]));
   }
 
   /// Returns the wheel's `Requires-Dist` requirements. Skips malformed ones, which installers

@@ -9,7 +9,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.proof.model.Difference;
 
 /// Holds two wheels or two sdists against each other.
@@ -59,7 +59,7 @@ public record Comparer(boolean functions) {
     String rightName = String.valueOf(right.getFileName());
     boolean wheels = leftName.endsWith(".whl") && rightName.endsWith(".whl");
     AsamanException.throwUsageIf(
-        !wheels && !(ArchiveExtensions.isSdist(leftName) && ArchiveExtensions.isSdist(rightName)),
+        !wheels && !(ArchiveFileExtensions.isSdist(leftName) && ArchiveFileExtensions.isSdist(rightName)),
         left + " and " + right + " are neither two wheels nor two sdists by their names",
         "name two .whl files, or two of .tar.gz, .tgz, .tar.bz2, .tar.xz and .zip");
     return wheels;

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.proof.model.Difference;
 
 /// METADATA, PKG-INFO and WHEEL, field by field.
@@ -52,7 +52,7 @@ final class HeaderFields {
   /// The values by the field's name in the usual spelling, in the order of the first of each.
   private static Map<String, List<String>> fields(byte[] content) {
     Map<String, List<String>> fields = new LinkedHashMap<>();
-    for (MetadataHeaders.Field field : MetadataHeaders.parse(content).fields()) {
+    for (PackageMetadataHeaders.Field field : PackageMetadataHeaders.parse(content).fields()) {
       fields
           .computeIfAbsent(spelling(field.name()), _ -> new ArrayList<>())
           .add(field.value().strip());

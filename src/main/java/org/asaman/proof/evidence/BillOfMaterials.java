@@ -24,7 +24,7 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.Version;
@@ -386,7 +386,7 @@ public final class BillOfMaterials {
   }
 
   /// What the package says of its licence: the SPDX expression, else names in words.
-  private static List<SbomComponent.License> licenses(MetadataHeaders metadata) {
+  private static List<SbomComponent.License> licenses(PackageMetadataHeaders metadata) {
     List<String> expression = metadata.values("License-Expression");
     if (!expression.isEmpty()) {
       return List.of(SbomComponent.License.expression(expression.getFirst()));

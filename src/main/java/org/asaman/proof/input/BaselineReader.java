@@ -36,12 +36,12 @@ import org.asaman.formats.config.VerificationFlag;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.OptionLine;
+import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.RequirementsOption;
+import org.asaman.formats.requirements.PipOption;
 import org.asaman.proof.model.Dependency;
 import org.asaman.proof.model.SettingChange;
 import org.asaman.proof.model.Since;
@@ -281,16 +281,16 @@ public final class BaselineReader {
   }
 
   private static Stream<String> indexOptions(ApplicableRequirements input) {
-    Set<RequirementsOption> places =
+    Set<PipOption> places =
         Set.of(
-            RequirementsOption.INDEX_URL,
-            RequirementsOption.EXTRA_INDEX_URL,
-            RequirementsOption.NO_INDEX,
-            RequirementsOption.FIND_LINKS,
-            RequirementsOption.TRUSTED_HOST);
+            PipOption.INDEX_URL,
+            PipOption.EXTRA_INDEX_URL,
+            PipOption.NO_INDEX,
+            PipOption.FIND_LINKS,
+            PipOption.TRUSTED_HOST);
     return input.file().optionLines().stream()
         .filter(line -> line.options().stream().anyMatch(use -> places.contains(use.option())))
-        .map(OptionLine::rawText);
+        .map(PipOptionLine::rawText);
   }
 
   /// What a project says about its Python. Another Python installs other wheels of the same lock.

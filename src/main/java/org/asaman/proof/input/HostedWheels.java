@@ -22,7 +22,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Publisher;
@@ -117,7 +117,7 @@ public record HostedWheels(CacheStore store, PackageIndexClient index) {
                         Problem.NotFound.SDIST, index.describeLocations(), "")));
     List<DistributionFile> all = index.listFilesFromAllIndexes(name);
     String version = wheel.release().version().toString();
-    SpecifierSet pin = SpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
+    VersionSpecifierSet pin = VersionSpecifierSet.pinnedTo(Version.parse(version.replaceFirst("\\+.*", "")));
     Predicate<DistributionFile> own = file -> file.version(name).filter(pin::contains).isPresent();
     return new Files(
         Optional.of(file(wheel)),

@@ -7,7 +7,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Finds the release that a project's name alone stands for.
@@ -27,7 +27,7 @@ final class NewestRelease {
             .toList();
     return new Release(
         name,
-        SpecifierSet.ANY
+        VersionSpecifierSet.ANY
             .selectNewest(versions, PrereleaseMode.IF_NEEDED)
             .orElseThrow(() ->
                 AsamanException.usage(

@@ -15,7 +15,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
@@ -105,7 +105,7 @@ public record UnlistedDependencies(
   }
 
   /// Keeps what a wheel requires, for those who have it open anyway.
-  public static String remember(CacheStore store, String sha256, MetadataHeaders metadata) {
+  public static String remember(CacheStore store, String sha256, PackageMetadataHeaders metadata) {
     String text =
         metadata.values("Requires-Dist").stream()
             .map(field -> field.replaceAll("\\R", " "))

@@ -36,15 +36,15 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.DirectSource;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.RequirementsOption;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.PipOption;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.installed.VirtualEnvironment;
 import org.asaman.proof.model.Artifact;
@@ -178,7 +178,7 @@ public final class VerifyTargets {
                     wheel
                         .release()
                         .map(own ->
-                            SpecifierSet.pinnedTo(pin.release().version()).contains(own.version())))
+                            VersionSpecifierSet.pinnedTo(pin.release().version()).contains(own.version())))
                 .orElse(true));
   }
 
@@ -200,8 +200,8 @@ public final class VerifyTargets {
       folder(path);
     } else if (word.endsWith(".whl")) {
       wheel(path, true);
-    } else if (PipedInput.isPipe(path)) {
-      pipes.add(PipedInput.capture(path, input));
+    } else if (PipedInputBuffer.isPipe(path)) {
+      pipes.add(PipedInputBuffer.capture(path, input));
       files.add(pipes.getLast());
     } else if (Files.isRegularFile(path)) {
       files.add(ProjectDependencyFiles.resolveDependencyFile(path));
@@ -221,7 +221,7 @@ public final class VerifyTargets {
     others.forEach(release ->
         unknown.add(
             VerificationResult.directReference(
-                release.name(), Optional.of(release.version()), DirectSource.UNKNOWN)));
+                release.name(), Optional.of(release.version()), DependencyUrlOrPath.UNKNOWN)));
   }
 
   /// The lock or requirements files that a folder stands for. A folder of downloaded wheels often
@@ -378,7 +378,7 @@ public final class VerifyTargets {
     return input.file().optionLines().stream()
         .flatMap(line -> line.options().stream())
         .anyMatch(use ->
-            use.option() == RequirementsOption.ONLY_BINARY || use.value().contains(":none:"));
+            use.option() == PipOption.ONLY_BINARY || use.value().contains(":none:"));
   }
 
   /// Adds the packages whose markers do not hold here.
@@ -460,7 +460,7 @@ public final class VerifyTargets {
                   VerificationResult.directReference(
                       name,
                       Optional.empty(),
-                      new DirectSource(
+                      new DependencyUrlOrPath(
                           target instanceof RequirementTarget.Url url
                               ? url.uri().toString()
                               : target.toString())))

@@ -21,10 +21,10 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Coverage;
@@ -83,7 +83,7 @@ public record WheelSelector(
   public Selected select(Dependency dependency) {
     Release release = dependency.release();
     index.requireNotQuarantined(release.name());
-    Optional<LockedIndex> elsewhere =
+    Optional<LockedPackageIndex> elsewhere =
         dependency.index().filter(named -> !isConfigured(release.name(), named));
     List<DistributionFile> all = index.listFilesFromAllIndexes(release.name());
     boolean described = !dependency.files().isEmpty() || elsewhere.isPresent();
@@ -176,7 +176,7 @@ public record WheelSelector(
     return names.isForOtherPlatform(wheel.filename());
   }
 
-  private boolean isConfigured(ProjectName project, LockedIndex named) {
+  private boolean isConfigured(ProjectName project, LockedPackageIndex named) {
     return named.address().isEmpty() || index.hasIndexAt(project, named.toString());
   }
 
@@ -227,7 +227,7 @@ public record WheelSelector(
       throw AsamanException.notFound(
           release.name().value(), "in the index", "check its name and which index is configured");
     }
-    SpecifierSet pin = SpecifierSet.pinnedTo(release.version());
+    VersionSpecifierSet pin = VersionSpecifierSet.pinnedTo(release.version());
     return files.stream()
         .filter(file ->
             InstallableNames.version(file, release.name()).filter(pin::contains).isPresent())

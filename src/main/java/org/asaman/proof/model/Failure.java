@@ -5,7 +5,7 @@ import java.util.concurrent.CancellationException;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Release;
 
 /// What a problem with one release means for its result.
@@ -42,7 +42,7 @@ public record Failure(Cause cause, boolean contradicts) {
   /// on.
   public static Problem problemOf(Release release, Throwable fault) {
     return switch (fault) {
-      case SetupException ofRun -> throw ofRun;
+      case MachineSetupException ofRun -> throw ofRun;
       case CancellationException stopped -> throw stopped;
       case AsamanException known -> known.problem();
       case OutOfMemoryError _ -> Problem.tooLarge(release.displayName());

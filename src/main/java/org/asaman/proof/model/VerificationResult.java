@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.DirectSource;
+import org.asaman.formats.requirements.DependencyUrlOrPath;
 import org.asaman.formats.requirements.LineLocation;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Version;
@@ -45,7 +45,7 @@ public record VerificationResult(
 
   /// The result of a dependency from a repository, a URL or a path.
   public static VerificationResult directReference(
-      ProjectName name, Optional<Version> version, DirectSource whence) {
+      ProjectName name, Optional<Version> version, DependencyUrlOrPath whence) {
     List<String> address = whence.baseUrl().isEmpty() ? List.of() : List.of(whence.baseUrl());
     return of(
         Artifact.of(name, version),

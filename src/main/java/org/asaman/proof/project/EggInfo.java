@@ -3,7 +3,7 @@ package org.asaman.proof.project;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.EntryPoints;
@@ -14,13 +14,13 @@ import org.asaman.proof.tree.FileTree;
 /// What the uploader generated about a release: `PKG-INFO` and egg-info. It counts only where code
 /// computes the metadata, and a comparison with the commit checks it.
 public record EggInfo(
-    MetadataHeaders pkgInfo, List<Requires> requirements, List<String> entryPoints) {
+    PackageMetadataHeaders pkgInfo, List<Requires> requirements, List<String> entryPoints) {
   public static EggInfo of(Project project) {
     FileTree files = project.files();
     if (files instanceof CommitFiles) {
-      return new EggInfo(new MetadataHeaders(List.of()), List.of(), List.of());
+      return new EggInfo(new PackageMetadataHeaders(List.of()), List.of(), List.of());
     }
-    MetadataHeaders pkgInfo = MetadataHeaders.parse(files.content("PKG-INFO").orElse(new byte[0]));
+    PackageMetadataHeaders pkgInfo = PackageMetadataHeaders.parse(files.content("PKG-INFO").orElse(new byte[0]));
     Optional<String> folder =
         files.paths().stream()
             .filter(path -> project.mayUseSetuptools() && path.endsWith(".egg-info/PKG-INFO"))

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.Marker.Comparison;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Decides by their form whether one requirement's markers imply those of others. No environment is
 /// sampled.
@@ -34,10 +34,10 @@ final class MarkerForms {
           "platform_python_implementation",
           "implementation_name");
 
-  private final Optional<SpecifierSet> supported;
+  private final Optional<VersionSpecifierSet> supported;
   private int steps;
 
-  MarkerForms(Optional<SpecifierSet> supported) {
+  MarkerForms(Optional<VersionSpecifierSet> supported) {
     this.supported = supported;
   }
 

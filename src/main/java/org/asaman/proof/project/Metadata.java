@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 import org.asaman.formats.wheel.EntryPoints;
 
@@ -16,14 +16,14 @@ import org.asaman.formats.wheel.EntryPoints;
 public record Metadata(
     Optional<String> name,
     Optional<String> version,
-    Optional<SpecifierSet> pythons,
+    Optional<VersionSpecifierSet> pythons,
     Declared<Requires> requirements,
     Declared<String> entryPoints,
     boolean openExtras) {
   Metadata(
       Optional<String> name,
       Optional<String> version,
-      Optional<SpecifierSet> pythons,
+      Optional<VersionSpecifierSet> pythons,
       Declared<Requires> requirements,
       Declared<String> entryPoints) {
     this(name, version, pythons, requirements, entryPoints, false);

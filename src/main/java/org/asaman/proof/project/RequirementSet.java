@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Compares requirements by what they install, since backends rewrite versions and markers.
@@ -33,7 +33,7 @@ public final class RequirementSet {
   private static final Marker NEVER = Marker.parse("python_version < '0'");
 
   private final String project;
-  private final Optional<SpecifierSet> pythons;
+  private final Optional<VersionSpecifierSet> pythons;
   private final List<Requires> lines;
   private final Map<Requires.Target, List<Requires>> byTarget;
   private long work;
@@ -42,7 +42,7 @@ public final class RequirementSet {
   ///
   /// @param pythons those that the project supports; a backend may drop a marker that holds for all
   public RequirementSet(
-      Collection<Requires> lines, ProjectName project, Optional<SpecifierSet> pythons) {
+      Collection<Requires> lines, ProjectName project, Optional<VersionSpecifierSet> pythons) {
     this.project = project.value();
     this.pythons = pythons;
     this.lines = List.copyOf(lines);
@@ -158,7 +158,7 @@ public final class RequirementSet {
   }
 
   /// Whether two sets of alternatives allow the same versions.
-  public static boolean sameVersions(List<SpecifierSet> one, List<SpecifierSet> other) {
+  public static boolean sameVersions(List<VersionSpecifierSet> one, List<VersionSpecifierSet> other) {
     String both = one + " " + other;
     return one.isEmpty() == other.isEmpty()
         && both.length() < 2000
@@ -171,7 +171,7 @@ public final class RequirementSet {
   }
 
   /// Installers then take pre-releases too.
-  private static boolean namesPrerelease(List<SpecifierSet> sets) {
+  private static boolean namesPrerelease(List<VersionSpecifierSet> sets) {
     return VERSION
         .matcher(sets.toString())
         .results()

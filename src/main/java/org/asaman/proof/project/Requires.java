@@ -12,7 +12,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// One requirement of a project.
@@ -22,7 +22,7 @@ import org.asaman.formats.toml.TomlTableReader;
 /// @param versions any of these
 /// @param markers all of these must hold
 public record Requires(
-    String text, Target target, List<SpecifierSet> versions, List<Marker> markers) {
+    String text, Target target, List<VersionSpecifierSet> versions, List<Marker> markers) {
   /// What is required.
   public record Target(String name, Set<String> extras, String url) {}
 
@@ -98,8 +98,8 @@ public record Requires(
     return all;
   }
 
-  public static Optional<SpecifierSet> specifiers(String text) {
-    return ExceptionTranslator.tryParse(() -> SpecifierSet.parse(text));
+  public static Optional<VersionSpecifierSet> specifiers(String text) {
+    return ExceptionTranslator.tryParse(() -> VersionSpecifierSet.parse(text));
   }
 
   /// @param key an extra, a marker after a colon, or both

@@ -9,9 +9,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.CoreMetadata;
 import org.asaman.formats.wheel.EntryPoints;
@@ -95,7 +95,7 @@ final class DeclaredMetadata {
           if (!found.interpretations().stream()
                   .allMatch(
                       reading -> reading.names().equals(Set.of(sides.release().name().value())))
-              || !MetadataHeaders.parse(content).values("Version").stream()
+              || !PackageMetadataHeaders.parse(content).values("Version").stream()
                   .map(Version::tryParse)
                   .toList()
                   .equals(List.of(Optional.of(sides.release().version())))) {
@@ -164,7 +164,7 @@ final class DeclaredMetadata {
   }
 
   private static Stream<String> pythons(
-      CoreMetadata.Interpretation reading, Optional<SpecifierSet> expected) {
+      CoreMetadata.Interpretation reading, Optional<VersionSpecifierSet> expected) {
     String text = String.join(",", reading.requiresPython());
     return expected.stream()
         .filter(set ->
@@ -187,7 +187,7 @@ final class DeclaredMetadata {
 
   private static Mismatch compare(Sides sides, List<Requires> found, Declared<Requires> declared) {
     ProjectName name = sides.release().name();
-    Optional<SpecifierSet> pythons = sides.project().metadata().pythons();
+    Optional<VersionSpecifierSet> pythons = sides.project().metadata().pythons();
     // The sdists of older backends list none.
     boolean silent = sides.link == Link.SOURCE && found.isEmpty();
     return new Mismatch(

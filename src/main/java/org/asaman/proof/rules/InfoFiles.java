@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FilePaths;
@@ -67,7 +67,7 @@ final class InfoFiles {
             && wheel.paths().stream()
                 .anyMatch(file -> file.matches("(?s)[^/]+\\.data/(pure|plat)lib/.*"));
     Function<byte[], List<String>> root =
-        content -> MetadataHeaders.parse(content).values("Root-Is-Purelib");
+        content -> PackageMetadataHeaders.parse(content).values("Root-Is-Purelib");
     return sides.foundIs(
             path, content -> Content.text(content).lines().allMatch(WHEEL_FIELD.asMatchPredicate()))
         && (!split

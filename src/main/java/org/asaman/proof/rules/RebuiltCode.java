@@ -3,7 +3,7 @@ package org.asaman.proof.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.proof.compare.MachineCode;
 import org.asaman.proof.tree.Content;
 import org.asaman.proof.tree.FileTree;
@@ -21,7 +21,7 @@ public final class RebuiltCode {
       return false;
     }
     List<String> tags =
-        MetadataHeaders.parse(sides.found.text(WheelTree.INFO + "WHEEL").getBytes(UTF_8))
+        PackageMetadataHeaders.parse(sides.found.text(WheelTree.INFO + "WHEEL").getBytes(UTF_8))
             .values("Tag");
     return !tags.isEmpty()
         && tags.stream().allMatch(tag -> tag.endsWith("-none-any"))

@@ -19,7 +19,7 @@ import org.apache.commons.io.function.Uncheck;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.source.git.GitBlobId;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 
 /// A source distribution or a wheel, with the ids that git would give its files. The archive must
 /// stay in place.
@@ -111,8 +111,8 @@ public final class ReleaseFiles implements AutoCloseable {
   }
 
   /// The fields of PKG-INFO or METADATA.
-  public MetadataHeaders metadata() {
-    return MetadataHeaders.parse(metadataFile());
+  public PackageMetadataHeaders metadata() {
+    return PackageMetadataHeaders.parse(metadataFile());
   }
 
   public byte[] metadataFile() {

@@ -14,7 +14,7 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.check.content.ContentCheck;
@@ -149,7 +149,7 @@ final class QuickCheck {
                     .content(files.infoFolder(wheel.name().release()) + "METADATA")
                     .ifPresent(metadata ->
                         UnlistedDependencies.remember(
-                            store, wheel.sha256(), MetadataHeaders.parse(metadata)));
+                            store, wheel.sha256(), PackageMetadataHeaders.parse(metadata)));
                 return cache.keep(pair, ContentCheck.compare(wheel.name(), files, source));
               }
             });

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.FileHasher;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.RequirementLine;
@@ -77,7 +77,7 @@ record TakenWheel(SyncedWheels.Published wheel) {
     boolean lost =
         source.filter(sha256 -> dependency.hashes().contains(Hash.sha256(sha256))).isEmpty()
             && selected.missing().stream()
-                .anyMatch(file -> !ArchiveExtensions.isWheel(file.filename()));
+                .anyMatch(file -> !ArchiveFileExtensions.isWheel(file.filename()));
     if (lost) {
       return refused(
           "cannot be compared: your index lacks the source distribution of "

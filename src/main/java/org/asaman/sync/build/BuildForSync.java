@@ -9,7 +9,7 @@ import org.asaman.engine.service.TargetBuildPlan;
 import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.sync.log.SyncLog;
 import org.asaman.sync.plan.PlannedWheel;
 import org.asaman.sync.plan.SyncPlan;
@@ -49,7 +49,7 @@ record BuildForSync(BuildPlanner planner, SyncLog log, Optional<BuildAnnouncer> 
   @Override
   public TargetBuildPlan.Destination destination(SyncPlan plan, SyncTarget target, PythonInterpreter python) {
     BuildLock lock = target.lock();
-    PinFile file = planner.inputFiles().lockOf(plan.request().input()).file();
+    PinnedBuildInputsFile file = planner.inputFiles().lockOf(plan.request().input()).file();
     if (!lock.isFor(python)) {
       throw AsamanException.staleLock(
           file,

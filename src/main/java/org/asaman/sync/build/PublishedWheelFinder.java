@@ -16,7 +16,7 @@ import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
 import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.OnlyBinaryEntry;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
@@ -154,7 +154,7 @@ final class PublishedWheelFinder {
                     finder.get().findWheelNames(line).stream()
                         .flatMap(name -> WheelName.tryParse(name).stream())
                         .toList());
-          } catch (AsamanException | SetupException _) {
+          } catch (AsamanException | MachineSetupException _) {
             indexFailed = true;
             return Optional.empty();
           }

@@ -27,7 +27,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.sync.read.SyncRequest;
 import org.asaman.sync.read.WheelFile;
@@ -115,7 +115,7 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
   }
 
   /// Installs the user's own projects as uv or Poetry would: with their settings, and no sandbox.
-  void installLocal(List<LocalFolder> folders, PackageIndexClients indexes) {
+  void installLocal(List<LocalProjectFolder> folders, PackageIndexClients indexes) {
     SyncRequest request = environment.request();
     boolean searchesOutput = searchesOutputFolder(request);
     boolean usesUvIndexes =
@@ -143,7 +143,7 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
                 + rootInstaller.get().name()
                 + ", which may know your project better, or add --no-install-project"
             : "correct that, and run asaman sync again";
-    List<LocalFolder> remaining = new ArrayList<>(folders);
+    List<LocalProjectFolder> remaining = new ArrayList<>(folders);
     Optional<Path> manager = managerFor(folders);
     if (manager.isPresent()
         && remaining.removeIf(folder -> folder.path().equals(RealPath.of(request.root())))) {
@@ -159,12 +159,12 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
           hint);
     }
     // Install editable projects in one batch, and others one by one with a clean build folder.
-    Map<String, List<LocalFolder>> batches = new TreeMap<>();
-    for (LocalFolder folder : remaining) {
+    Map<String, List<LocalProjectFolder>> batches = new TreeMap<>();
+    for (LocalProjectFolder folder : remaining) {
       String key = folder.editable() ? "" : folder.path().toString();
       batches.computeIfAbsent(key, _ -> new ArrayList<>()).add(folder);
     }
-    for (List<LocalFolder> batch : batches.values()) {
+    for (List<LocalProjectFolder> batch : batches.values()) {
       List<String> arguments =
           new ArrayList<>(
               List.of("--no-deps", "--reinstall", "--no-compile-bytecode", "--color=never"));
@@ -198,7 +198,7 @@ record EnvironmentInstaller(ProcessWideBuildContext host, ProjectEnvironment env
 
   /// Returns the package manager's executable if these folders include the root project, and the
   /// manager installs that project itself.
-  Optional<Path> managerFor(List<LocalFolder> folders) {
+  Optional<Path> managerFor(List<LocalProjectFolder> folders) {
     SyncRequest request = environment.request();
     return environment.adapter().rootInstaller().isPresent()
             && folders.stream()

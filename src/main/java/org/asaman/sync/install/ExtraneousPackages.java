@@ -22,7 +22,7 @@ import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
@@ -197,7 +197,7 @@ final class ExtraneousPackages {
       VirtualEnvironment environment, Release release, Set<String> extras) {
     List<Requirement> requirements = new ArrayList<>();
     for (String line :
-        MetadataHeaders.parse(readMetadata(environment, release, "METADATA").getBytes(UTF_8))
+        PackageMetadataHeaders.parse(readMetadata(environment, release, "METADATA").getBytes(UTF_8))
             .values("Requires-Dist")) {
       try {
         Optional.of(Requirement.parse(line.strip()))

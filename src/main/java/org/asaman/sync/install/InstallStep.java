@@ -19,7 +19,7 @@ import org.asaman.formats.applock.DependencyFileReader;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.installed.EnvironmentDrift;
@@ -159,7 +159,7 @@ public final class InstallStep {
               .filter(release -> !wanted.has(release.name()) && !local.has(environment, release))
               .toList();
       List<WheelFile> wheels = wanted.toInstall(environment, drift);
-      List<LocalFolder> folders = round == 0 ? local.toInstall(environment, drift) : List.of();
+      List<LocalProjectFolder> folders = round == 0 ? local.toInstall(environment, drift) : List.of();
       List<Release> obsolete =
           unplanned.toRemove(environment, others, manifest, venv.isProjectLocal());
       if (round < MAX_ROUNDS && !(obsolete.isEmpty() && wheels.isEmpty() && folders.isEmpty())) {
@@ -174,7 +174,7 @@ public final class InstallStep {
       }
       cleanup.removeEmptyFolders();
       LegacyEditables.find(environment.sitePackages())
-          .remove(local.folders().stream().map(LocalFolder::path).toList());
+          .remove(local.folders().stream().map(LocalProjectFolder::path).toList());
       LegacyEditables legacy = LegacyEditables.find(environment.sitePackages());
       strays.removeIf(stray ->
           legacy.ownsFile(stray)
@@ -211,7 +211,7 @@ public final class InstallStep {
         data.stream().map(stray -> PrintableText.escape(stray.member())).toList());
   }
 
-  private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalFolder> folders) {
+  private void apply(List<Release> obsolete, List<WheelFile> wheels, List<LocalProjectFolder> folders) {
     // The package manager runs the environment's Python, which executes any installed `.pth` file.
     // So install the wheels afterwards, unless the manager itself lives in this environment.
     boolean withManager =

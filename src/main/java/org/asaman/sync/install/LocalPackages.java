@@ -12,7 +12,7 @@ import org.asaman.formats.applock.PackageInstallFilter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -27,10 +27,10 @@ import org.asaman.sync.read.SyncRequest;
 ///
 /// @param root the project's own folder, unless the lock already lists it, as `uv.lock` does, or
 ///   `--no-install-project` excludes it
-record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
+record LocalPackages(Optional<Path> root, List<LocalProjectFolder> folders) {
   static LocalPackages of(
       SyncRequest request, PackageInstallFilter part, List<RequirementLine> lines, boolean editable) {
-    List<LocalFolder> folders = new ArrayList<>();
+    List<LocalProjectFolder> folders = new ArrayList<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.WorkspaceProject project
           && !part.isExcludedProject(line, request.root())) {
@@ -39,7 +39,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
     }
     if (!part.noInstallProject()
         && EnvironmentAdapter.of(request.installer()).installsUnlistedRoot(request.root())) {
-      folders.add(LocalFolder.editableAt(request.root()));
+      folders.add(LocalProjectFolder.editableAt(request.root()));
     }
     return new LocalPackages(
         (part.noInstallProject() || PackageManager.UV.isProjectLock(request.input()))
@@ -47,7 +47,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
             : Optional.of(RealPath.of(request.root())),
         folders.stream()
             .map(folder ->
-                new LocalFolder(RealPath.of(folder.path()), editable && folder.editable()))
+                new LocalProjectFolder(RealPath.of(folder.path()), editable && folder.editable()))
             .distinct()
             .toList());
   }
@@ -68,7 +68,7 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
   /// Throws if only the package manager can install the root project, and it is not on `PATH`.
   void requireIfNeeded(EnvironmentAdapter.RootInstaller installer, ProjectEnvironment environment) {
     Path project = RealPath.of(environment.request().root());
-    List<LocalFolder> roots =
+    List<LocalProjectFolder> roots =
         folders.stream().filter(folder -> folder.path().equals(project)).toList();
     throwUsageIf(
         environment.tool().isEmpty()
@@ -81,16 +81,16 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
   }
 
   private List<Path> paths() {
-    return Stream.concat(root.stream(), folders.stream().map(LocalFolder::path)).toList();
+    return Stream.concat(root.stream(), folders.stream().map(LocalProjectFolder::path)).toList();
   }
 
   /// Returns a copy that includes the root project if `setup.py develop` has installed it.
   LocalPackages withLegacy(List<Path> projects) {
-    Stream<LocalFolder> legacy =
+    Stream<LocalProjectFolder> legacy =
         projects.stream()
             .filter(path -> root.equals(Optional.of(path)))
             .filter(path -> folders.stream().noneMatch(folder -> folder.path().equals(path)))
-            .map(LocalFolder::editableAt);
+            .map(LocalProjectFolder::editableAt);
     return new LocalPackages(root, Stream.concat(folders.stream(), legacy).toList());
   }
 
@@ -105,20 +105,20 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
         .flatMap(folder -> folder.editable() ? configFiles(folder) : Stream.of(folder.path()));
   }
 
-  private static Stream<Path> configFiles(LocalFolder folder) {
+  private static Stream<Path> configFiles(LocalProjectFolder folder) {
     return Stream.of("pyproject.toml", "setup.py", "setup.cfg").map(folder.path()::resolve);
   }
 
   boolean has(VirtualEnvironment environment, Release release) {
     return environment
         .origin(release)
-        .map(LocalFolder::path)
+        .map(LocalProjectFolder::path)
         .filter(paths()::contains)
         .filter(path -> FirstPartyProjectDetector.readName(path).map(release.name()::equals).orElse(true))
         .isPresent();
   }
 
-  List<LocalFolder> toInstall(VirtualEnvironment environment, EnvironmentDrift drift) {
+  List<LocalProjectFolder> toInstall(VirtualEnvironment environment, EnvironmentDrift drift) {
     return folders.stream()
         .filter(folder ->
             installed(environment, List.of(folder)).stream()
@@ -131,14 +131,14 @@ record LocalPackages(Optional<Path> root, List<LocalFolder> folders) {
 
   /// Returns the newest modification time of the build configuration or, for a non-editable
   /// install, of any file or folder. A folder's time reveals added and deleted files.
-  private static long lastChange(LocalFolder folder) {
+  private static long lastChange(LocalProjectFolder folder) {
     return (folder.editable() ? configFiles(folder) : OwnProject.entries(folder.path()))
         .mapToLong(file -> file.toFile().lastModified())
         .max()
         .orElse(0);
   }
 
-  static List<Release> installed(VirtualEnvironment environment, List<LocalFolder> folders) {
+  static List<Release> installed(VirtualEnvironment environment, List<LocalProjectFolder> folders) {
     return environment.releases().stream()
         .filter(release -> environment.origin(release).filter(folders::contains).isPresent())
         .toList();

@@ -17,7 +17,7 @@ import org.asaman.engine.plan.WheelDownloadPlan;
 import org.asaman.engine.plan.buildrecord.ExpectedBuildInputs;
 import org.asaman.engine.plan.packagemanager.InstallerConfig;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.wheel.WheelName;
@@ -152,9 +152,9 @@ public record PlannedWheel(
                 .isEmpty());
   }
 
-  private PinFile lockFile(boolean strict) {
-    return new PinFile(
-        BuildLockFile.pathFor(target.input().path()), PinFile.Kind.REQUIREMENTS_LOCK, strict);
+  private PinnedBuildInputsFile lockFile(boolean strict) {
+    return new PinnedBuildInputsFile(
+        BuildLockFile.pathFor(target.input().path()), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK, strict);
   }
 
   /// Whether a build tool comes from a local folder or git. Such a tool can change without a new

@@ -13,7 +13,7 @@ import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 
 /// Finds unexpected files in the wheel folder.
 ///
@@ -57,7 +57,7 @@ public final class StrayFiles {
     return name.matches("[\\w.+!-]+")
         && folder
             .findPinningRequirement(file)
-            .filter(line -> ArchiveExtensions.isSdist(name) || folder.isSourceOf(line))
+            .filter(line -> ArchiveFileExtensions.isSdist(name) || folder.isSourceOf(line))
             .isPresent();
   }
 

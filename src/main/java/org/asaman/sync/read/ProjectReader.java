@@ -19,7 +19,7 @@ import org.asaman.engine.service.request.BuildRequest;
 import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Release;
@@ -104,7 +104,7 @@ public final class ProjectReader {
     List<SyncTarget> targets =
         new RequirementSelector(project.files(), lock.first()::interpreter, pythons::defaultPython)
             .select(request, newLock);
-    PinFile file = project.files().lockOf(request.input()).file();
+    PinnedBuildInputsFile file = project.files().lockOf(request.input()).file();
     targets.forEach(target -> target.status().orElseThrow().requireUsable(file));
     return new SyncProject(
         request,

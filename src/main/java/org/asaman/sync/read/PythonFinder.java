@@ -22,7 +22,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.RealPath;
 import org.asaman.formats.requirements.PortablePath;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
@@ -110,8 +110,8 @@ public record PythonFinder(SyncRequest request, BuildPlanner planner) {
         .getFirst();
   }
 
-  SpecifierSet requiresPython() {
-    return planner.inputFiles().parse(request.input()).requiresPython().orElse(SpecifierSet.ANY);
+  VersionSpecifierSet requiresPython() {
+    return planner.inputFiles().parse(request.input()).requiresPython().orElse(VersionSpecifierSet.ANY);
   }
 
   /// Returns the options for locking or building with these Pythons.

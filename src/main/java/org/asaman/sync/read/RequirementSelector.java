@@ -18,7 +18,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.config.PythonVersionName;
 import org.asaman.formats.requirements.RequirementLine;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Selects the requirements of each Python on each platform. The settings choose the version that
@@ -85,7 +85,7 @@ record RequirementSelector(
         request.kind().hermetic()
             ? LockedInterpreter.hermetic(new PythonBuildTarget(version, platform))
             : machine.get();
-    SpecifierSet required = files.parse(request.input()).requiresPython().orElse(SpecifierSet.ANY);
+    VersionSpecifierSet required = files.parse(request.input()).requiresPython().orElse(VersionSpecifierSet.ANY);
     PythonVersionName name = PythonVersionName.of(version);
     String full =
         version.equals(name.minor())
@@ -95,7 +95,7 @@ record RequirementSelector(
         system.implementation(), full, system.platform(), name.freeThreaded());
   }
 
-  static Optional<String> newest(String minor, SpecifierSet required) {
+  static Optional<String> newest(String minor, VersionSpecifierSet required) {
     String language = PythonVersionName.of(minor).version();
     return IntStream.rangeClosed(0, NEWEST_PATCH)
         .mapToObj(age -> language + "." + (NEWEST_PATCH - age))

@@ -18,7 +18,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
@@ -138,7 +138,7 @@ public record WheelFile(
   /// for a Python that it was not built for.
   public boolean hasOriginalTags() {
     try (ValidatedWheel wheel = ValidatedWheel.open(file, ArchiveLimits.DEFAULT)) {
-      return Set.copyOf(MetadataHeaders.parse(wheel.readDistInfoFile("WHEEL")).values("Tag"))
+      return Set.copyOf(PackageMetadataHeaders.parse(wheel.readDistInfoFile("WHEEL")).values("Tag"))
           .equals(name().tags().stream().map(Object::toString).collect(Collectors.toSet()));
     } catch (AsamanException _) {
       return false;

@@ -6,14 +6,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.asaman.engine.build.output.WheelFolder;
 import org.asaman.engine.index.SdistCandidate;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
@@ -36,7 +36,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
     Optional<Release> wheel =
         line.target()
             .fileName()
-            .filter(ArchiveExtensions::isWheel)
+            .filter(ArchiveFileExtensions::isWheel)
             .map(name -> WheelName.parse(name).release());
     if (wheel.isPresent()) {
       ProjectName name = wheel.get().name();
@@ -97,7 +97,7 @@ record ResolvedRequirement(ProjectName name, Optional<Version> version, String l
           Optional.of(version)
               .filter(versions::contains)
               .or(() ->
-                  SpecifierSet.pinnedTo(version).selectNewest(versions, PrereleaseMode.ALLOW)),
+                  VersionSpecifierSet.pinnedTo(version).selectNewest(versions, PrereleaseMode.ALLOW)),
           name + "==" + version);
     }
     if (versions.size() > 1) {

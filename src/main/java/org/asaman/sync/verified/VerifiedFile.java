@@ -23,7 +23,7 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.toml.TomlLiterals;
 
 /// The content of a verified file: pip options, then pinned requirements with their wheel hashes.
@@ -59,10 +59,10 @@ public record VerifiedFile(
 
     /// Renders the requirement like pip-compile, with one hash per line.
     String toText() {
-      SpecifierSet pin =
+      VersionSpecifierSet pin =
           exact
-              ? SpecifierSet.parse("===" + release.version())
-              : SpecifierSet.pinnedTo(release.version());
+              ? VersionSpecifierSet.parse("===" + release.version())
+              : VersionSpecifierSet.pinnedTo(release.version());
       return new Requirement(release.name(), extras, pin, Optional.empty(), Optional.empty())
           + marker.map(marker -> " ; " + marker).orElse("")
           + hashes().stream().map(hash -> " \\\n    --hash=" + hash).collect(Collectors.joining())

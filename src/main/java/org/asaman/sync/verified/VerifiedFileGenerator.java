@@ -17,7 +17,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.OptionLine;
+import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
@@ -25,7 +25,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
-import org.asaman.formats.requirements.RequirementsOption;
+import org.asaman.formats.requirements.PipOption;
 
 /// Generates a verified file, which pins each requirement to the hashes of its built wheels.
 ///
@@ -63,7 +63,7 @@ public record VerifiedFileGenerator(
     }
     Path folder = target.toAbsolutePath().normalize().resolveSibling("");
     List<String> options = new ArrayList<>();
-    for (OptionLine option : file.optionLines()) {
+    for (PipOptionLine option : file.optionLines()) {
       try {
         rewriteOption(option, folder).ifPresent(options::add);
       } catch (IllegalArgumentException e) {
@@ -76,13 +76,13 @@ public record VerifiedFileGenerator(
 
   /// Returns an option line for the verified file. `--no-binary` is dropped, since pip would ignore
   /// the wheels. A local `--find-links` path is made relative to the verified file's folder.
-  private static Optional<String> rewriteOption(OptionLine line, Path folder) {
-    for (RequirementsOption.Occurrence use : line.options()) {
+  private static Optional<String> rewriteOption(PipOptionLine line, Path folder) {
+    for (PipOption.Occurrence use : line.options()) {
       Optional<String> relocated =
-          use.option() == RequirementsOption.FIND_LINKS
+          use.option() == PipOption.FIND_LINKS
               ? relativize(use.value(), line, folder)
               : Optional.empty();
-      if (relocated.isPresent() || use.option() == RequirementsOption.NO_BINARY) {
+      if (relocated.isPresent() || use.option() == PipOption.NO_BINARY) {
         if (line.options().size() > 1) {
           throw new IllegalArgumentException(
               "'" + use.option() + "' cannot be kept as it is and must stand on a line of its own");
@@ -94,7 +94,7 @@ public record VerifiedFileGenerator(
   }
 
   /// Returns `location` relative to `folder`, or empty if the path needs no rewriting.
-  private static Optional<String> relativize(String location, OptionLine line, Path folder) {
+  private static Optional<String> relativize(String location, PipOptionLine line, Path folder) {
     try {
       Path file = folder.getFileSystem().getPath(line.origin().file()).toAbsolutePath().normalize();
       Path resolved = file.resolveSibling(location).normalize();

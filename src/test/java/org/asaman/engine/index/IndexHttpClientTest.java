@@ -24,7 +24,7 @@ import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.FakeIndex.Fault;
@@ -227,7 +227,7 @@ class IndexHttpClientTest {
     assertThat(index.findProject(FOO).orElseThrow().location()).doesNotContain("secret");
     server.failing("/files/foo-1.tar.gz", status(401));
     assertThatThrownBy(() -> index.download(file, List.of(), folder.resolve("file")))
-        .isInstanceOf(SetupException.class)
+        .isInstanceOf(MachineSetupException.class)
         .hasMessageNotContaining("secret")
         .hasMessageContaining("credentials");
   }

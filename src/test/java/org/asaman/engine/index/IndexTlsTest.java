@@ -17,7 +17,7 @@ import org.asaman.engine.index.http.CaCertificates;
 import org.asaman.engine.index.settings.PackageIndexSelector;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.ConnectProxy;
 import org.asaman.testing.FakeIndex;
@@ -217,7 +217,7 @@ class IndexTlsTest {
       assertThatThrownBy(() ->
               canFindProject(
                   server, settings.withProxy("http://me:wrong@" + proxy.authority()), Map.of()))
-          .isInstanceOf(SetupException.class)
+          .isInstanceOf(MachineSetupException.class)
           .hasMessageContaining("proxy")
           .hasMessageNotContaining("wrong");
     }

@@ -19,7 +19,7 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.FakeIndex;
 import org.junit.jupiter.api.AfterEach;
@@ -270,7 +270,7 @@ class SdistFinderTest {
 
     SdistCandidate sdist =
         createFinder()
-            .selectBest(FOO, SpecifierSet.parse(specifier), prereleases, PYTHON, List.of());
+            .selectBest(FOO, VersionSpecifierSet.parse(specifier), prereleases, PYTHON, List.of());
 
     assertThat(sdist.file().filename()).isEqualTo(expected);
   }
@@ -281,7 +281,7 @@ class SdistFinderTest {
 
     assertThat(
             createFinder()
-                .selectBest(FOO, SpecifierSet.ANY, PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
+                .selectBest(FOO, VersionSpecifierSet.ANY, PrereleaseMode.IF_NEEDED, PYTHON, List.of()))
         .isNotNull();
   }
 
@@ -293,7 +293,7 @@ class SdistFinderTest {
         createFinder()
             .selectBest(
                 FOO,
-                SpecifierSet.ANY,
+                VersionSpecifierSet.ANY,
                 PrereleaseMode.IF_NEEDED,
                 PYTHON,
                 List.of(hash("foo-1.0.tar.gz")));
@@ -311,7 +311,7 @@ class SdistFinderTest {
                 createFinder()
                     .selectBest(
                         FOO,
-                        SpecifierSet.parse(">=2"),
+                        VersionSpecifierSet.parse(">=2"),
                         PrereleaseMode.IF_NEEDED,
                         PYTHON,
                         List.of()))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +35,7 @@ class LockFileFromStdinTest {
   }
 
   private static Path pipe(String text) {
-    return PipedInput.capture(
+    return PipedInputBuffer.capture(
         Path.of("-"), new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -18,7 +18,7 @@ class GitSourceTest {
     "https://host/a?subdirectory=b%2Fc&branch=x#ID, https://host/a, b/c",
     "git+file:///a@ID, file:///a, ''"
   })
-  void parsesPipAndUvUrls(String url, String repositoryUrl, String subdirectory) {
+  void parsesGitUrlsInPipAndUvSyntax(String url, String repositoryUrl, String subdirectory) {
     assertThat(parse(url).orElseThrow())
         .extracting(GitSource::repositoryUrl, GitSource::commit, GitSource::subdirectory)
         .containsExactly(repositoryUrl, "a".repeat(40), subdirectory);
@@ -33,7 +33,7 @@ class GitSourceTest {
         "https://host/a@ID#subdirectory=../b",
         "https://host/a?lfs=true#ID"
       })
-  void rejectsUnpinnedUnsafeAndLfsUrls(String url) {
+  void rejectsUnsafeOrUnsupportedGitUrls(String url) {
     assertThat(parse(url)).isEmpty();
   }
 }

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Compares asaman's requirements parser with the results of pip's parser, which
-/// `pip_requirements_oracle.py` recorded in `pip.jsonl`.
+/// Checks that asaman parses requirements files as pip does. The expected results are in
+/// `pip.jsonl`, which `pip_requirements_oracle.py` generates by running pip.
 class PipParserCompatibilityTest {
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -53,7 +53,7 @@ class PipParserCompatibilityTest {
 
   @ParameterizedTest
   @MethodSource("recordedCases")
-  void matchesPipUnlessDeliberatelyStricter(RecordedCase testCase) throws IOException {
+  void parsesRequirementsLikePipExceptForKnownRejections(RecordedCase testCase) throws IOException {
     for (Map.Entry<String, JsonNode> file : testCase.json().get("files").properties()) {
       Path path = folder.resolve(file.getKey());
       Files.createDirectories(path.getParent());
@@ -69,7 +69,8 @@ class PipParserCompatibilityTest {
 
     if (testCase.json().get("shown").asString().equals("foo==1.0 # \u00e4\n")
         && expected.has("error")) {
-      // pip accepts this non-UTF-8 comment on Windows, but its results were recorded on Linux.
+      // The expected result comes from pip on Linux, which rejects this non-UTF-8 comment. asaman
+      // accepts it, as pip does on Windows.
       assertThat(Requirements.read(file, environment, folder).lines().getFirst().target())
           .hasToString("foo==1.0");
     } else if (!testCase.json().get("stricter").asString().isEmpty() || expected.has("error")) {
@@ -77,9 +78,9 @@ class PipParserCompatibilityTest {
           .isThrownBy(() -> Requirements.read(file, environment, folder));
     } else {
       assertThat(
-              new RequirementsJsonConverter(folder)
+              new RequirementsToJsonConverter(folder)
                   .toJson(Requirements.read(file, environment, folder)))
-          .isEqualTo(RequirementsJsonConverter.moveConstraintsLast(expected.get("ok")));
+          .isEqualTo(RequirementsToJsonConverter.moveConstraintsLast(expected.get("ok")));
     }
   }
 }

@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Tests edge cases of requirements and markers. [PackagingCompatibilityTest] checks compatibility
+/// Tests edge cases of requirements and markers. [PypaPackagingCompatibilityTest] checks compatibility
 /// with Python's `packaging`.
 class RequirementTest {
 
   @Test
-  void pinsOnlyExactVersionThatSatisfiesAllClauses() {
+  void findsPinnedVersionOnlyForExactSpecifiers() {
     assertThat(pinnedVersion("a==1.0")).contains(Version.parse("1"));
     assertThat(pinnedVersion("a===1.0")).contains(Version.parse("1"));
     assertThat(pinnedVersion("a==1.0,==1.0.0")).contains(Version.parse("1"));
@@ -57,7 +57,7 @@ class RequirementTest {
         .isThrownBy(() -> Requirement.parse("foo=1.0"))
         .withMessage("'foo=1.0': expected '==' rather than '=' at '=1.0'");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> SpecifierSet.parse("=1.0"))
+        .isThrownBy(() -> VersionSpecifierSet.parse("=1.0"))
         .withMessage("'=1.0' is not a version specifier (PEP 440); did you mean '=='?");
   }
 

@@ -57,7 +57,7 @@ class RequirementsReaderTest {
             "r.txt:7: '--nonsense' is not an option that a requirements file may have");
   }
 
-  /// As in pip, a backslash in an option's value is preserved only inside quotes.
+  /// The first `-r` path is quoted because, as in pip, Windows backslashes are lost outside quotes.
   @ParameterizedTest
   @EnumSource
   void resolvesPathsOnEveryOperatingSystem(PathStyle style) throws IOException {
@@ -128,7 +128,7 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void keepsVariableValuesOutOfRawTextAndErrors() throws IOException {
+  void doesNotLeakPasswordFromEnvironmentVariable() throws IOException {
     write(
         "r.txt",
         """
@@ -175,7 +175,7 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void parsesButSkipsRequirementWithFalseMarker() throws IOException {
+  void skipsRequirementWhoseMarkerDoesNotMatch() throws IOException {
     write("r.txt", "foo ; os_name == 'nt'\nbar==1\n");
     RequirementsFile file = read();
     assertThat(file.lines()).hasSize(2);
@@ -193,7 +193,7 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void requiresPinnedVersionHashAndSupportedArchive() throws IOException {
+  void reportsUnpinnedUnhashedOrUnsupportedRequirements() throws IOException {
     write("foo-1.0.tar.gz", "");
     write("foo-1.0-py3-none-any.whl", "");
     write(
@@ -224,7 +224,7 @@ class RequirementsReaderTest {
   }
 
   @Test
-  void laterIndexOptionsReplaceEarlierOnesAcrossFiles() throws IOException {
+  void indexUrlInIncludedFileReplacesEarlierIndexes() throws IOException {
     write("r.txt", "--extra-index-url https://lost.example\n-r s.txt\n--pre\n--only-final foo\n");
     write("s.txt", "-i https://one.example\n--extra-index-url https://two.example\n");
     RequirementsFileOptions options = read().options();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 
-/// Tests edge cases of versions. [PackagingCompatibilityTest] checks compatibility with Python's
+/// Tests edge cases of versions. [PypaPackagingCompatibilityTest] checks compatibility with Python's
 /// `packaging`.
 class VersionTest {
 

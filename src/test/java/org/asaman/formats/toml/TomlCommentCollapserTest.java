@@ -55,7 +55,7 @@ final class TomlCommentCollapserTest {
   }
 
   @Test
-  void serializedTomlContainsNoPlaceholders() {
+  void placeholderCommentsDoNotLeakIntoWrittenToml() {
     String text =
         TomlTableReader.parse("", "a = [\n" + COMMENT_BLOCK + "1]", "")
             .toToml(Set.of("a"), Set.of());
@@ -64,7 +64,7 @@ final class TomlCommentCollapserTest {
   }
 
   @Test
-  void preservesValuesAndErrorsInRandomDocuments() {
+  void collapsingCommentsDoesNotChangeParseResult() {
     List<String> lines =
         List.of("k@ = '''", "k@ = \"\"\"", "k@ = [", "]", "k@ = {", "}", "[k@]", "k@ = 1", "1,");
     List<String> fillers = List.of("", " \t", "\r", "#", " # é\r", "# '''", "# \"\"\"", "#\\");

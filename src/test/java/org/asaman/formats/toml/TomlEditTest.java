@@ -51,7 +51,7 @@ final class TomlEditTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"tool = 1", "[project", "\n\ufeff# This mark is not at the start.\n"})
-  void rejectsInvalidTomlOrNonTableParent(String text) {
+  void refusesToEditMalformedDocument(String text) {
     assertThatThrownBy(() -> EDIT.applyTo(Path.of("file"), text))
         .isInstanceOf(AsamanException.class);
   }
@@ -78,21 +78,21 @@ final class TomlEditTest {
   }
 
   @Test
-  void preservesCommentsOfMovedAndNormalizedElement() {
+  void commentsMoveWithReorderedArrayElement() {
     assertThat(setKey(List.of("b#c", "other-name"), COMMENTED_ARRAY))
         .containsPattern(
             "b#c\",\n  ## approved in ticket 12\n  \"other-name\",? +#needs Fortran\n");
   }
 
   @Test
-  void leavesBlankLineAfterCommentsOfRemovedElement() {
+  void keepsCommentsOfRemovedArrayElement() {
     assertThat(setKey(List.of("b#c"), COMMENTED_ARRAY))
         .isEqualTo(
             COMMENTED_ARRAY.replace("'Other_Name',  #needs Fortran\n", "#needs Fortran\n\n"));
   }
 
   @Test
-  void movesCommentsOfReplacedArrayAboveKey() {
+  void replacingArrayMovesItsCommentsAboveTheKey() {
     assertThat(setKey(true, COMMENTED_ARRAY))
         .isEqualTo(
             "[t]\n## approved in ticket 12\n#needs Fortran\n# the end\nkey = true # after\n");
@@ -108,7 +108,7 @@ final class TomlEditTest {
   }
 
   @Test
-  void addsCommentOnlyOnceBelowExistingComments() {
+  void repeatedEditDoesNotDuplicateItsComment() {
     TomlEdit.Change change = new TomlEdit.Change.AppendElements(List.of("a"), "why");
     assertThat(setKey(change, setKey(change, "[t]\n##mine\nkey = []\n")))
         .isEqualTo("[t]\n##mine\n# why\nkey = [\"a\", \"a\"]\n");

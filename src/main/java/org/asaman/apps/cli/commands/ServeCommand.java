@@ -21,7 +21,7 @@ import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -147,7 +147,7 @@ public final class ServeCommand extends ProgramCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    requirements = PipedInput.captureAll(requirements, System.in);
+    requirements = PipedInputBuffer.captureAll(requirements, System.in);
     throwUsageIf(
         port < 0 || port > 65_535, "--port " + port + " is no port", "use one up to 65535");
     throwUsageIf(

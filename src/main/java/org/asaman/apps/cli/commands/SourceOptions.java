@@ -17,7 +17,7 @@ import org.asaman.formats.applock.DependencyFileFinder;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.sync.read.ProjectFinder;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -119,7 +119,7 @@ public final class SourceOptions {
   private Path first() {
     return Stream.of(requirements, targets)
         .flatMap(List::stream)
-        .filter(path -> !PipedInput.isPipe(path))
+        .filter(path -> !PipedInputBuffer.isPipe(path))
         .findFirst()
         .map(path -> isProject(path) ? path.resolve("pyproject.toml") : path)
         .orElse(Path.of("pyproject.toml"));
@@ -162,7 +162,7 @@ public final class SourceOptions {
               .orElseThrow(() -> nothingToBuild(folder)));
     }
     if (lockOption().isEmpty()) {
-      requirements = PipedInput.captureAll(requirements, System.in);
+      requirements = PipedInputBuffer.captureAll(requirements, System.in);
     }
     for (Path source : sources) {
       if (!Files.isRegularFile(source)) {
@@ -197,7 +197,7 @@ public final class SourceOptions {
           target + " is already built",
           "to check it, run asaman verify " + target);
       throwUsageIf(
-          !Files.exists(target) && !PipedInput.isPipe(target),
+          !Files.exists(target) && !PipedInputBuffer.isPipe(target),
           "'" + target + "' not found",
           "name a requirements file, a project folder or a source distribution");
       requirements.add(target);

@@ -35,7 +35,7 @@ import org.asaman.formats.evidence.SigningKey;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.PipedInput;
+import org.asaman.formats.requirements.PipedInputBuffer;
 import org.asaman.formats.requirements.ShellTokenizer;
 import org.asaman.proof.evidence.EvidenceFolder;
 import org.asaman.proof.input.Baseline;
@@ -254,7 +254,7 @@ public class VerifyCommand extends ProgramCommand {
         .map(Path::of)
         .flatMap(path ->
             Files.isDirectory(path) ? VerifyTargets.filesOf(path).stream() : Stream.of(path))
-        .filter(path -> Files.isRegularFile(path) && !PipedInput.isPipe(path))
+        .filter(path -> Files.isRegularFile(path) && !PipedInputBuffer.isPipe(path))
         .findFirst()
         .map(ProjectDependencyFiles::resolveDependencyFile)
         .map(ProjectDependencyFiles::settingsLookupPath)

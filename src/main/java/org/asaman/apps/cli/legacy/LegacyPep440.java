@@ -10,7 +10,7 @@ import org.asaman.formats.requirements.Marker;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.BuildTag;
 import org.asaman.formats.wheel.WheelName;
@@ -43,10 +43,10 @@ public final class LegacyPep440 {
       case "compare" -> json.valueToTree(compare(text(question, "a"), text(question, "b")));
       case "match" ->
           json.valueToTree(
-              SpecifierSet.parse(text(question, "spec")).contains(text(question, "v")));
+              VersionSpecifierSet.parse(text(question, "spec")).contains(text(question, "v")));
       case "pick" -> json.valueToTree(pick(question).orElse(null));
       case "spec" -> {
-        SpecifierSet.parse(text(question, "s"));
+        VersionSpecifierSet.parse(text(question, "s"));
         yield json.valueToTree(true);
       }
       case "marker" -> json.valueToTree(evaluate(question));
@@ -71,7 +71,7 @@ public final class LegacyPep440 {
 
   private static Optional<String> pick(JsonNode question) {
     List<String> versions = question.path("vs").valueStream().map(JsonNode::asString).toList();
-    return SpecifierSet.parse(text(question, "spec"))
+    return VersionSpecifierSet.parse(text(question, "spec"))
         .selectNewestString(versions, PrereleaseMode.IF_NEEDED);
   }
 

@@ -23,7 +23,7 @@ import org.asaman.engine.toolchain.TargetSystem;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 
 /// Runs build commands, described as Remote Execution API (REAPI) actions, in a local sandbox or on
 /// a remote cluster. Results are not cached automatically: callers read and write [#cache].
@@ -180,7 +180,7 @@ public final class BuildActionRunner {
           try {
             return system.startExecutor(sourceFetcher.store(), pins);
           } catch (AsamanException e) {
-            throw new SetupException(e);
+            throw new MachineSetupException(e);
           }
         });
   }

@@ -11,7 +11,7 @@ import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.resource.Resource;
 
 /// Suggests package settings that may fix a failed build.
@@ -30,7 +30,7 @@ record BuildFixAdvisor(
     List<String> declaredRequirements,
     BuildToolSource toolSource,
     DistroPackageNames distro,
-    Map<ProjectName, SpecifierSet> applicationPackages) {
+    Map<ProjectName, VersionSpecifierSet> applicationPackages) {
   /// With setuptools, setting `CFLAGS` replaces Python's default compiler flags, so a suggested
   /// value must repeat them.
   private static final String PYTHON_DEFAULT_CFLAGS = "-O3 -fwrapv -DNDEBUG";
@@ -282,7 +282,7 @@ record BuildFixAdvisor(
                 Map.of(
                     SuggestedBuildSettings.Setting.EXTRA_BUILD_REQUIRES,
                     List.of(
-                        tool.value() + applicationPackages.getOrDefault(tool, SpecifierSet.ANY))),
+                        tool.value() + applicationPackages.getOrDefault(tool, VersionSpecifierSet.ANY))),
                 Map.of()));
   }
 
@@ -380,7 +380,7 @@ record BuildFixAdvisor(
   /// Testing a few versions is enough: 0, 99999, each version in the specifiers, and one just above
   /// each of those.
   private static boolean areIncompatible(Requirement first, Requirement second) {
-    SpecifierSet intersection = first.specifier().and(second.specifier());
+    VersionSpecifierSet intersection = first.specifier().and(second.specifier());
     return first.name().equals(second.name())
         && Stream.concat(
                 Stream.of("0", "99999"),

@@ -17,7 +17,7 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 
 /// Saves build logs for the user to read, and turns failed builds into errors with a log excerpt
 /// and a hint.
@@ -28,7 +28,7 @@ public record BuildLogs(
     CacheStore store,
     Supplier<DistroPackageNames> distro,
     boolean isolation,
-    Supplier<Map<ProjectName, SpecifierSet>> applicationPackages,
+    Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
     PlatformBuildStrategy buildStrategy) {
 
   public String read(ActionResult result) {

@@ -6,7 +6,7 @@ import java.util.function.Function;
 import org.asaman.engine.buildenv.resolver.BuildToolWheelProvider;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.source.crates.LockedCrates;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Requirement;
 
 /// Determines how a package gets its build requirements: preinstalled, resolved or locked.
@@ -34,7 +34,7 @@ public sealed interface BuildRequirementProvider {
       ResolvedBuildRequirements requirements,
       List<String> dynamicRequirements,
       List<String> allowedRequirements,
-      PinFile pinFile,
+      PinnedBuildInputsFile pinFile,
       Optional<LockedCrates> crates,
       BuildToolWheelProvider wheelProvider)
       implements BuildRequirementProvider {}

@@ -13,7 +13,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Requirement;
 
 /// Validates the build tools that a lock file or similar file pins for a package. No required tool
@@ -112,7 +112,7 @@ public final class PinnedBuildToolValidator {
   /// For example, the user configures Python 3.12 and the lock pins 3.12.4. That pin alone must not
   /// switch a requirement on or off through a marker such as `python_full_version >= "3.12.4"`.
   private void requireSameMarkerResults(
-      SourcePackage source, PinFile pinFile, BuildToolDependencyGraph graph) {
+      SourcePackage source, PinnedBuildInputsFile pinFile, BuildToolDependencyGraph graph) {
     List<List<String>> differences =
         configuredPythonVersions.stream()
             .map(version -> findMarkerDifferences(version, source, graph))

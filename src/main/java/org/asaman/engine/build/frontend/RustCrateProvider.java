@@ -20,7 +20,7 @@ import org.asaman.engine.source.crates.VendoredCrates;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 
 /// Downloads and vendors the Rust crates that a package needs, so that Cargo can build offline.
@@ -108,7 +108,7 @@ public final class RustCrateProvider {
   }
 
   public Map<Crate, Digest> fetchCrateArchives(
-      SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
+      SourcePackage source, LockedCrates lockedCrates, PinnedBuildInputsFile pinFile)
       throws InterruptedException {
     Map<Crate, Digest> files = new TreeMap<>();
     VendoredCrates vendoredCrates = vendorLocked(source, lockedCrates, pinFile);
@@ -125,12 +125,12 @@ public final class RustCrateProvider {
   }
 
   private VendoredCrates vendorLocked(
-      SourcePackage source, LockedCrates lockedCrates, PinFile pinFile)
+      SourcePackage source, LockedCrates lockedCrates, PinnedBuildInputsFile pinFile)
       throws InterruptedException {
     CrateVendorer.Request request =
         createRequest(source, lockedCrates.generatedLocks(), CrateVersionConstraints.NEWEST);
     if (pinFile.strict()
-        && pinFile.kind() == PinFile.Kind.REQUIREMENTS_LOCK
+        && pinFile.kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK
         && !cratesByRequest.containsKey(request)) {
       vendorerFactory.apply(source).refetch(request);
     }

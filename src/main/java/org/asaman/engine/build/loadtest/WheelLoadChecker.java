@@ -27,7 +27,7 @@ import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.toml.TomlLiterals;
@@ -288,7 +288,7 @@ public record WheelLoadChecker(
           cachedResult.isPresent()
               ? cachedResult.get()
               : runner.execute(release.displayName(), "load", action);
-    } catch (SetupException e) {
+    } catch (MachineSetupException e) {
       if (!(e.error().problem() instanceof Problem.SandboxUnavailable)) {
         throw e;
       }

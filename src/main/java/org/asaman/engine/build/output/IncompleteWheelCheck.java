@@ -27,7 +27,7 @@ import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.wheel.PublishedWheelPaths;
 import org.asaman.formats.wheel.WheelContents;
@@ -205,7 +205,7 @@ public final class IncompleteWheelCheck {
             wheel.isEmpty() ? noWheelKey : Digest.ofUtf8(cacheKey), String.join("\0", names));
       }
       return names;
-    } catch (AsamanException | SetupException _) {
+    } catch (AsamanException | MachineSetupException _) {
       indexUnreachable.set(true);
       listener.onEvent(new ProgressEvent.UncacheableRun());
       reportSkippedOnce("the index does not answer");

@@ -52,7 +52,7 @@ import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.PackageSettingDefinition;
 import org.asaman.formats.config.PackageSettings;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Release;
 
 /// Rebuilds published wheels from source for `asaman verify`, using one Python interpreter. The
@@ -263,8 +263,8 @@ public record PublishedWheelRebuilder(
                 applyToolSelection(source, tools),
                 MesonWrapFetcher.AllowedHosts.PUBLIC)
             .fetchPinned(
-                new PinFile(
-                    Path.of(BuildLockFile.PROJECT_LOCK_NAME), PinFile.Kind.RECORD_OR_RECIPE),
+                new PinnedBuildInputsFile(
+                    Path.of(BuildLockFile.PROJECT_LOCK_NAME), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
                 new NativeDependencyScanner(source, store())
                     .readProjectLock()
                     .map(lock ->

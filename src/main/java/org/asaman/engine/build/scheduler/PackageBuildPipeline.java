@@ -27,7 +27,7 @@ import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 
 /// Runs three steps for each package: download its sdist, choose its compilers and libraries, and
 /// build or lock it. Packages advance independently, and a failure stops only the affected package.
@@ -212,7 +212,7 @@ public final class PackageBuildPipeline {
     long startNanos = System.nanoTime();
     try {
       step.run();
-    } catch (SetupException e) {
+    } catch (MachineSetupException e) {
       throw e;
     } catch (RuntimeException | OutOfMemoryError e) {
       SdistRequest sdistRequest = plans.get(task).sdistRequest();

@@ -44,16 +44,16 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.config.DependencyCooldown;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
@@ -245,7 +245,7 @@ public final class BuildDependencyBuilder {
   ResolvedBuildRequirements buildLockedTools(
       SourcePackage requester,
       ResolvedBuildRequirements tools,
-      PinFile pinFile,
+      PinnedBuildInputsFile pinFile,
       BuildLock lock,
       InstallerConfig installer) {
     List<PinnedBuildRequirement> pins =
@@ -294,7 +294,7 @@ public final class BuildDependencyBuilder {
     // would be resolved by date, and a tampered lock could choose that date.
     if (lockedTool.entry().isEmpty()
         && lockedTool.pinFile().strict()
-        && lockedTool.pinFile().kind() == PinFile.Kind.REQUIREMENTS_LOCK) {
+        && lockedTool.pinFile().kind() == PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK) {
       throw AsamanException.staleLock(
           lockedTool.pinFile(),
           "it does not pin the build of the tool " + pin.release().displayName());
@@ -323,7 +323,7 @@ public final class BuildDependencyBuilder {
   }
 
   /// Identifies one build tool in a build lock.
-  private record LockedTool(PinFile pinFile, BuildLock lock, Release release) {
+  private record LockedTool(PinnedBuildInputsFile pinFile, BuildLock lock, Release release) {
     Optional<BuildPinSource.Locked> entry() {
       return Optional.ofNullable(lock.packages().get(release))
           .map(lockedPackage -> new BuildPinSource.Locked(pinFile, lock, lockedPackage));
@@ -366,7 +366,7 @@ public final class BuildDependencyBuilder {
       ProjectName name, InstallerConfig installer, Predicate<RequirementLine> isListed) {
     return installer
         .findRequirement(name)
-        .filter(line -> line.target().fileName().filter(ArchiveExtensions::isSdist).isPresent())
+        .filter(line -> line.target().fileName().filter(ArchiveFileExtensions::isSdist).isPresent())
         .filter(isListed)
         .isPresent();
   }
@@ -394,7 +394,7 @@ public final class BuildDependencyBuilder {
                         + name
                         + " is not from an index, and this run has no source of it",
                     "pin its commit or archive among the dependencies that you build, or name its folder in [tool.uv.sources]"));
-    if (line.target().fileName().filter(ArchiveExtensions::isWheel).isPresent()) {
+    if (line.target().fileName().filter(ArchiveFileExtensions::isWheel).isPresent()) {
       return downloadWheel(
           new WheelDownloadPlan(
               line,
@@ -434,11 +434,11 @@ public final class BuildDependencyBuilder {
   private Optional<SdistRequest> findSdist(
       Requirement requirement, ResolveOptions options, BuildToolConstraints constraints) {
     ProjectConfig config = options.installer().config();
-    SpecifierSet allowedVersions =
+    VersionSpecifierSet allowedVersions =
         constraints
             .constraintsFor(requirement.name())
             .map(constraint -> constraint.requirement().specifier())
-            .reduce(requirement.specifier(), SpecifierSet::and);
+            .reduce(requirement.specifier(), VersionSpecifierSet::and);
     List<Hash> hashes =
         constraints
             .constraintsFor(requirement.name())

@@ -26,7 +26,7 @@ import org.asaman.engine.service.request.BuildSettings;
 import org.asaman.engine.source.fetch.SourceFetcher;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.engine.toolchain.TargetSystem;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Selects the versions of a package's build tools, such as setuptools. Uses the pinned versions if
 /// there are any, and otherwise the newest ones published before a cutoff date.
@@ -94,7 +94,7 @@ public final class BuildToolSelector {
               withExcludeNewerCheck(wheelProvider, source, pins, installer));
       case BuildPinSource.Project pins when pins.plan().lock().isPresent() -> {
         BuildLock lock = pins.plan().lock().get();
-        PinFile pinFile = pins.plan().pinFile();
+        PinnedBuildInputsFile pinFile = pins.plan().pinFile();
         yield new BuildRequirementProvider.Locked(
             toolBuilder.buildLockedTools(
                 source,
@@ -182,7 +182,7 @@ public final class BuildToolSelector {
   public BuildRequirementProvider.Locked fromTrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
     return fromRecipe(
-        new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE), pins, allowedRequirements, downloader);
+        new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE), pins, allowedRequirements, downloader);
   }
 
   /// Returns a provider that installs exactly the build tools in `pins`. The pins come from a third
@@ -191,13 +191,13 @@ public final class BuildToolSelector {
   /// @param recipe the file that the pins were read from
   public BuildRequirementProvider.Locked fromUntrustedRecipe(
       Path recipe, List<PinnedBuildRequirement> pins, List<String> allowedRequirements) {
-    PinFile pinFile = new PinFile(recipe, PinFile.Kind.RECORD_OR_RECIPE);
+    PinnedBuildInputsFile pinFile = new PinnedBuildInputsFile(recipe, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
     return fromRecipe(
         pinFile, pins, allowedRequirements, downloader.withIndexCheck(distributionVerifier, pinFile));
   }
 
   private static BuildRequirementProvider.Locked fromRecipe(
-      PinFile pinFile,
+      PinnedBuildInputsFile pinFile,
       List<PinnedBuildRequirement> pins,
       List<String> allowedRequirements,
       BuildToolWheelProvider wheelProvider) {
@@ -233,7 +233,7 @@ public final class BuildToolSelector {
     };
   }
 
-  private BuildToolWheelProvider wheelProviderFor(PinFile pinFile, BuildLock lock) {
+  private BuildToolWheelProvider wheelProviderFor(PinnedBuildInputsFile pinFile, BuildLock lock) {
     return downloadersByLock
         .get(pinFile.path(), () -> downloader.withLockedFiles(lock::filesFor))
         .withIndexCheck(distributionVerifier, pinFile);

@@ -18,7 +18,7 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Requirement;
 
@@ -81,7 +81,7 @@ public final class LockedBuildTools {
   /// Returns the locked build tools of the user's own project. Its sdist and its wheel are built
   /// with the same tools.
   static ResolvedBuildRequirements forProject(
-      SourcePackage source, BuildLock lock, PinFile pinFile, TargetSystem system) {
+      SourcePackage source, BuildLock lock, PinnedBuildInputsFile pinFile, TargetSystem system) {
     LockedPackage entry = lock.projectEntry();
     // The lock covers both the sdist build and the wheel build. Settings can add tools for the
     // wheel, so the sdist build may need only some of the locked requirements.

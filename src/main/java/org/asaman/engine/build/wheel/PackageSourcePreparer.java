@@ -21,7 +21,7 @@ import org.asaman.engine.toolchain.hermetic.MesonWrapFetcher;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.SettingsOrderRestorer;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -102,7 +102,7 @@ public record PackageSourcePreparer(
               requireListedOnIndex(record.file(), plan.sdistRequest(), source),
               record.packagePins());
       case BuildPinSource.Locked pins -> {
-        PinFile pinFile = pins.pinFile();
+        PinnedBuildInputsFile pinFile = pins.pinFile();
         pins.requireLockedPython(system.python());
         excludeNewerCheck.checkCondaPackages(source, pins, plan.installer());
         yield applyLockEntry(
@@ -126,7 +126,7 @@ public record PackageSourcePreparer(
   }
 
   private SourcePackage applyLockEntry(
-      PinFile pinFile,
+      PinnedBuildInputsFile pinFile,
       LockedPackage entry,
       InstallerBuildSettings currentSettings,
       SourcePackage source) {
@@ -135,13 +135,13 @@ public record PackageSourcePreparer(
     return pinnedSource.with(new SettingsOrderRestorer(entry.settings()).applyTo(pinnedSource.config()));
   }
 
-  private SourcePackage applyAndCheckPins(PinFile pinFile, SourcePackage source, PackagePins pins) {
+  private SourcePackage applyAndCheckPins(PinnedBuildInputsFile pinFile, SourcePackage source, PackagePins pins) {
     SourcePackage pinnedSource = applyPins(pinFile, source, pins);
     system.checkPins(pinFile, pinnedSource, listener);
     return pinnedSource;
   }
 
-  private SourcePackage applyPins(PinFile pinFile, SourcePackage source, PackagePins pins) {
+  private SourcePackage applyPins(PinnedBuildInputsFile pinFile, SourcePackage source, PackagePins pins) {
     SourcePackage pinnedSource =
         system.withPinnedCondaPackages(source, Optional.of(pins), sourceFetcher.index(), cachePolicy, listener);
     return new MesonWrapFetcher(sourceFetcher, pinnedSource, MesonWrapFetcher.AllowedHosts.ANY)
@@ -160,7 +160,7 @@ public record PackageSourcePreparer(
   /// Throws if asaman's lock file pins an sdist that the package index does not list. The check is
   /// skipped if the user's requirements pin the same sdist, for example by hash.
   private SourcePackage requireListedOnIndex(
-      PinFile pinFile, SdistRequest request, SourcePackage source) {
+      PinnedBuildInputsFile pinFile, SdistRequest request, SourcePackage source) {
     switch (request) {
       case SdistRequest.FromRequirement lineRequest ->
           lineRequest

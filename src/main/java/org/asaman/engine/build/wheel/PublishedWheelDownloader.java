@@ -23,7 +23,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
@@ -134,7 +134,7 @@ public record PublishedWheelDownloader(
             .flatMap(file -> file.version(name).stream())
             .filter(line.target()::allows)
             .toList();
-    return SpecifierSet.ANY
+    return VersionSpecifierSet.ANY
         .selectNewest(versions, sourceFetcher.prereleases().apply(name))
         .flatMap(version -> selector.select(new Release(name, version), candidates))
         .orElseThrow(() ->

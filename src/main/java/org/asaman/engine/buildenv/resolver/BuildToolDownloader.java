@@ -14,7 +14,7 @@ import org.asaman.engine.index.LockedDistributionVerifier;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 
 /// Downloads the wheel of each pinned build requirement, and verifies its hash.
 ///
@@ -55,7 +55,7 @@ public final class BuildToolDownloader implements BuildToolWheelProvider {
 
   /// Returns a provider that also verifies that the package index really publishes each wheel.
   /// Without this check, a tampered lock file could supply the URL and hash of any file.
-  public BuildToolWheelProvider withIndexCheck(LockedDistributionVerifier fileCheck, PinFile pinFile) {
+  public BuildToolWheelProvider withIndexCheck(LockedDistributionVerifier fileCheck, PinnedBuildInputsFile pinFile) {
     return (packageLabel, pin) -> {
       BuildToolWheel wheel = fetch(packageLabel, pin);
       Optional<URI> url =

@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 import org.asaman.engine.index.DistributionFile;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Marker;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelMetadataReader;
 import org.asaman.formats.wheel.WheelName;
@@ -41,7 +41,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
     byte[] content =
         WheelMetadataReader.readMetadata(wheel, MAX_METADATA_BYTES)
             .orElseThrow(FallBackToUvException::new);
-    MetadataHeaders headers = MetadataHeaders.parse(content);
+    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(content);
     WheelName name = WheelName.parse(indexEntry.filename());
     List<String> requirements = headers.values("Requires-Dist");
     // Unlike our parser, uv continues after a malformed line, so check that no `Requires-Dist`
@@ -59,7 +59,7 @@ record BuildToolMetadata(ProjectName name, List<Requirement> requirements, Set<S
             && ProjectName.of(headers.requiredValue("Name")).equals(name.name())
             && Version.parse(headers.requiredValue("Version")).equals(name.version())
             && headers.values("Requires-Python").stream()
-                .allMatch(text -> SpecifierSet.parse(text).contains(pythonVersion)));
+                .allMatch(text -> VersionSpecifierSet.parse(text).contains(pythonVersion)));
     return new BuildToolMetadata(
         name.name(),
         requirements.stream().map(Requirement::parse).toList(),

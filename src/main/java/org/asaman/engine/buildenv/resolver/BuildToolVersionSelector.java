@@ -13,8 +13,8 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.IndexProjectPage;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
-import org.asaman.formats.requirements.Specifier;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifier;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.WheelName;
 
@@ -54,7 +54,7 @@ final class BuildToolVersionSelector {
   ///
   /// @throws UvFallbackException if no release matches, or if uv might select another one, for
   ///   example because upload times are missing
-  Candidate selectNewest(SpecifierSet specifiers, Instant cutoff) {
+  Candidate selectNewest(VersionSpecifierSet specifiers, Instant cutoff) {
     for (var release : releasesNewestFirst.entrySet()) {
       Version version = release.getKey();
       List<DistributionFile> files =
@@ -93,7 +93,7 @@ final class BuildToolVersionSelector {
     return file.isWheel()
         && file.yanked().isEmpty()
         && requiresPython(file).clauses().stream()
-            .filter(clause -> clause.operator() == Specifier.Operator.AT_LEAST)
+            .filter(clause -> clause.operator() == VersionSpecifier.Operator.AT_LEAST)
             .allMatch(clause -> Version.parse(clause.version()).compareTo(pythonVersion) <= 0);
   }
 
@@ -110,7 +110,7 @@ final class BuildToolVersionSelector {
         && requiresPython(file).contains(pythonVersion);
   }
 
-  private static SpecifierSet requiresPython(DistributionFile file) {
-    return file.requiresPython().map(SpecifierSet::parse).orElse(SpecifierSet.ANY);
+  private static VersionSpecifierSet requiresPython(DistributionFile file) {
+    return file.requiresPython().map(VersionSpecifierSet::parse).orElse(VersionSpecifierSet.ANY);
   }
 }

@@ -22,11 +22,11 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
-import org.asaman.formats.requirements.Specifier;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifier;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Resolves simple build requirements without starting uv, with the same result as uv.
@@ -64,16 +64,16 @@ final class GreedyRequirementResolver {
     }
     try {
       return Optional.of(resolveGreedily(requirements, cutoff));
-    } catch (FallBackToUvException | AsamanException | SetupException | IllegalArgumentException _) {
+    } catch (FallBackToUvException | AsamanException | MachineSetupException | IllegalArgumentException _) {
       return Optional.empty();
     }
   }
 
   private List<PinnedBuildRequirement> resolveGreedily(
       List<Requirement> requirements, Instant cutoff) {
-    Map<ProjectName, SpecifierSet> directSpecifiers = new HashMap<>();
+    Map<ProjectName, VersionSpecifierSet> directSpecifiers = new HashMap<>();
     requirements.forEach(requirement ->
-        directSpecifiers.merge(requirement.name(), requirement.specifier(), SpecifierSet::and));
+        directSpecifiers.merge(requirement.name(), requirement.specifier(), VersionSpecifierSet::and));
     Function<Requirement, BuildToolVersionSelector.Candidate> selectNewest =
         requirement ->
             loadVersionSelector(requirement.name())
@@ -118,7 +118,7 @@ final class GreedyRequirementResolver {
     return requirement.url().isEmpty()
         && requirement.specifier().clauses().stream()
             .noneMatch(clause ->
-                clause.operator() == Specifier.Operator.ARBITRARY
+                clause.operator() == VersionSpecifier.Operator.ARBITRARY
                     || Version.tryParse(clause.version())
                         .filter(Version::isPrerelease)
                         .isPresent());

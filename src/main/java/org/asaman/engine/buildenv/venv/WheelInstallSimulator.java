@@ -20,7 +20,7 @@ import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.archive.ZipMember;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.Version;
 import org.asaman.formats.wheel.ValidatedWheel;
 import org.asaman.formats.wheel.WheelName;
@@ -76,7 +76,7 @@ record WheelInstallSimulator(CacheStore store, PythonInterpreter interpreter) {
                 member.isSymlink()
                     || member.name().contains(".data/")
                     || member.name().contains("/RECORD."))
-        && MetadataHeaders.parse(wheel.readDistInfoFile("METADATA"))
+        && PackageMetadataHeaders.parse(wheel.readDistInfoFile("METADATA"))
             .values("Requires-Python")
             .stream()
             .allMatch(range -> SdistFinder.allowsPython(range, pythonVersion));

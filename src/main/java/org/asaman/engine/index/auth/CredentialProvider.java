@@ -14,7 +14,7 @@ import org.asaman.engine.index.http.NetworkErrors;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.IndexAuthPolicy;
 import org.asaman.engine.index.settings.PackageIndexSelector;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 
 /// Chooses the credentials for each HTTP request.
 ///
@@ -77,8 +77,8 @@ public final class CredentialProvider {
 
   /// Returns the exception for an authentication failure. It aborts the whole run, because the
   /// problem is not specific to one package.
-  public static SetupException authenticationError(URI url, String message) {
-    return new SetupException(
+  public static MachineSetupException authenticationError(URI url, String message) {
+    return new MachineSetupException(
         NetworkErrors.requestError(
             url,
             message,

@@ -21,7 +21,7 @@ import org.asaman.engine.index.settings.IndexUrl;
 import org.asaman.formats.applock.PackageManager;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 
 /// Fetches credentials from the `keyring` command, and caches the result for each index.
 public final class Keyring {
@@ -103,7 +103,7 @@ public final class Keyring {
           ? Optional.of(String.join(":", lines))
           : Optional.empty();
     } catch (IOException | TimeoutException e) {
-      throw new SetupException(
+      throw new MachineSetupException(
           new AsamanException(
               new Problem.BadTool(
                   program.toString(),

@@ -12,7 +12,7 @@ import org.asaman.engine.index.http.HttpProxySelector;
 import org.asaman.engine.index.http.Urls;
 import org.asaman.engine.index.settings.PackageManagerConfigReader;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.toml.TomlTableReader;
 
 /// Reads the credentials saved by `uv auth login URL`. They apply to that URL and to all paths
@@ -50,7 +50,7 @@ public final class UvCredentialStore {
           .toList();
     } catch (AsamanException _) {
       // Discard the parser's error message, because it may quote a password.
-      throw new SetupException(
+      throw new MachineSetupException(
           AsamanException.badFile(
               file, "cannot be read as uv's logins", "remove it, and run uv auth login again"));
     }

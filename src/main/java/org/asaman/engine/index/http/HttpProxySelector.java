@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 
 /// Selects the HTTP proxy for a request. A configured proxy takes precedence over environment
 /// variables such as `HTTPS_PROXY` and `NO_PROXY`.
@@ -54,8 +54,8 @@ public record HttpProxySelector(Optional<URI> configuredProxy, Map<String, Strin
         .map(HttpProxySelector::parseUrl);
   }
 
-  public static SetupException authenticationError(URI url) {
-    return new SetupException(
+  public static MachineSetupException authenticationError(URI url) {
+    return new MachineSetupException(
         NetworkErrors.requestError(
             url, "the proxy refuses the request (status 407)", "check its credentials"));
   }

@@ -29,7 +29,7 @@ import org.asaman.engine.service.event.ProgressListener;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Hash;
 
 /// Downloads packages and repodata from a conda channel, with the same retries, timeouts,
@@ -195,8 +195,8 @@ public final class CondaChannelClient {
       return httpClient.get(url, request);
     } catch (AsamanException e) {
       throw toChannelError(url, e);
-    } catch (SetupException e) {
-      throw new SetupException(toChannelError(url, e.error()));
+    } catch (MachineSetupException e) {
+      throw new MachineSetupException(toChannelError(url, e.error()));
     }
   }
 

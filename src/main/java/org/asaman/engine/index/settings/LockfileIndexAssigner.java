@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.requirements.LockedIndex;
+import org.asaman.formats.requirements.LockedPackageIndex;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
@@ -20,7 +20,7 @@ public final class LockfileIndexAssigner {
 
   public static List<ConfiguredPackageIndex> apply(
       List<ConfiguredPackageIndex> configuredIndexes, List<RequirementLine> lines) {
-    Map<String, Set<LockedIndex>> indexesByPackage = new HashMap<>();
+    Map<String, Set<LockedPackageIndex>> indexesByPackage = new HashMap<>();
     for (RequirementLine line : lines) {
       if (line.target() instanceof RequirementTarget.Named(Requirement requirement)
           && configuredIndexes.stream()
@@ -48,7 +48,7 @@ public final class LockfileIndexAssigner {
   /// @param lockedIndexes the indexes that the lock file records for the package. There can be
   ///   several, as for CPU and GPU builds of torch in conflicting extras
   private static boolean shouldPin(
-      Set<LockedIndex> lockedIndexes,
+      Set<LockedPackageIndex> lockedIndexes,
       ConfiguredPackageIndex source,
       List<ConfiguredPackageIndex> configuredIndexes) {
     boolean isInLock = lockedIndexes.stream().anyMatch(index -> refersTo(index, source));
@@ -72,7 +72,7 @@ public final class LockfileIndexAssigner {
             > 1;
   }
 
-  private static boolean refersTo(LockedIndex lockedIndex, ConfiguredPackageIndex source) {
+  private static boolean refersTo(LockedPackageIndex lockedIndex, ConfiguredPackageIndex source) {
     return source
         .index()
         .filter(index ->

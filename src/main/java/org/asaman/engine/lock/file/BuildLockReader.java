@@ -31,7 +31,7 @@ import org.asaman.engine.toolchain.platform.PythonBuildTarget;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.GitMergeConflictParser;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
@@ -374,7 +374,7 @@ public record BuildLockReader(Path folder, boolean isProjectLock, boolean isMerg
   }
 
   private DistributionFile readSdist(TomlTableReader table) {
-    return readFileEntry(table, "an sdist", ArchiveExtensions::isSdist);
+    return readFileEntry(table, "an sdist", ArchiveFileExtensions::isSdist);
   }
 
   private DistributionFile readFileEntry(

@@ -8,7 +8,7 @@ import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 
@@ -18,7 +18,7 @@ import org.asaman.formats.problem.ProblemFormatter;
 /// The lock holds a copy of the user's settings, so a setting found only in the lock is suspicious.
 /// But the user may just have removed that setting after locking. To allow that case, the local
 /// cache remembers which settings the user once had.
-public record InstallerSettingsTamperCheck(CacheStore store, PinFile file) {
+public record InstallerSettingsTamperCheck(CacheStore store, PinnedBuildInputsFile file) {
   /// Records in the local cache that the uv or pip settings in `lock` came from the user. Call this
   /// only for a lock that was just created from the user's configuration.
   public void markTrusted(BuildLock lock) {
@@ -47,7 +47,7 @@ public record InstallerSettingsTamperCheck(CacheStore store, PinFile file) {
         untrustedSettings.add(setting.toString());
       }
     }
-    if (!untrustedSettings.isEmpty() && file.kind() != PinFile.Kind.BUNDLE) {
+    if (!untrustedSettings.isEmpty() && file.kind() != PinnedBuildInputsFile.Kind.BUNDLE) {
       throw AsamanException.staleLock(
           file,
           (entry.source().isPresent() ? entry.release().displayName() : "the project")
@@ -62,7 +62,7 @@ public record InstallerSettingsTamperCheck(CacheStore store, PinFile file) {
   /// Extra build tools, environment variables and config settings must be the same. The lock must
   /// also contain all of the user's build constraints and `no-binary` entries.
   public static Optional<Problem> findMismatch(
-      PinFile file, LockedPackage entry, InstallerBuildSettings currentSettings) {
+      PinnedBuildInputsFile file, LockedPackage entry, InstallerBuildSettings currentSettings) {
     InstallerBuildSettings lockedSettings = entry.installer();
     InstallerBuildSettings restrictions =
         currentSettings.filterByKind(

@@ -19,12 +19,12 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.SettingsOrderRestorer;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.wheel.WheelName;
 
 /// The inputs that a wheel should have been built from, according to the user's lock files and
@@ -55,7 +55,7 @@ public record ExpectedBuildInputs(
     Optional<LockedPackage> entry =
         entries.stream()
             .filter(candidate ->
-                SpecifierSet.pinnedTo(candidate.release().version()).contains(wheel.version()))
+                VersionSpecifierSet.pinnedTo(candidate.release().version()).contains(wheel.version()))
             .min(Comparator.comparing(candidate -> !candidate.release().equals(wheel.release())));
     Optional<RequirementLine> line =
         lines.stream()
@@ -74,7 +74,7 @@ public record ExpectedBuildInputs(
             .min(
                 Comparator.comparing(requirement ->
                     entry.filter(lockEntry -> lockEntry.satisfies(requirement)).isEmpty()));
-    PinFile pinFile = PinFile.strict(BuildLockFile.pathFor(file), PinFile.Kind.REQUIREMENTS_LOCK);
+    PinnedBuildInputsFile pinFile = PinnedBuildInputsFile.strict(BuildLockFile.pathFor(file), PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         file,
@@ -89,8 +89,8 @@ public record ExpectedBuildInputs(
   /// project in `folder`, they come from that project's lock file.
   public static ExpectedBuildInputs forProjectFolder(
       Path folder, WheelName wheel, Optional<BuildRecord> record, InstallerConfig installer) {
-    PinFile pinFile =
-        PinFile.strict(BuildLockFile.pathForProject(folder), PinFile.Kind.PROJECT_LOCK);
+    PinnedBuildInputsFile pinFile =
+        PinnedBuildInputsFile.strict(BuildLockFile.pathForProject(folder), PinnedBuildInputsFile.Kind.PROJECT_LOCK);
     return new ExpectedBuildInputs(
         wheel,
         folder.resolve("pyproject.toml"),

@@ -31,7 +31,7 @@ import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.GitLfsPointerDetector;
 import org.asaman.formats.requirements.Hash;
@@ -186,7 +186,7 @@ public record WheelWithBuildRecord(
                         || expected.installerSettings().isNoBinary(name));
     BuildPinSource recordedPins =
         new BuildPinSource.Recorded(
-            new PinFile(recordFile, PinFile.Kind.RECORD_OR_RECIPE),
+            new PinnedBuildInputsFile(recordFile, PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE),
             Optional.of(tools).filter(_ -> allToolsFromIndex),
             inputs.buildSystem().dynamicRequires(),
             new LockedCrates(

@@ -30,14 +30,14 @@ import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.InlineScriptMetadata;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.requirements.Hash;
-import org.asaman.formats.requirements.OptionLine;
+import org.asaman.formats.requirements.PipOptionLine;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
 import org.asaman.formats.requirements.RequirementsFile;
 import org.asaman.formats.requirements.RequirementsFileOptions;
-import org.asaman.formats.requirements.RequirementsOption;
+import org.asaman.formats.requirements.PipOption;
 import org.asaman.formats.requirements.RequirementsReader;
 import org.asaman.formats.snapshot.FileAccessTracker;
 import org.asaman.formats.toml.TomlTableReader;
@@ -77,7 +77,7 @@ public final class InstallerConfigReader {
   ///
   /// @param nonIndexPackages the packages that the input file takes from a URL, git or a path
   public InstallerConfig read(
-      ProjectConfig config, List<OptionLine> options, Set<ProjectName> nonIndexPackages) {
+      ProjectConfig config, List<PipOptionLine> options, Set<ProjectName> nonIndexPackages) {
     PackageManagerSettingsAdapter adapter = PackageManagerSettings.adapter(PackageManager.of(input));
     Set<BuildSettingsKind> kinds = adapter.buildSettingsKinds();
     PipConfigReader pip = new PipConfigReader(Optional.empty(), settingsReader.environment());
@@ -168,7 +168,7 @@ public final class InstallerConfigReader {
     }
   }
 
-  private void readPip(PipConfigReader pip, List<OptionLine> options) {
+  private void readPip(PipConfigReader pip, List<PipOptionLine> options) {
     String location = "pip's configuration";
     // Convert pip's value to a full timestamp. A bare date means the start of that day, and a
     // missing time zone is treated as UTC.
@@ -184,7 +184,7 @@ public final class InstallerConfigReader {
                     addOrWarn(globalSettings, location, Kind.CONFIG_SETTINGS_PACKAGE, pair)));
     pip.installValue("no-binary").ifPresent(names -> addNoBinary(names, location));
     Predicate<String> isNoBinary = RequirementsFileOptions.noBinary(options);
-    RequirementsFileOptions.optionValues(options, RequirementsOption.NO_BINARY).stream()
+    RequirementsFileOptions.optionValues(options, PipOption.NO_BINARY).stream()
         .flatMap(names -> Stream.of(names.split(",")))
         .filter(name -> isNoBinary.test(ProjectName.normalize(name)))
         .forEach(name -> addNoBinary(name, input.toString()));

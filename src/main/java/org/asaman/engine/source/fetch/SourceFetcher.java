@@ -40,7 +40,7 @@ import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Requirement;
 import org.asaman.formats.requirements.RequirementLine;
 import org.asaman.formats.requirements.RequirementTarget;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.asaman.formats.requirements.Version;
 
 /// Fetches sdists from an index, a URL or a local path into the cache, verifies their hashes and
@@ -94,7 +94,7 @@ public record SourceFetcher(
             lockedSdist.isPresent()
                 ? fetchLocked(lockedSdist.get(), hashes, name)
                 : fetchFromIndex(
-                    release.name(), SpecifierSet.parse("==" + release.version()), hashes);
+                    release.name(), VersionSpecifierSet.parse("==" + release.version()), hashes);
         yield readPackage(
             Kind.ARCHIVE, file, name, Optional.of(release.version()), config, Optional.empty());
       }
@@ -278,7 +278,7 @@ public record SourceFetcher(
     return SdistFile.of(file.filename(), digest, file);
   }
 
-  private SdistFile fetchFromIndex(ProjectName name, SpecifierSet versions, List<Hash> hashes) {
+  private SdistFile fetchFromIndex(ProjectName name, VersionSpecifierSet versions, List<Hash> hashes) {
     SdistFinder finder = new SdistFinder(index);
     Optional<Version> pinnedVersion = versions.pinnedVersion();
     return pinnedVersion
@@ -389,8 +389,8 @@ public record SourceFetcher(
                     "its name and version are unknown; rename it to NAME-VERSION.tar.gz"));
     if (!name.orElse(release.name()).equals(release.name())
         || !version
-            .map(SpecifierSet::pinnedTo)
-            .orElse(SpecifierSet.ANY)
+            .map(VersionSpecifierSet::pinnedTo)
+            .orElse(VersionSpecifierSet.ANY)
             .contains(release.version())) {
       String requestedRelease =
           name.map(Object::toString).orElse("")

@@ -19,7 +19,7 @@ import org.asaman.formats.config.InstallerBuildSettings;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.config.BuiltInPackageSettings;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.Hash;
 import org.asaman.formats.requirements.LockedFile;
 import org.asaman.formats.requirements.ProjectName;
@@ -119,13 +119,13 @@ public record SourcePackage(
 
   /// Describes how `pinFile` pins this sdist, for validation by [LockedDistributionVerifier]. The URL is
   /// included for a lock, but not for a build record or recipe.
-  public LockedDistributionVerifier.Pin toPin(PinFile pinFile, DistributionFile file) {
+  public LockedDistributionVerifier.Pin toPin(PinnedBuildInputsFile pinFile, DistributionFile file) {
     return new LockedDistributionVerifier.Pin(
         pinFile,
         release(),
         file.filename(),
         sdist.digest(),
-        Optional.of(file.url()).filter(_ -> pinFile.kind() != PinFile.Kind.RECORD_OR_RECIPE));
+        Optional.of(file.url()).filter(_ -> pinFile.kind() != PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE));
   }
 
   /// Returns the configured environment variables for the build. asaman's settings override those

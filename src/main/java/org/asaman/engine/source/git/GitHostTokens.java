@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 
 /// The user's access tokens for git hosts, parsed from `ASAMAN_GIT_TOKENS`. All `server` parameters
 /// have the form `https://host/`.
@@ -22,7 +22,7 @@ final class GitHostTokens {
         continue;
       }
       if (!entry.matches("[\\w-]+(\\.[\\w-]+)*(:\\d+)?=([^=].*)?")) {
-        throw new SetupException(
+        throw new MachineSetupException(
             AsamanException.usage(
                 ENVIRONMENT_VARIABLE + " has an entry that is not HOST=TOKEN",
                 "write github.com=TOKEN, with spaces between the entries"));

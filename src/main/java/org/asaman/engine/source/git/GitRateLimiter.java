@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.asaman.engine.host.concurrent.Backoff;
 import org.asaman.engine.host.concurrent.ParallelTasks;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.jspecify.annotations.Nullable;
 
 /// Coordinates the backoff of all threads that use one rate-limited git server. Once a thread gives
@@ -28,7 +28,7 @@ final class GitRateLimiter {
       }
     }
     if (permanentFailure != null) {
-      throw new SetupException(permanentFailure);
+      throw new MachineSetupException(permanentFailure);
     }
   }
 
@@ -47,9 +47,9 @@ final class GitRateLimiter {
 
   /// Makes all waiting and future requests fail with `failure`. Returns the exception for the
   /// caller to throw.
-  synchronized SetupException giveUp(AsamanException failure) {
+  synchronized MachineSetupException giveUp(AsamanException failure) {
     permanentFailure = failure;
     notifyAll();
-    return new SetupException(failure);
+    return new MachineSetupException(failure);
   }
 }

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -26,7 +26,7 @@ public final class PkgInfo {
     try {
       return tree.findFile(PATH)
           .filter(digest -> digest.size() <= MAX_FILE_BYTES)
-          .map(digest -> MetadataHeaders.parse(store.read(digest)))
+          .map(digest -> PackageMetadataHeaders.parse(store.read(digest)))
           .map(headers ->
               new Release(
                   ProjectName.of(headers.requiredValue("Name")),
@@ -41,11 +41,11 @@ public final class PkgInfo {
     return tree.findFile(PATH)
         .filter(digest -> digest.size() <= MAX_FILE_BYTES)
         .flatMap(digest ->
-            MetadataHeaders.parse(store.read(digest)).values("Requires-Python").stream()
+            PackageMetadataHeaders.parse(store.read(digest)).values("Requires-Python").stream()
                 .findFirst());
   }
 
-  private static String readVersion(MetadataHeaders headers) {
+  private static String readVersion(PackageMetadataHeaders headers) {
     String version = headers.requiredValue("Version");
     if (version.length() > MAX_VERSION_LENGTH) {
       throw new IllegalArgumentException(

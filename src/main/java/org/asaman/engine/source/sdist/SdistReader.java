@@ -18,7 +18,7 @@ import org.asaman.formats.archive.SourceArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.requirements.ArchiveExtensions;
+import org.asaman.formats.requirements.ArchiveFileExtensions;
 
 /// Reads an sdist into the content-addressed cache. It never uses a member's path as a path on
 /// disk, and never runs the sdist's code.
@@ -112,7 +112,7 @@ public final class SdistReader implements ArchiveMemberSink {
       CacheStore store,
       Consumer<Path> action) {
     try (ScratchFolder folder = store.createScratchFolder("sdist")) {
-      Path archive = folder.resolve(ArchiveExtensions.genericSdistName(fileName));
+      Path archive = folder.resolve(ArchiveFileExtensions.genericSdistName(fileName));
       store.materialize(content, archive);
       action.accept(archive);
     } catch (AsamanException e) {

@@ -17,7 +17,7 @@ import org.asaman.engine.toolchain.conda.CondaToolchainProvider;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Release;
@@ -49,7 +49,7 @@ public final class CondaPinValidator {
   ///
   /// @param toolchain all conda packages of the build, including Python and the base tools
   public synchronized void validate(
-      PinFile pinFile, SourcePackage source, PinnedToolchain toolchain, ProgressListener listener) {
+      PinnedBuildInputsFile pinFile, SourcePackage source, PinnedToolchain toolchain, ProgressListener listener) {
     NativeDependencyScanner scanner = new NativeDependencyScanner(source, store);
     for (String name : source.pins().switches()) {
       if (!scanner.findSpeedupFlags().contains(name)) {
@@ -57,11 +57,11 @@ public final class CondaPinValidator {
       }
     }
     // `asaman bundle` checked the conda packages when it created the offline bundle.
-    if (pinFile.kind() == PinFile.Kind.BUNDLE) {
+    if (pinFile.kind() == PinnedBuildInputsFile.Kind.BUNDLE) {
       return;
     }
     CondaRequirementCollector collector = new CondaRequirementCollector(source, scanner, markers);
-    boolean isLock = pinFile.kind() != PinFile.Kind.RECORD_OR_RECIPE;
+    boolean isLock = pinFile.kind() != PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE;
     if (isLock && toolchain.spec().isHermetic()) {
       List<String> unsatisfiedRequirements =
           toolchainProvider.findUnsatisfied(toolchain, collector.configuredLibraries());
@@ -110,7 +110,7 @@ public final class CondaPinValidator {
   /// When verifying wheels, also checks the Python and compiler versions. Ordinary builds skip
   /// that, to avoid waiting here for those downloads.
   private void checkVersionConstraints(
-      PinFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain) {
+      PinnedBuildInputsFile pinFile, CondaRequirementCollector collector, PinnedToolchain toolchain) {
     ToolchainSpec spec = toolchain.spec();
     List<CondaRequirement> constraints =
         new ArrayList<>(spec.isHermetic() ? collector.configuredLibraries() : List.of());
@@ -142,7 +142,7 @@ public final class CondaPinValidator {
   /// Tries the cheap explanations first. Scans the source and looks up the project on conda-forge
   /// only if some packages are still unexplained.
   private List<CondaPackage> findUnneeded(
-      PinFile pinFile,
+      PinnedBuildInputsFile pinFile,
       CondaRequirementCollector collector,
       PinnedToolchain toolchain,
       CachePolicy cachePolicy) {
@@ -151,7 +151,7 @@ public final class CondaPinValidator {
     Set<CondaRequirement> requirements =
         new HashSet<>(
             toToolRequirements(
-                pinFile.kind() == PinFile.Kind.RECORD_OR_RECIPE && toolchain.spec().isHermetic()
+                pinFile.kind() == PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE && toolchain.spec().isHermetic()
                     ? List.of("git")
                     : collector.gitRequirements()));
     List<CondaPackage> unneededPackages =

@@ -22,7 +22,7 @@ import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.MesonWrapArchive;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
 import org.asaman.formats.requirements.Hash;
@@ -75,7 +75,7 @@ public record MesonWrapFetcher(
 
   /// Downloads the Meson subproject archives that `pinFile` lists. Throws unless a `.wrap` file in
   /// the source declares the same name and hash.
-  public SourcePackage fetchPinned(PinFile pinFile, List<MesonWrapArchive> pinnedWraps) {
+  public SourcePackage fetchPinned(PinnedBuildInputsFile pinFile, List<MesonWrapArchive> pinnedWraps) {
     List<Download> downloads =
         pinnedWraps.isEmpty() ? List.of() : findDownloads(/* includeVendored= */ true);
     for (MesonWrapArchive wrap : pinnedWraps) {

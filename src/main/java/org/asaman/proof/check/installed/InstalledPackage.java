@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.project.DirectUrlJson;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.PortablePath;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.wheel.RecordFile;
@@ -44,7 +44,7 @@ record InstalledPackage(Release release, FolderTree files, String site, String i
   }
 
   /// The folder that it claims to be installed from.
-  Optional<DirectReference> origin() {
+  Optional<UrlOrPathRequirement> origin() {
     return files
         .content(info + "direct_url.json")
         .flatMap(note -> DirectUrlJson.parseSourceFolder(note, release.name()));

@@ -14,7 +14,7 @@ import org.asaman.formats.config.SyncCommandConfig;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.ProjectDependencyFiles;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.RequirementLine;
@@ -83,7 +83,7 @@ public record LockedPackages(
                               .map(pin -> line.hashes().isEmpty() || pin.release().equals(release))
                               .orElse(!pinned);
                   case RequirementTarget.Url _, RequirementTarget.ArchivePath _ ->
-                      new DirectReference(
+                      new UrlOrPathRequirement(
                               line.project(),
                               line.target().fileName().orElseThrow(),
                               /* editable= */ false,

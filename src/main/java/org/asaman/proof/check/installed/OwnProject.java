@@ -11,7 +11,7 @@ import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.source.checkout.GeneratedDirectoryDetector;
 import org.asaman.formats.project.FirstPartyProjectDetector;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.DirectReference;
+import org.asaman.formats.requirements.UrlOrPathRequirement;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.FileRole;
@@ -36,8 +36,8 @@ public record OwnProject(InstalledPackage installed, Path folder, Project settin
   private static Optional<OwnProject> of(
       InstalledPackage installed, FirstPartyProjectDetector local, Supplier<Optional<LockedPackages>> lock) {
     ProjectName name = installed.release().name();
-    Optional<DirectReference> origin = installed.origin();
-    boolean editable = origin.filter(DirectReference::editable).isPresent();
+    Optional<UrlOrPathRequirement> origin = installed.origin();
+    boolean editable = origin.filter(UrlOrPathRequirement::editable).isPresent();
     return origin
         .flatMap(note -> note.resolveFolder(Path.of("")))
         .map(RealPath::of)

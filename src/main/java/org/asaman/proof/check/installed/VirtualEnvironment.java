@@ -20,7 +20,7 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.problem.PrintableText;
 import org.asaman.formats.project.FolderListing;
 import org.asaman.formats.project.RealPath;
-import org.asaman.formats.requirements.LocalFolder;
+import org.asaman.formats.requirements.LocalProjectFolder;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.model.Fact;
 import org.asaman.proof.model.Finding;
@@ -161,12 +161,12 @@ public final class VirtualEnvironment {
   }
 
   /// The folder that its installer noted as the origin of a release.
-  public Optional<LocalFolder> origin(Release release) {
+  public Optional<LocalProjectFolder> origin(Release release) {
     return installed(release)
         .origin()
         .flatMap(note ->
             note.resolveFolder(Path.of(""))
-                .map(folder -> new LocalFolder(RealPath.of(folder), note.editable())));
+                .map(folder -> new LocalProjectFolder(RealPath.of(folder), note.editable())));
   }
 
   List<OwnProject> ownProjects() {

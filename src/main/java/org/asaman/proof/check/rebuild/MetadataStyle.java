@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 
 /// What the layout of METADATA says about the tool that WHEEL does not name. Old wheels name
 /// `wheel` but not setuptools, and newer ones name only setuptools.
@@ -27,7 +27,7 @@ enum MetadataStyle {
 
   /// Empty if nothing points to other tools than the default ones.
   static Optional<MetadataStyle> of(Generator generator, String metadata, Set<String> paths) {
-    MetadataHeaders headers = MetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
+    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(metadata.getBytes(StandardCharsets.UTF_8));
     if (generator.usesInstalledWheel()) {
       List<String> requires = headers.values("Requires-Dist");
       if (requires.stream().anyMatch(text -> text.matches("[^ ;]++ \\(.*"))) {

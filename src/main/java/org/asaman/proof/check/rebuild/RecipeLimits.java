@@ -12,7 +12,7 @@ import org.asaman.engine.toolchain.conda.CondaPackage;
 import org.asaman.engine.toolchain.conda.PackagePins;
 import org.asaman.engine.toolchain.conda.PinnedToolchain;
 import org.asaman.engine.toolchain.hermetic.NativeDependencyScanner;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.proof.input.Original;
 import org.asaman.proof.recipe.HermeticBuild;
 import org.asaman.proof.recipe.Imitation;
@@ -23,7 +23,7 @@ import org.asaman.proof.recipe.Recipe;
 record RecipeLimits(SourcePackage source, SdistListing listing, HostedWheel wheel) {
   void require(Original.ByRecipe stated, PublishedWheelRebuilder builds) throws InterruptedException {
     Recipe recipe = stated.recipe();
-    PinFile file = new PinFile(stated.file(), PinFile.Kind.RECORD_OR_RECIPE);
+    PinnedBuildInputsFile file = new PinnedBuildInputsFile(stated.file(), PinnedBuildInputsFile.Kind.RECORD_OR_RECIPE);
     NativeDependencyScanner needs = new NativeDependencyScanner(source, builds.store());
     Optional<HermeticBuild> own =
         needs

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.index.PublisherAttestation;
 import org.asaman.engine.source.git.GitHostAllowlist;
 import org.asaman.engine.source.git.GitRemote;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.proof.model.RepositoryOutcome.ClaimedBy;
 import org.asaman.proof.tree.FilePaths;
@@ -58,7 +58,7 @@ record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
 
   /// The URL fields, the likeliest repository first. A release's own description is no source: it
   /// links to anything.
-  static List<String> links(MetadataHeaders metadata) {
+  static List<String> links(PackageMetadataHeaders metadata) {
     return LABELS.stream().flatMap(label -> links(metadata, label)).distinct().toList();
   }
 
@@ -79,11 +79,11 @@ record Claim(GitRemote remote, ClaimedBy by, Optional<String> commit) {
   }
 
   /// The link that is labelled as the source, whatever its host.
-  static Optional<String> sourceLink(MetadataHeaders metadata) {
+  static Optional<String> sourceLink(PackageMetadataHeaders metadata) {
     return links(metadata, LABELS.getFirst()).findFirst();
   }
 
-  private static Stream<String> links(MetadataHeaders metadata, Pattern label) {
+  private static Stream<String> links(PackageMetadataHeaders metadata, Pattern label) {
     return Stream.concat(
             metadata.values("Project-URL").stream(),
             Stream.of("Home-page", "Download-URL")

@@ -27,7 +27,7 @@ import org.asaman.engine.source.git.GitRemote;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
 import org.asaman.formats.requirements.Version;
@@ -58,7 +58,7 @@ record EarlierReleases(PackageIndexClient index, GitCloneCache git) {
     List<DistributionFile> witnesses = witnesses(release, uploaded);
     Optional<Obstacle> unconfirmed = Optional.empty();
     for (DistributionFile file : witnesses) {
-      MetadataHeaders links = links(release.name(), file);
+      PackageMetadataHeaders links = links(release.name(), file);
       Version version = file.version(release.name()).orElseThrow();
       List<GitRemote> earlier =
           Claim.of(
@@ -139,7 +139,7 @@ record EarlierReleases(PackageIndexClient index, GitCloneCache git) {
             .filter(one -> one.uploadTime().filter(settled::isAfter).isPresent())
             .limit(MOST_SEARCHED)
             .toList()) {
-      MetadataHeaders links = links(release.name(), file);
+      PackageMetadataHeaders links = links(release.name(), file);
       List<Claim> claims = Claim.of(Optional.empty(), Claim.links(links), git.allowedHosts());
       if (!claims.isEmpty() || Claim.sourceLink(links).isPresent()) {
         return claims.stream()
@@ -195,13 +195,13 @@ record EarlierReleases(PackageIndexClient index, GitCloneCache git) {
   }
 
   /// The URL fields alone. If they name no repository, that of the description counts as one.
-  private MetadataHeaders links(ProjectName project, DistributionFile file) {
+  private PackageMetadataHeaders links(ProjectName project, DistributionFile file) {
     Optional<Digest> key = file.sha256().map(hash -> Digest.ofUtf8("links of a release 3 " + hash));
-    return MetadataHeaders.parse(
+    return PackageMetadataHeaders.parse(
         key.flatMap(git.store()::findValue)
             .orElseGet(() -> {
               byte[] content = metadata(project, file);
-              MetadataHeaders all = MetadataHeaders.parse(content);
+              PackageMetadataHeaders all = PackageMetadataHeaders.parse(content);
               String described =
                   Claim.inDescription(new String(content, UTF_8), project, git.allowedHosts())
                       .filter(_ ->

@@ -24,7 +24,7 @@ import org.asaman.formats.config.GitRepositoryConfig;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.problem.ProblemFormatter;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.Release;
 import org.asaman.proof.check.repository.CommitSearch.Candidate;
 import org.asaman.proof.check.source.SourceComparison;
@@ -72,7 +72,7 @@ public final class RepositoryCheck {
       ProgressListener listener) {
 
     if (ExecutableSearchPath.of(environment).find("git").isEmpty()) {
-      throw new SetupException(
+      throw new MachineSetupException(
           AsamanException.badFile("git", "not found", "install it, or add it to PATH"));
     }
     this.index = index;

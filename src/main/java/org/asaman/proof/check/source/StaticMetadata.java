@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.asaman.formats.requirements.MetadataHeaders;
+import org.asaman.formats.requirements.PackageMetadataHeaders;
 import org.asaman.formats.wheel.WheelName;
 import org.asaman.proof.model.Finding;
 import org.asaman.proof.model.Rule;
@@ -30,7 +30,7 @@ final class StaticMetadata {
       WheelName name, SdistTree sdist, WheelTree built, Supplier<Project> commit) {
     MappedTree wheel = built.installed(name.release());
     byte[] stated = sdist.content(PKG_INFO).orElse(new byte[0]);
-    MetadataHeaders headers = MetadataHeaders.parse(stated);
+    PackageMetadataHeaders headers = PackageMetadataHeaders.parse(stated);
     if (!sdist.has(PKG_INFO)
         || String.join(",", headers.values("Metadata-Version")).matches("1\\.\\d|2\\.[01]")
         || wheel

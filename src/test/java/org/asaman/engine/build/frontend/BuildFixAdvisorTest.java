@@ -14,7 +14,7 @@ import org.asaman.formats.config.PackageSettingsFile;
 import org.asaman.formats.problem.SuggestedBuildSettings;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.formats.requirements.Release;
-import org.asaman.formats.requirements.SpecifierSet;
+import org.asaman.formats.requirements.VersionSpecifierSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,14 +30,14 @@ final class BuildFixAdvisorTest {
     PackageBuildConfig config =
         ConfigReader.parse(SETTINGS_FILE, settings)
             .forPackage(DEMO_RELEASE.name(), DEMO_RELEASE.version());
-    Map<ProjectName, SpecifierSet> applicationPackages =
+    Map<ProjectName, VersionSpecifierSet> applicationPackages =
         Map.of(
             DEMO_RELEASE.name(),
-            SpecifierSet.ANY,
+            VersionSpecifierSet.ANY,
             ProjectName.of("django"),
-            SpecifierSet.parse("==5.2"),
+            VersionSpecifierSet.parse("==5.2"),
             ProjectName.of("python-slugify"),
-            SpecifierSet.ANY);
+            VersionSpecifierSet.ANY);
     BuildFailureHint hint =
         BuildFailureExplanation.fromLog(
                 log,

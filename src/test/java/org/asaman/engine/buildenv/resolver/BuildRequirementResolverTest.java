@@ -24,7 +24,7 @@ import org.asaman.engine.index.IndexConfiguration;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.testing.Needed;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -320,7 +320,7 @@ class BuildRequirementResolverTest {
 
       AsamanException error =
           catchThrowableOfType(
-                  SetupException.class,
+                  MachineSetupException.class,
                   () ->
                       resolver.resolve(
                           "foo 1.0",

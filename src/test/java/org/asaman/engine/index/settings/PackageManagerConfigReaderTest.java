@@ -17,7 +17,7 @@ import org.asaman.engine.index.DistributionFile;
 import org.asaman.engine.index.PackageIndexClient;
 import org.asaman.engine.index.PipConfiguration;
 import org.asaman.engine.plan.packagemanager.PackageManagerSettings;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.formats.requirements.ProjectName;
 import org.asaman.testing.FakeIndex;
 import org.asaman.testing.Needed;
@@ -108,7 +108,7 @@ class PackageManagerConfigReaderTest {
   void failsOnMissingCredentialsWithoutTryingNextIndex() {
     environment.put("UV_INDEX", privateIndex.index().toString());
     assertThatThrownBy(() -> createClient("uv.lock").findProject(FOO))
-        .isInstanceOf(SetupException.class)
+        .isInstanceOf(MachineSetupException.class)
         .hasMessageContaining("status 401");
     assertThat(privateIndex.requests()).hasSize(1);
     assertThat(publicIndex.requests()).isEmpty();
@@ -163,7 +163,7 @@ class PackageManagerConfigReaderTest {
         .contains(privateIndex.authority());
     environment.put("VIRTUAL_ENV", tools.toString());
     assertThatThrownBy(() -> createClient("uv.lock").findProject(FOO))
-        .isInstanceOf(SetupException.class);
+        .isInstanceOf(MachineSetupException.class);
   }
 
   private void run(Map<String, String> variables, String input, String... command)

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.problem.AsamanException;
-import org.asaman.formats.problem.SetupException;
+import org.asaman.formats.problem.MachineSetupException;
 import org.asaman.testing.Tls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,12 +111,12 @@ class GitRemoteClientTest {
     server.commit("o/next", Map.of("a", "next"));
     throttle(status, 100);
     assertThatThrownBy(() -> fetchTestFile(cache, fromPackage("next")))
-        .isInstanceOf(SetupException.class)
+        .isInstanceOf(MachineSetupException.class)
         .hasMessageContainingAll("is limiting", GitHostTokens.ENVIRONMENT_VARIABLE);
     assertThat(server.requestsToThrottle).hasValue(96);
     server.requests.clear();
     assertThatThrownBy(() -> fetchTestFile(cache, fromUser("third")))
-        .isInstanceOf(SetupException.class);
+        .isInstanceOf(MachineSetupException.class);
     assertThat(server.requests).isEmpty();
   }
 
@@ -165,7 +165,7 @@ class GitRemoteClientTest {
       server.retryAfter = retryAfter;
       throttle(429, 1);
       assertThatThrownBy(() -> fetchTestFile(createCache(server, ""), fromPackage("demo")))
-          .isInstanceOf(SetupException.class);
+          .isInstanceOf(MachineSetupException.class);
     }
   }
 
@@ -226,7 +226,7 @@ class GitRemoteClientTest {
     try (CachedGitClone clone = createCache(server, "").open(fromUser("demo"))) {
       GitCommitTree tree = fetchMainTree(clone);
       throttle(401, 100);
-      assertThatThrownBy(() -> tree.findSubmodule("open")).isInstanceOf(SetupException.class);
+      assertThatThrownBy(() -> tree.findSubmodule("open")).isInstanceOf(MachineSetupException.class);
     }
   }
 
@@ -294,7 +294,7 @@ class GitRemoteClientTest {
   void reportsInvalidTokenWithoutLeakingIt() {
     server.status = 401;
     assertThatThrownBy(() -> fetchTestFile(createCacheWithToken(), fromUser("demo")))
-        .isInstanceOf(SetupException.class)
+        .isInstanceOf(MachineSetupException.class)
         .hasMessageContaining("refuses the token");
     assertThatThrownBy(() -> createCache(server, TOKEN))
         .hasMessageContaining("HOST=TOKEN")

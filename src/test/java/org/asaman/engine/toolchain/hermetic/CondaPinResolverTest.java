@@ -44,7 +44,7 @@ import org.asaman.engine.toolchain.conda.ToolchainSpec;
 import org.asaman.engine.toolchain.python.PythonInterpreter;
 import org.asaman.formats.applock.GroupAndExtraSelection;
 import org.asaman.formats.digest.Digest;
-import org.asaman.formats.problem.PinFile;
+import org.asaman.formats.problem.PinnedBuildInputsFile;
 import org.asaman.formats.requirements.PrereleaseMode;
 import org.asaman.formats.requirements.Version;
 import org.asaman.testing.Needed;
@@ -194,7 +194,7 @@ final class CondaPinResolverTest {
               .resolve(source);
       new CondaPinValidator(store, toolchainProvider, PYTHON.markers())
           .validate(
-              PinFile.strict(sdist, PinFile.Kind.REQUIREMENTS_LOCK),
+              PinnedBuildInputsFile.strict(sdist, PinnedBuildInputsFile.Kind.REQUIREMENTS_LOCK),
               source.with(pins),
               sharedToolchain.with(pins),
               _ -> {});

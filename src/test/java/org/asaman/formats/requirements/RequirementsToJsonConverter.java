@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// comparison with pip.
 ///
 /// @param folder the folder that contains the requirements file
-record RequirementsJsonConverter(Path folder) {
+record RequirementsToJsonConverter(Path folder) {
   private static final JsonMapper JSON = new JsonMapper();
 
   /// Moves the constraints to the end of pip's result. pip mixes them with the requirements, while

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class PinFileTest {
+final class PinnedBuildInputsFileTest {
   @ParameterizedTest
   @CsvSource({
     "pyproject.build.toml, PROJECT_LOCK, run asaman lock .",
@@ -15,8 +15,8 @@ final class PinFileTest {
     "all.toml, BUNDLE, run asaman lock --upgrade a and asaman bundle",
     "a.json, RECORD_OR_RECIPE, make this file again"
   })
-  void staleLockHintDependsOnFileKind(Path path, PinFile.Kind kind, String expectedHint) {
-    assertThat(ProblemFormatter.oneLine(new Problem.StaleLock(new PinFile(path, kind), "why", "a")))
+  void outdatedFileErrorSaysHowToRegenerateIt(Path path, PinnedBuildInputsFile.Kind kind, String expectedHint) {
+    assertThat(ProblemFormatter.oneLine(new Problem.StaleLock(new PinnedBuildInputsFile(path, kind), "why", "a")))
         .isEqualTo(path + ": is out of date: why; check what changed, then " + expectedHint);
   }
 }

@@ -21,17 +21,17 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Checks that asaman's PEP 440 and PEP 508 parsers give the same results as Python's `packaging`
 /// library.
-class PackagingCompatibilityTest {
+class PypaPackagingCompatibilityTest {
   private static final Path ORACLE_SCRIPT = Path.of("src/test/python/packaging_oracle.py");
   private static final Path PACKAGING_DIRECTORY = Path.of("target/oracle/packaging-26.3");
   private static final int FUZZ_SEED = 26_3;
   private static final int FUZZ_QUERY_COUNT = 6000;
 
   private final JsonMapper json = new JsonMapper();
-  private final PackagingQueryEvaluator evaluator = new PackagingQueryEvaluator();
+  private final PypaPackagingComparison comparison = new PypaPackagingComparison();
 
   @Test
-  void matchesPackagingOnUpstreamTestData() throws IOException {
+  void parsesUpstreamTestCasesLikePackagingLibrary() throws IOException {
     try (InputStream in =
             Objects.requireNonNull(getClass().getResourceAsStream("pep440.jsonl.gz"));
         BufferedReader reader =
@@ -43,7 +43,7 @@ class PackagingCompatibilityTest {
   }
 
   @Test
-  void matchesPackagingOnRandomInput() throws Exception {
+  void parsesRandomInputLikePackagingLibrary() throws Exception {
     assumeTrue(
         Files.isDirectory(PACKAGING_DIRECTORY)
             || runPython(
@@ -75,8 +75,8 @@ class PackagingCompatibilityTest {
       JsonNode testCase = json.readTree(row);
       JsonNode query = testCase.get("question");
       JsonNode expected = testCase.get("answer");
-      JsonNode actual = evaluator.evaluate(query);
-      if (!PackagingQueryEvaluator.matchesPackaging(query, expected, actual)) {
+      JsonNode actual = comparison.evaluate(query);
+      if (!PypaPackagingComparison.matchesPackaging(query, expected, actual)) {
         mismatches.add(row + " but was " + actual);
       }
     }

@@ -2,18 +2,20 @@ package org.asaman.formats.requirements;
 
 import java.util.Optional;
 
-/// The index that a lock specifies for a package. Locks are untrusted, so this only selects one of
-/// the user's configured indexes, and its URL is never contacted directly.
+/// The package index that a lock file such as `uv.lock` names for a package.
 ///
-/// The component names appear in stored data, so do not rename them.
+/// Lock files are untrusted, so asaman never contacts this URL directly. It only uses it to choose
+/// among the indexes that the user has configured.
+///
+/// Do not rename these fields: they are stored as JSON keys.
 ///
 /// @param address the URL or path as written in the lock; may contain credentials or a
 ///   `${VARIABLE}`
 /// @param name the name of the index in the project's settings
-public record LockedIndex(Optional<String> address, Optional<String> name) {
+public record LockedPackageIndex(Optional<String> address, Optional<String> name) {
   /// Returns the index, or empty if the lock gives neither a URL nor a name.
-  public static Optional<LockedIndex> of(Optional<String> address, Optional<String> name) {
-    return address.or(() -> name).map(_ -> new LockedIndex(address, name));
+  public static Optional<LockedPackageIndex> of(Optional<String> address, Optional<String> name) {
+    return address.or(() -> name).map(_ -> new LockedPackageIndex(address, name));
   }
 
   /// Returns the URL without credentials and query, or the index name if there is no URL.

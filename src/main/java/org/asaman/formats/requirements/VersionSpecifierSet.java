@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 /// every version.
 ///
 /// The clauses are sorted and deduplicated.
-public record SpecifierSet(List<Specifier> clauses) {
+public record VersionSpecifierSet(List<VersionSpecifier> clauses) {
   /// Sorts by code point, as Python does. Java's natural string order compares UTF-16 code units.
-  private static final Comparator<Specifier> CODE_POINT_ORDER =
+  private static final Comparator<VersionSpecifier> CODE_POINT_ORDER =
       Comparator.comparing(clause -> clause.toString().codePoints().toArray(), Arrays::compare);
 
-  public static final SpecifierSet ANY = new SpecifierSet(List.of());
+  public static final VersionSpecifierSet ANY = new VersionSpecifierSet(List.of());
 
-  public SpecifierSet {
-    Map<String, Specifier> uniqueClauses = new LinkedHashMap<>();
+  public VersionSpecifierSet {
+    Map<String, VersionSpecifier> uniqueClauses = new LinkedHashMap<>();
     clauses.stream()
         .sorted(CODE_POINT_ORDER)
         .forEach(clause -> uniqueClauses.putIfAbsent(clause.canonical(), clause));
@@ -31,21 +31,21 @@ public record SpecifierSet(List<Specifier> clauses) {
   }
 
   /// Parses comma-separated clauses, such as `>=1.4,<2`.
-  public static SpecifierSet parse(String text) {
-    return new SpecifierSet(
+  public static VersionSpecifierSet parse(String text) {
+    return new VersionSpecifierSet(
         Arrays.stream(text.split(","))
             .map(PythonWhitespace::strip)
             .filter(Predicate.not(String::isEmpty))
-            .map(Specifier::parse)
+            .map(VersionSpecifier::parse)
             .toList());
   }
 
-  public static SpecifierSet pinnedTo(Version version) {
+  public static VersionSpecifierSet pinnedTo(Version version) {
     return parse("==" + version);
   }
 
-  public SpecifierSet and(SpecifierSet other) {
-    return new SpecifierSet(Stream.concat(clauses.stream(), other.clauses.stream()).toList());
+  public VersionSpecifierSet and(VersionSpecifierSet other) {
+    return new VersionSpecifierSet(Stream.concat(clauses.stream(), other.clauses.stream()).toList());
   }
 
   /// Returns true if the version satisfies every clause. Pre-releases are not filtered out.
@@ -67,7 +67,7 @@ public record SpecifierSet(List<Specifier> clauses) {
     return selectNewestString(candidates, prereleaseMode).map(Version::parse);
   }
 
-  /// Like [#selectNewest], but takes version strings and returns the selected one unnormalized.
+  /// Like [#selectNewest], but takes version strings and returns the newest as it was written.
   ///
   /// @throws IllegalArgumentException if `===` matches a string that is not a valid version
   public Optional<String> selectNewestString(
@@ -77,7 +77,7 @@ public record SpecifierSet(List<Specifier> clauses) {
         matches.stream().flatMap(candidate -> Version.tryParse(candidate).stream()).toList();
     boolean allowPrereleases =
         prereleaseMode == PrereleaseMode.ALLOW
-            || clauses.stream().anyMatch(Specifier::enablesPrereleases)
+            || clauses.stream().anyMatch(VersionSpecifier::enablesPrereleases)
             || versions.stream().allMatch(Version::isPrerelease);
     return matches.stream()
         .filter(candidate ->
@@ -88,13 +88,13 @@ public record SpecifierSet(List<Specifier> clauses) {
         .map(Map.Entry::getValue);
   }
 
-  /// Returns the version pinned by an exact `==` or `===` clause, provided that it also satisfies
-  /// the other clauses.
+  /// Returns the version that `==` or `===` pins, such as 1.5 for `>=1,==1.5`. Returns empty if
+  /// there is none, or if another clause excludes it.
   public Optional<Version> pinnedVersion() {
     return clauses.stream()
         .filter(clause -> clause.pinnedVersion().isPresent() && contains(clause.version()))
         .findFirst()
-        .flatMap(Specifier::pinnedVersion);
+        .flatMap(VersionSpecifier::pinnedVersion);
   }
 
   private boolean matchesAllClauses(String versionText, Optional<Version> version) {
@@ -103,6 +103,6 @@ public record SpecifierSet(List<Specifier> clauses) {
 
   @Override
   public String toString() {
-    return clauses.stream().map(Specifier::toString).collect(Collectors.joining(","));
+    return clauses.stream().map(VersionSpecifier::toString).collect(Collectors.joining(","));
   }
 }

@@ -2,14 +2,14 @@ package org.asaman.formats.problem;
 
 /// An error in this machine's setup that aborts the whole run.
 ///
-/// This is deliberately not an [AsamanException], so that it is never recorded as the failure of
-/// the package being processed.
-public final class SetupException extends RuntimeException {
+/// Deliberately not an [AsamanException]: those are caught and blamed on the package being
+/// processed.
+public final class MachineSetupException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final AsamanException error;
 
-  public SetupException(AsamanException error) {
+  public MachineSetupException(AsamanException error) {
     super(error.getMessage(), error);
     this.error = error;
   }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /// The pip options that a requirements file may contain, with their aliases.
-public enum RequirementsOption {
+public enum PipOption {
   INDEX_URL(Kind.VALUE, "-i --index-url --pypi-url"),
   EXTRA_INDEX_URL(Kind.VALUE, "--extra-index-url"),
   NO_INDEX(Kind.FLAG, "--no-index"),
@@ -28,7 +28,7 @@ public enum RequirementsOption {
   GLOBAL_OPTION(Kind.VALUE, "--global-option");
 
   /// An option and its value, as given on a line. `value` is empty for a flag.
-  public record Occurrence(RequirementsOption option, String value) {}
+  public record Occurrence(PipOption option, String value) {}
 
   /// Distinguishes flags from options that take a value.
   private enum Kind {
@@ -39,7 +39,7 @@ public enum RequirementsOption {
   private final boolean takesValue;
   private final String aliases;
 
-  RequirementsOption(Kind kind, String aliases) {
+  PipOption(Kind kind, String aliases) {
     this.takesValue = kind == Kind.VALUE;
     this.aliases = aliases;
   }
@@ -75,7 +75,7 @@ public enum RequirementsOption {
       boolean isLong = argument.startsWith("--");
       int nameEnd = isLong ? argument.indexOf('=') : 2;
       boolean hasInlineValue = nameEnd >= 0 && nameEnd < argument.length();
-      RequirementsOption option =
+      PipOption option =
           findByPrefix(hasInlineValue ? argument.substring(0, nameEnd) : argument);
       String value = "";
       if (hasInlineValue) {
@@ -94,7 +94,7 @@ public enum RequirementsOption {
     return options;
   }
 
-  private static RequirementsOption findByPrefix(String argument) {
+  private static PipOption findByPrefix(String argument) {
     if (argument.equals("--hash")) {
       return HASH; // Fast path for the most common option.
     }

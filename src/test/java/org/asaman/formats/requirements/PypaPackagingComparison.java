@@ -4,21 +4,22 @@ import org.asaman.apps.cli.legacy.LegacyPep440;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Evaluates the queries of `packaging_oracle.py` with asaman's parsers, for comparison with
-/// Python's `packaging`. Queries cover versions, specifiers, markers, requirements and names.
-final class PackagingQueryEvaluator {
+/// Compares asaman's parsers with Python's `packaging` library. A query is a JSON request, such as
+/// "parse this version", that `packaging_oracle.py` also answers.
+final class PypaPackagingComparison {
   private final JsonMapper json = new JsonMapper();
   private final LegacyPep440 pep440Command = new LegacyPep440();
 
-  /// Evaluates a query and returns `{"ok": …}` or `{"error": "…"}`.
+  /// Answers a query with asaman's parsers, as `{"ok": …}` or `{"error": "…"}`.
   JsonNode evaluate(JsonNode query) {
     return json.readTree(pep440Command.answer(query.toString()));
   }
 
-  /// Returns true if asaman's result matches that of `packaging`, or is an error where asaman is
-  /// deliberately stricter.
+  /// Returns true if asaman's result equals that of Python's `packaging`. For input that asaman
+  /// deliberately rejects, expects an error instead.
   static boolean matchesPackaging(JsonNode query, JsonNode expected, JsonNode actual) {
-    // `packaging` accepts a name such as `a_`, although no index has such a project.
+    // `packaging` accepts the invalid name `a_`, normalized to `a-`. asaman rejects it, as indexes
+    // do.
     boolean hasInvalidName = expected.at("/ok/name").asString("").endsWith("-");
     return expected.has("ok") && !isDeliberatelyRejected(query) && !hasInvalidName
         ? actual.equals(expected)

@@ -5,13 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Classifies files as sdists, wheels or other archives by their extension, as pip does.
-public final class ArchiveExtensions {
+public final class ArchiveFileExtensions {
   private static final Pattern SDIST_PATTERN =
       Pattern.compile("(?is).+\\.(tar\\.gz|tgz|tar\\.bz2|tar\\.xz|zip)");
   private static final Pattern OTHER_ARCHIVE_PATTERN =
       Pattern.compile("(?is).+\\.(whl|tbz|txz|tlz|tar\\.lz|tar\\.lzma|tar)");
 
-  private ArchiveExtensions() {}
+  private ArchiveFileExtensions() {}
 
   /// Returns true if pip would treat a file with this name as an archive.
   static boolean isArchive(String fileName) {
@@ -23,8 +23,7 @@ public final class ArchiveExtensions {
     return SDIST_PATTERN.matcher(fileName).matches();
   }
 
-  /// Returns a name for storing the archive on disk that keeps only its extension: `Foo-1.0.tar.gz`
-  /// becomes `sdist.tar.gz`.
+  /// Replaces the archive's base name with `sdist`: `Foo-1.0.tar.gz` becomes `sdist.tar.gz`.
   public static String genericSdistName(String fileName) {
     Matcher matcher = SDIST_PATTERN.matcher(fileName);
     return matcher.matches() ? "sdist." + matcher.group(1).toLowerCase(Locale.ROOT) : "sdist";

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /// @param number the 1-based number of the first physical line
 /// @param rawText the line with `${VARIABLE}` references unexpanded
 /// @param expandedText the line with environment variables expanded; may contain secrets
-record LogicalLine(int number, String rawText, String expandedText) {
+record LogicalRequirementsLine(int number, String rawText, String expandedText) {
   private static final Pattern COMMENT_PATTERN =
       Pattern.compile(
           "(?:^|(?<!S)S++)#.*$".replace("S", "[" + PythonWhitespace.WHITESPACE_CHARS + "]"),
@@ -20,8 +20,8 @@ record LogicalLine(int number, String rawText, String expandedText) {
   private static final Pattern VARIABLE_PATTERN = Pattern.compile("\\$\\{([A-Z0-9_]+)}");
 
   /// Splits a file into logical lines, skipping blank lines and comments.
-  static List<LogicalLine> parseAll(String content, Map<String, String> environment) {
-    List<LogicalLine> lines = new ArrayList<>();
+  static List<LogicalRequirementsLine> parseAll(String content, Map<String, String> environment) {
+    List<LogicalRequirementsLine> lines = new ArrayList<>();
     StringBuilder joinedLine = new StringBuilder();
     int number = 0;
     int startLine = 1;
@@ -32,7 +32,7 @@ record LogicalLine(int number, String rawText, String expandedText) {
         joinedLine.append(PythonWhitespace.strip(line, c -> c == '\\'));
         continue;
       }
-      // Insert a space, so that a comment after a continuation is still recognized.
+      // `#` starts a comment only after whitespace, so add a space when joining a comment line.
       joinedLine.append(isComment ? " " : "").append(line);
       addUnlessEmpty(lines, startLine, joinedLine.toString(), environment);
       joinedLine.setLength(0);
@@ -43,7 +43,7 @@ record LogicalLine(int number, String rawText, String expandedText) {
   }
 
   private static void addUnlessEmpty(
-      List<LogicalLine> lines, int number, String joinedLine, Map<String, String> environment) {
+      List<LogicalRequirementsLine> lines, int number, String joinedLine, Map<String, String> environment) {
     String rawText =
         PythonWhitespace.strip(
             joinedLine.contains("#")
@@ -56,7 +56,7 @@ record LogicalLine(int number, String rawText, String expandedText) {
                   .matcher(rawText)
                   .replaceAll(variable -> expandVariable(variable, environment))
               : rawText;
-      lines.add(new LogicalLine(number, rawText, expandedText));
+      lines.add(new LogicalRequirementsLine(number, rawText, expandedText));
     }
   }
 

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// One clause of a [SpecifierSet], such as `>=1.4`; `version` is kept as it was written.
-public record Specifier(Operator operator, String version) {
+/// One PEP 440 version clause, such as `>=1.4`. `version` is kept as it was written.
+public record VersionSpecifier(Operator operator, String version) {
 
   public enum Operator {
     ARBITRARY("==="),
@@ -39,8 +39,8 @@ public record Specifier(Operator operator, String version) {
           + "(?:-[0-9]+|[-_.]?(?:post|rev|r)[-_.]?[0-9]*)?"
           + "(?:[-_.]?dev[-_.]?[0-9]*)?";
 
-  /// Matches one clause greedily. The pattern is unanchored, so that the requirement parser can use
-  /// it as a token.
+  /// Matches one clause, such as `>=1.4`. Has no `^` or `$`, so it can also match inside a longer
+  /// requirement.
   static final Pattern PATTERN =
       Pattern.compile(
           ("===%S*[^;)%S]*"
@@ -54,7 +54,7 @@ public record Specifier(Operator operator, String version) {
               .replace("%P", PRE_POST_DEV_REGEX),
           Pattern.CASE_INSENSITIVE);
 
-  public static Specifier parse(String text) {
+  public static VersionSpecifier parse(String text) {
     String spec = PythonWhitespace.strip(text);
     Matcher matcher = PATTERN.matcher(spec);
     if (!matcher.matches()) {
@@ -64,8 +64,8 @@ public record Specifier(Operator operator, String version) {
           "'" + spec + "' is not a version specifier (PEP 440)" + hint);
     }
     Operator operator = Operator.parsePrefix(spec);
-    Specifier specifier =
-        new Specifier(operator, PythonWhitespace.strip(spec.substring(operator.symbol.length())));
+    VersionSpecifier specifier =
+        new VersionSpecifier(operator, PythonWhitespace.strip(spec.substring(operator.symbol.length())));
     if (operator != Operator.ARBITRARY) {
       Version.parse(specifier.versionWithoutWildcard());
     }

@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import org.junit.jupiter.api.Test;
 
-class MetadataHeadersTest {
+class PackageMetadataHeadersTest {
 
-  private static MetadataHeaders parse(String text) {
-    return MetadataHeaders.parse(text.getBytes(UTF_8));
+  private static PackageMetadataHeaders parse(String text) {
+    return PackageMetadataHeaders.parse(text.getBytes(UTF_8));
   }
 
   @Test
   void parsesHeadersAndIgnoresBody() {
-    MetadataHeaders headers =
+    PackageMetadataHeaders headers =
         parse(
             """
             Metadata-Version: 2.4
@@ -30,7 +30,7 @@ class MetadataHeadersTest {
 
   @Test
   void acceptsContinuationLinesAndMixedLineEndings() {
-    MetadataHeaders headers =
+    PackageMetadataHeaders headers =
         parse("NAME:demo\rVersion:\t1.0 \r\nDescription: a\n  Name: b\n\tVersion: 2\n");
     assertThat(headers.requiredValue("Name")).isEqualTo("demo");
     assertThat(headers.requiredValue("Version")).isEqualTo("1.0");
@@ -46,14 +46,14 @@ class MetadataHeadersTest {
   void toleratesInvalidUtf8InBody() {
     byte[] content = "Name: demo\n\n?".getBytes(UTF_8);
     content[content.length - 1] = (byte) 0xe9;
-    assertThat(MetadataHeaders.parse(content).requiredValue("Name")).isEqualTo("demo");
+    assertThat(PackageMetadataHeaders.parse(content).requiredValue("Name")).isEqualTo("demo");
   }
 
   @Test
   void rejectsProjectNameWithInvalidUtf8() {
     byte[] content = "Name: dem?\n".getBytes(UTF_8);
     content[new String(content, UTF_8).indexOf('?')] = (byte) 0xe9;
-    String name = MetadataHeaders.parse(content).requiredValue("Name");
+    String name = PackageMetadataHeaders.parse(content).requiredValue("Name");
     assertThatIllegalArgumentException().isThrownBy(() -> ProjectName.of(name));
   }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 ///
 /// The headers end at the first line that is neither `Name: value` nor an indented continuation
 /// line. The body after them is ignored.
-public record MetadataHeaders(List<Field> fields) {
+public record PackageMetadataHeaders(List<Field> fields) {
 
   /// A header field. A multi-line value keeps its line breaks.
   public record Field(String name, String value) {}
@@ -20,9 +20,9 @@ public record MetadataHeaders(List<Field> fields) {
   private static final Pattern FIELD_PATTERN =
       Pattern.compile("([!-9;-~]+):([^\n]*+(?:\n[ \t][^\n]*+)*+)(?:\n|\\z)");
 
-  /// Parses the headers as UTF-8. Invalid bytes become U+FFFD, which no valid project name or
-  /// version contains.
-  public static MetadataHeaders parse(byte[] content) {
+  /// Parses the headers as UTF-8, replacing invalid bytes with U+FFFD. This is safe, because a name
+  /// or version with that character fails validation later.
+  public static PackageMetadataHeaders parse(byte[] content) {
     String text =
         new String(content, StandardCharsets.UTF_8).replace("\r\n", "\n").replace('\r', '\n');
     List<Field> fields = new ArrayList<>();
@@ -32,7 +32,7 @@ public record MetadataHeaders(List<Field> fields) {
         position = matcher.end()) {
       fields.add(new Field(matcher.group(1), matcher.group(2)));
     }
-    return new MetadataHeaders(List.copyOf(fields));
+    return new PackageMetadataHeaders(List.copyOf(fields));
   }
 
   /// Returns the trimmed values of all fields with this case-insensitive name, in file order.

@@ -10,11 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// A requirement that points to a repository, a URL or a local path instead of an index.
+/// A requirement that points to a repository, a URL or a local path instead of an index. PEP 440
+/// calls this a direct reference.
 ///
 /// @param name the project name before `@` or after `#egg=`
 /// @param location the URL or path, without fragment and extras; may contain credentials
-public record DirectReference(
+public record UrlOrPathRequirement(
     Optional<ProjectName> name, String location, boolean editable, Optional<Marker> marker) {
   private static final Pattern NAME_AT_LOCATION_PATTERN =
       Pattern.compile("([A-Za-z0-9][\\w.-]*+)\\s*+(?:\\[[^\\]]*+])?\\s*+@\\s*+(.+)");
@@ -24,8 +25,9 @@ public record DirectReference(
   private static final Pattern ARCHIVE_NAME_PATTERN =
       Pattern.compile("(.+?)-(\\d[^-]*?)(?:-.*\\.whl|\\.tar\\.\\w+|\\.tgz|\\.zip)");
 
-  /// Parses a direct reference. Returns empty for any other requirement, such as `NAME==VERSION`.
-  static Optional<DirectReference> parse(String text, boolean editable) {
+  /// Parses a requirement such as `foo @ URL` or `./foo`. Returns empty for one without a URL or
+  /// path, such as `foo==1.0`.
+  static Optional<UrlOrPathRequirement> parse(String text, boolean editable) {
     String[] parts = text.split(text.contains("://") ? "; | ;" : ";", 2);
     Matcher nameMatcher = NAME_AT_LOCATION_PATTERN.matcher(parts[0].strip());
     boolean hasName = nameMatcher.matches();
@@ -33,12 +35,12 @@ public record DirectReference(
     if (!editable
         && !URL_PATTERN.matcher(location).matches()
         && !PATH_PATTERN.matcher(location).matches()
-        && (location.contains(" ") || !ArchiveExtensions.isArchive(location))) {
+        && (location.contains(" ") || !ArchiveFileExtensions.isArchive(location))) {
       return Optional.empty();
     }
     Matcher eggMatcher = EGG_PATTERN.matcher(location);
     return Optional.of(
-        new DirectReference(
+        new UrlOrPathRequirement(
             hasName
                 ? ProjectName.tryParse(nameMatcher.group(1))
                 : eggMatcher.find() ? ProjectName.tryParse(eggMatcher.group(1)) : Optional.empty(),
@@ -49,8 +51,8 @@ public record DirectReference(
                 : Optional.of(Marker.parse(parts[1].strip()))));
   }
 
-  /// Returns the local folder that this reference points to, or empty if the location is not an
-  /// existing folder.
+  /// Returns the local folder that this requirement points to. Returns empty if it points to
+  /// anything else, or the folder does not exist.
   public Optional<Path> resolveFolder(Path workingFolder) {
     return resolvePath(workingFolder).filter(FileAccessTracker::isDirectory);
   }
@@ -76,8 +78,8 @@ public record DirectReference(
     }
   }
 
-  /// Converts this reference to a dependency. Without an explicit project name, infers one from the
-  /// name of the archive, repository or folder.
+  /// Returns this requirement as a dependency with a project name. A missing name is inferred from
+  /// the URL or path: `foo-1.0.tar.gz` gives `foo`.
   public RequirementTarget.NonIndexDependency toDependency() {
     String path = location.replaceFirst("^[^/]*//[^/]*", "").replaceFirst("\\?.*", "");
     if (location.matches("(git|hg|svn|bzr)[+:].*")) {
@@ -92,7 +94,7 @@ public record DirectReference(
             .orElseThrow(() -> new IllegalArgumentException("names no project; write NAME @ URL")),
         hasVersion ? Version.tryParse(archiveMatcher.group(2)) : Optional.empty(),
         marker,
-        new DirectSource(location));
+        new DependencyUrlOrPath(location));
   }
 
   /// Decodes `%XX` escapes, leaving `+` and malformed escapes unchanged.

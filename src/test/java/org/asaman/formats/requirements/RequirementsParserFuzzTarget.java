@@ -13,14 +13,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Differential fuzz targets that compare asaman's parsers with Python's `packaging` and with pip.
-public final class RequirementsFuzz {
-  private static final PackagingQueryEvaluator EVALUATOR = new PackagingQueryEvaluator();
+public final class RequirementsParserFuzzTarget {
+  private static final PypaPackagingComparison COMPARISON = new PypaPackagingComparison();
 
-  private RequirementsFuzz() {}
+  private RequirementsParserFuzzTarget() {}
 
-  /// Asserts that asaman and `packaging` agree on `data`.
+  /// Asserts that asaman and Python's `packaging` library parse `data` the same way.
   ///
-  /// @param field the JSON field from which `packaging_oracle.py` reads the input of this operation
+  /// @param operation what to parse `data` as, such as `version` or `marker`
+  /// @param field the JSON key under which `packaging_oracle.py` expects `data`
   public static void compareWithPackaging(String operation, String field, byte[] data)
       throws IOException {
     ObjectNode query = JsonMapper.shared().createObjectNode();
@@ -29,22 +30,23 @@ public final class RequirementsFuzz {
         .putObject("env")
         .setAll(JsonMapper.shared().<ObjectNode>valueToTree(Requirements.LINUX))
         .put("extra", "");
-    JsonNode actual = EVALUATOR.evaluate(query);
+    JsonNode actual = COMPARISON.evaluate(query);
     JsonNode expected = Oracle.ask("packaging", query);
-    if (!PackagingQueryEvaluator.matchesPackaging(query, expected, actual)) {
+    if (!PypaPackagingComparison.matchesPackaging(query, expected, actual)) {
       throw new AssertionError(query + ": packaging says " + expected + ", asaman " + actual);
     }
   }
 
-  /// Asserts that any requirements file that asaman accepts is parsed identically by pip.
+  /// Parses `data` as a requirements file. If asaman accepts it, asserts that pip gives the same
+  /// result.
   public static void compareWithPip(byte[] data, Path folder) throws IOException {
     Path file = Files.write(folder.resolve("r.txt"), data);
     JsonNode actual =
-        new RequirementsJsonConverter(folder).toJson(Requirements.read(file, Map.of(), folder));
+        new RequirementsToJsonConverter(folder).toJson(Requirements.read(file, Map.of(), folder));
     JsonNode expected =
         Oracle.ask("pip", JsonMapper.shared().createObjectNode().put("folder", folder.toString()));
     if (!expected.has("ok")
-        || !RequirementsJsonConverter.moveConstraintsLast(expected.get("ok")).equals(actual)) {
+        || !RequirementsToJsonConverter.moveConstraintsLast(expected.get("ok")).equals(actual)) {
       throw new AssertionError("pip reads " + expected + ", asaman " + actual);
     }
   }

@@ -12,15 +12,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.snapshot.FileAccessTracker;
 
-/// Supports reading requirements and lock files from standard input and pipes.
+/// Buffers requirements and lock files that come from standard input or a pipe.
 ///
-/// A pipe can be read only once, but a run rereads its input for each interpreter, and the server
-/// for each wheel. The content is therefore buffered until the process exits.
-public final class PipedInput {
+/// A pipe can be read only once, but asaman rereads its input, for example once per Python version.
+/// The content therefore stays in memory until the process exits.
+public final class PipedInputBuffer {
   static final int MAX_BYTES = 16 << 20;
   private static final Map<Path, byte[]> CAPTURED_CONTENT = new ConcurrentHashMap<>();
 
-  private PipedInput() {}
+  private PipedInputBuffer() {}
 
   public static boolean isPipe(Path path) {
     return isStandardInput(path)
@@ -32,10 +32,11 @@ public final class PipedInput {
         || (path.isAbsolute() && path.getNameCount() == 2 && path.endsWith("dev/stdin"));
   }
 
-  /// Buffers a pipe's content and returns the path under which it can be read again. Any other path
-  /// is returned unchanged.
+  /// If `path` is a pipe, buffers its content and returns a stand-in path to read it from.
+  /// Otherwise returns `path`.
   ///
-  /// An anonymous pipe is treated as a file in the current folder, so that folder's settings apply.
+  /// The stand-in for standard input or `/dev/fd/N` is in the current folder, so that this folder's
+  /// settings file applies.
   public static Path capture(Path path, InputStream standardInput) {
     if (!isPipe(path)) {
       return path;
@@ -73,8 +74,8 @@ public final class PipedInput {
     return Optional.ofNullable(content).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }
 
-  /// Reads a captured pipe or a file. Returns at most `MAX_BYTES + 1` bytes, so that callers can
-  /// detect oversized input.
+  /// Returns the content of a file or a buffered pipe. Reads one byte past [#MAX_BYTES], so that
+  /// callers can detect oversized input.
   static byte[] read(Path path) throws IOException {
     byte[] content = CAPTURED_CONTENT.get(path);
     return content != null ? content : FileAccessTracker.read(path, MAX_BYTES + 1);

@@ -1,0 +1,49 @@
+package org.asaman.formats.problem;
+
+import java.nio.file.Path;
+import java.util.Objects;
+
+/// Identifies a file that pins a build's inputs, such as `pyproject.build.toml`. Error messages use
+/// its kind to tell the user how to regenerate it.
+///
+/// @param strict true to fail if a pin cannot be checked, for example because the index is down;
+///   false to only warn
+public record PinnedBuildInputsFile(Path path, Kind kind, boolean strict) {
+  public PinnedBuildInputsFile(Path path, Kind kind) {
+    this(path, kind, kind == Kind.RECORD_OR_RECIPE);
+  }
+
+  public static PinnedBuildInputsFile strict(Path path, Kind kind) {
+    return new PinnedBuildInputsFile(path, kind, /* strict= */ true);
+  }
+
+  /// Returns the error for an entry in this file that contradicts the package's source, the user's
+  /// settings or the index.
+  public AsamanException invalidPin(String message) {
+    return invalidPin(message, "");
+  }
+
+  /// Returns the error for an invalid entry in this file.
+  ///
+  /// @param hint the fix to suggest if the cause is a mistake rather than tampering
+  public AsamanException invalidPin(String message, String hint) {
+    return new AsamanException(new Problem.InvalidPin(this, message, hint));
+  }
+
+  /// Returns the requirements file or project folder that this lock was generated from. For
+  /// example, `requirements.build.toml` gives `requirements.txt`.
+  public String inputPath() {
+    return kind == Kind.PROJECT_LOCK
+        ? Objects.toString(path.getParent(), ".")
+        : path.toString()
+            .replaceFirst("(?<!\\.(lock|toml|in|pip))\\.build\\.toml$", ".txt")
+            .replaceFirst("\\.build\\.toml$", "");
+  }
+
+  public enum Kind {
+    PROJECT_LOCK,
+    REQUIREMENTS_LOCK,
+    BUNDLE,
+    RECORD_OR_RECIPE
+  }
+}

@@ -1,0 +1,31 @@
+package org.asaman.formats.requirements;
+
+/// The URL or path of a dependency that does not come from a package index.
+///
+/// @param text the URL or path, including any Git revision and subdirectory. The constructor strips
+///   credentials and all other query parameters
+public record DependencyUrlOrPath(String text) {
+  public static final DependencyUrlOrPath UNKNOWN = new DependencyUrlOrPath("");
+
+  public DependencyUrlOrPath {
+    text =
+        text.replaceAll("//[^/\\s]*@", "//")
+            .replaceAll("(?<=[?&])(?!(rev|tag|branch|subdirectory)=)[^&#\\s]*", "")
+            .strip();
+  }
+
+  /// Returns true if the URL includes a full commit hash, so its content can never change.
+  public boolean isPinned() {
+    return text.matches("(?s).*[@# ]\\p{XDigit}{40}(\\p{XDigit}{24})?([#& ].*)?");
+  }
+
+  /// Returns the URL or path without revision, query and fragment. For example,
+  /// `git+https://host/a.git@v1` gives `https://host/a`. Upgrading the dependency leaves this part
+  /// unchanged.
+  public String baseUrl() {
+    return text.replaceFirst("(?s)[?# ].*", "")
+        .replaceFirst("(://[^@]*)@.*", "$1")
+        .replaceFirst("^git\\+", "")
+        .replaceFirst("\\.git$", "");
+  }
+}
