@@ -48,7 +48,7 @@ import org.asaman.engine.buildenv.resolver.BuildRequirementResolver;
 import org.asaman.engine.buildenv.resolver.BuildToolDownloader;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
-import org.asaman.engine.execution.sandbox.Libfaketime;
+import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -406,7 +406,7 @@ final class BuildComponentFactory {
             system
                 .rootfs()
                 .map(RootfsExecutionContext::fakeClockUnavailableReason)
-                .orElseGet(Libfaketime::unavailableReason)),
+                .orElseGet(LibfaketimeLocator::unavailableReason)),
         cachePolicy);
   }
 

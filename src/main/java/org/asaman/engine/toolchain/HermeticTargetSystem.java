@@ -52,7 +52,7 @@ final class HermeticTargetSystem implements TargetSystem {
     this.conda = conda;
     this.store = context.store();
     this.sharedRootfs =
-        RootfsExecutionContext.createPinned(
+        RootfsExecutionContext.createHermetic(
             store, conda.materializeRootfs(sharedToolchain), sandbox, context.environment());
     this.toolPython =
         PythonInterpreter.probe(

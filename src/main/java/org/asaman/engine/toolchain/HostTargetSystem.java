@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
@@ -59,8 +59,8 @@ record HostTargetSystem(
   }
 
   @Override
-  public LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
-    return LocalExecutor.create(
+  public LocalActionExecutor startExecutor(CacheStore store, PackagePins pins) {
+    return LocalActionExecutor.create(
         store, sandbox, python.installationPaths(), hostToolchain.get(), environment);
   }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
@@ -82,7 +82,7 @@ record PinnedCompilerTargetSystem(
   }
 
   @Override
-  public LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
+  public LocalActionExecutor startExecutor(CacheStore store, PackagePins pins) {
     return base.startExecutor(store, pins);
   }
 

@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SandboxKind;
-import org.asaman.engine.execution.sandbox.SystemLibraries;
+import org.asaman.engine.execution.sandbox.SystemLibraryInspector;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -193,8 +193,8 @@ public sealed interface TargetSystem
     return python().fingerprint();
   }
 
-  default LocalExecutor startExecutor(CacheStore store, PackagePins pins) {
-    return LocalExecutor.create(store, rootfs(pins).orElseThrow());
+  default LocalActionExecutor startExecutor(CacheStore store, PackagePins pins) {
+    return LocalActionExecutor.create(store, rootfs(pins).orElseThrow());
   }
 
   /// Returns what a remote build worker must have in common with this machine. That is the root
@@ -234,8 +234,8 @@ public sealed interface TargetSystem
   /// Returns the native libraries that a build can link against.
   ///
   /// @param pins the additional conda packages that this build needs
-  default SystemLibraries libraries(PackagePins pins) {
-    return new SystemLibraries(
+  default SystemLibraryInspector libraries(PackagePins pins) {
+    return new SystemLibraryInspector(
         rootfs(pins).<ProcessExecutionContext>map(rootfs -> rootfs).orElse(ProcessExecutionContext.HOST));
   }
 

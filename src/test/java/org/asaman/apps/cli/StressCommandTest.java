@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.asaman.apps.cli.terminal.Console;
-import org.asaman.engine.execution.sandbox.Libfaketime;
+import org.asaman.engine.execution.sandbox.LibfaketimeLocator;
 import org.asaman.engine.source.git.GitTestCommands;
 import org.asaman.testing.Commands;
 import org.asaman.testing.FakeIndex;
@@ -36,7 +36,7 @@ final class StressCommandTest {
   static void useTheUvOfTheCheckout() {
     System.setProperty("asaman.uv", Needed.uv().toString());
     assumeTrue(
-        Libfaketime.findOnHost().isPresent() || "true".equals(System.getenv("CI")),
+        LibfaketimeLocator.findOnHost().isPresent() || "true".equals(System.getenv("CI")),
         "install libfaketime");
   }
 

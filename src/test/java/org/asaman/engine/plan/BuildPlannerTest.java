@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.lock.file.BuildLock;
 import org.asaman.engine.lock.file.BuildLockFile;
@@ -93,7 +93,7 @@ final class BuildPlannerTest {
                 folder,
                 1,
                 Optional.empty(),
-                ActionTimeout.of(Duration.ofMinutes(1)),
+                BuildTimeouts.of(Duration.ofMinutes(1)),
                 /* raw= */ false,
                 /* isolation= */ true,
                 BuildDepsMode.BINARY,

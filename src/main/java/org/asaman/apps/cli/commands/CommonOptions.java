@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.asaman.apps.cli.terminal.Help;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.service.request.BuildRequest;
@@ -268,7 +268,7 @@ public final class CommonOptions {
             output,
             jobs,
             asOf,
-            timeout.map(Duration::ofSeconds).map(ActionTimeout::of).orElse(ActionTimeout.DEFAULT),
+            timeout.map(Duration::ofSeconds).map(BuildTimeouts::of).orElse(BuildTimeouts.DEFAULT),
             raw,
             !what.noIsolation,
             what.buildDeps,

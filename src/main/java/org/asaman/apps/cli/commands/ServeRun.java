@@ -21,7 +21,7 @@ import org.asaman.apps.serve.Wheel;
 import org.asaman.apps.serve.Wheels;
 import org.asaman.engine.build.scheduler.PackageBuildOutcome;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.UnixFileOwnership;
 import org.asaman.engine.index.DistributionFile;
@@ -109,7 +109,7 @@ final class ServeRun implements Jobs {
     options.machineCode.check(policy);
     // A server builds what strangers ask for, so output earns a build no more time.
     options.common.timeout =
-        options.common.timeout.or(() -> Optional.of(ActionTimeout.DEFAULT.silent().toSeconds()));
+        options.common.timeout.or(() -> Optional.of(BuildTimeouts.DEFAULT.idle().toSeconds()));
     this.listed = verifier(RemoteServerOptions.NONE).builds();
 
     this.selector =

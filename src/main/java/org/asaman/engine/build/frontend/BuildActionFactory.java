@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionCommand;
+import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
@@ -46,7 +46,7 @@ public final class BuildActionFactory {
   private final CacheStore store;
   private final PythonInterpreter interpreter;
   private final BuildEnvironmentVariables variables;
-  private final ActionTimeout timeout;
+  private final BuildTimeouts timeout;
   private final String runnerScript;
   private final Path basePrefix;
 
@@ -100,7 +100,7 @@ public final class BuildActionFactory {
   ///   `--no-isolation`
   /// @param satisfiedRequirements the build requirements that are already installed. An empty
   ///   `Optional` treats every requirement as installed
-  public Action create(
+  public BuildAction create(
       SourcePackage source,
       Optional<Digest> environment,
       Optional<VendoredCrates> crates,
@@ -142,25 +142,25 @@ public final class BuildActionFactory {
                 + "/"
                 + OperatingSystem.current().scriptPath("python")
             : interpreter.executable().toString();
-    ActionCommand command =
-        new ActionCommand(
+    BuildActionCommand command =
+        new BuildActionCommand(
             system.buildStrategy().wrapCommand(List.of(python, script)),
             interpreter.libraryPath().addTo(variables.forBuild(source, variant)),
             workingDirectory,
             List.of(OUTPUT_DIRECTORY));
-    return new Action(
+    return new BuildAction(
         store.put(command.toBytes()),
         inputRoot.store(store),
         interpreterCacheKey,
         source.config().allowsNetwork()
             ? executionProperties(source.pins(), variant).with(ExecutionProperties.NETWORK, "host")
             : executionProperties(source.pins(), variant),
-        source.config().timeout().map(ActionTimeout::of).orElse(timeout));
+        source.config().timeout().map(BuildTimeouts::of).orElse(timeout));
   }
 
   /// Returns a copy of `action` whose cache key includes the system toolchain, for builds that may
   /// use a compiler.
-  public Action withToolchain(SystemToolchain toolchain, Action action) {
+  public BuildAction withToolchain(SystemToolchain toolchain, BuildAction action) {
     return action.withSalt(hostCacheKey(toolchain));
   }
 

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.BuildStepCount;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.BuildStepProgress;
 import org.asaman.engine.execution.remote.ActionResultCache;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.concurrent.Lazy;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
@@ -28,7 +28,7 @@ import org.asaman.formats.problem.MachineSetupException;
 /// Runs build commands, described as Remote Execution API (REAPI) actions, in a local sandbox or on
 /// a remote cluster. Results are not cached automatically: callers read and write [#cache].
 public final class BuildActionRunner {
-  private final ComputeOnceMap<PackagePins, LocalExecutor> localExecutors = new ComputeOnceMap<>();
+  private final ComputeOnceMap<PackagePins, LocalActionExecutor> localExecutors = new ComputeOnceMap<>();
   private final TargetSystem system;
   private final Optional<RemoteBuildClient> executionCluster;
   private final SourceFetcher sourceFetcher;
@@ -67,8 +67,8 @@ public final class BuildActionRunner {
 
   /// Runs a sandboxed command for a package. The progress display shows the label `phase`, such as
   /// `repair`.
-  public ActionResult execute(
-      SourcePackage source, String phase, Action action, Optional<PreparedEnvironment> environment)
+  public BuildActionResult execute(
+      SourcePackage source, String phase, BuildAction action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(source.subject(), phase));
     return executeWithObserver(
@@ -77,21 +77,21 @@ public final class BuildActionRunner {
 
   /// Runs a package's build and saves how long it took. The progress display uses the saved
   /// duration as an estimate for the next build.
-  ActionResult executeBuild(
-      SourcePackage source, Action action, Optional<PreparedEnvironment> environment)
+  BuildActionResult executeBuild(
+      SourcePackage source, BuildAction action, Optional<PreparedEnvironment> environment)
       throws InterruptedException {
     BuildDurationCache durationCache = new BuildDurationCache(sourceFetcher.store());
-    listener.onEvent(new ProgressEvent.Phase(source.subject(), ActionExecutor.BUILD_PHASE));
+    listener.onEvent(new ProgressEvent.Phase(source.subject(), BuildActionExecutor.BUILD_PHASE));
     durationCache
         .find(source.name())
         .ifPresent(duration ->
             listener.onEvent(new ProgressEvent.DurationEstimate(source.subject(), duration)));
-    ActionResult result =
+    BuildActionResult result =
         executeWithObserver(
             source,
             action,
             environment,
-            progressObserver(source.subject(), ActionExecutor.BUILD_PHASE));
+            progressObserver(source.subject(), BuildActionExecutor.BUILD_PHASE));
     if (result.exitCode() == 0) {
       durationCache.put(source.name(), Duration.ofSeconds(result.seconds()));
     }
@@ -99,37 +99,37 @@ public final class BuildActionRunner {
   }
 
   /// Runs a sandboxed command without a package's source tree or package-specific compilers.
-  public ActionResult execute(String subject, String phase, Action action)
+  public BuildActionResult execute(String subject, String phase, BuildAction action)
       throws InterruptedException {
     listener.onEvent(new ProgressEvent.Phase(subject, phase));
     return executorFor(PackagePins.NONE).execute(action, progressObserver(subject, phase));
   }
 
-  private ActionExecutor.Observer progressObserver(String subject, String phase) {
-    return new ActionExecutor.Observer() {
+  private BuildActionExecutor.Observer progressObserver(String subject, String phase) {
+    return new BuildActionExecutor.Observer() {
       @Override
       public void onPhase(String executorPhase) {
         String label =
-            phase.equals(ActionExecutor.BUILD_PHASE) ? executorPhase : phase + ": " + executorPhase;
+            phase.equals(BuildActionExecutor.BUILD_PHASE) ? executorPhase : phase + ": " + executorPhase;
         listener.onEvent(
             new ProgressEvent.Phase(
-                subject, executorPhase.equals(ActionExecutor.BUILD_PHASE) ? phase : label));
+                subject, executorPhase.equals(BuildActionExecutor.BUILD_PHASE) ? phase : label));
       }
 
       @Override
-      public void onProgress(BuildStepCount count) {
+      public void onProgress(BuildStepProgress count) {
         listener.onEvent(new ProgressEvent.BuildProgress(subject, count.done(), count.total()));
       }
     };
   }
 
-  public ActionResult executeWithObserver(
+  public BuildActionResult executeWithObserver(
       SourcePackage source,
-      Action action,
+      BuildAction action,
       Optional<PreparedEnvironment> environment,
-      ActionExecutor.Observer observer)
+      BuildActionExecutor.Observer observer)
       throws InterruptedException {
-    ActionExecutor executor = executorFor(source);
+    BuildActionExecutor executor = executorFor(source);
     registerInputs(executor, source, environment);
     return executor.execute(action, observer);
   }
@@ -137,7 +137,7 @@ public final class BuildActionRunner {
   /// Tells `executor` how to obtain the large input directories: the source, the compilers and the
   /// build environment. The executor can then prepare them in the form that it needs.
   public void registerInputs(
-      ActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
+      BuildActionExecutor executor, SourcePackage source, Optional<PreparedEnvironment> environment) {
     executor.registerInput(sourceFetcher.inputDirectory(source));
     system.compilers().map(Supplier::get).ifPresent(executor::registerInput);
     environment.ifPresent(preparedEnvironment ->
@@ -149,15 +149,15 @@ public final class BuildActionRunner {
   ///
   /// Remote workers have no network access, so a build with `allow-network` runs locally instead.
   /// This requires `--root`, so that the local build sees the same system files as a remote one.
-  public ActionExecutor executorFor(SourcePackage source) {
+  public BuildActionExecutor executorFor(SourcePackage source) {
     return executorFor(source.pins());
   }
 
-  private ActionExecutor executorFor(PackagePins pins) {
+  private BuildActionExecutor executorFor(PackagePins pins) {
     if (!executesRemotely()) {
       return localExecutor(pins);
     }
-    ActionExecutor remoteExecutor =
+    BuildActionExecutor remoteExecutor =
         executionCluster.orElseThrow().executor(system.workerRequirements(pins));
     return (action, observer) -> {
       if (!action.executionProperties().hasNetwork()) {
@@ -173,7 +173,7 @@ public final class BuildActionRunner {
     };
   }
 
-  public LocalExecutor localExecutor(PackagePins pins) {
+  public LocalActionExecutor localExecutor(PackagePins pins) {
     return localExecutors.get(
         pins,
         () -> {

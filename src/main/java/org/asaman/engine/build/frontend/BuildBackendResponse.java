@@ -2,8 +2,8 @@ package org.asaman.engine.build.frontend;
 
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -65,13 +65,13 @@ public sealed interface BuildBackendResponse {
   record Failed(String message) implements BuildBackendResponse {}
 
   /// Parses the response from an action's exit code and output files.
-  static BuildBackendResponse fromResult(ActionResult result, CacheStore store) {
+  static BuildBackendResponse fromResult(BuildActionResult result, CacheStore store) {
     return switch (result.exitCode()) {
       case 0 -> readOutputs(result, store);
-      case ActionExecutor.TIMED_OUT ->
+      case BuildActionExecutor.TIMED_OUT ->
           new Failed("the build timed out; allow more time with --timeout SECONDS");
-      case ActionExecutor.OUTPUT_LIMIT_EXCEEDED -> new Failed("the build wrote more than it may");
-      case ActionExecutor.RESOURCE_LIMIT_EXCEEDED ->
+      case BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED -> new Failed("the build wrote more than it may");
+      case BuildActionExecutor.RESOURCE_LIMIT_EXCEEDED ->
           new Failed("the build used more memory or processes than it may");
       default ->
           new Failed(
@@ -81,7 +81,7 @@ public sealed interface BuildBackendResponse {
     };
   }
 
-  private static BuildBackendResponse readOutputs(ActionResult result, CacheStore store) {
+  private static BuildBackendResponse readOutputs(BuildActionResult result, CacheStore store) {
     Optional<JsonNode> resultJson = readJson(result, "result.json", store);
     if (resultJson.isEmpty()
         && result
@@ -99,18 +99,18 @@ public sealed interface BuildBackendResponse {
 
   /// Returns all build requirements that the backend reported, even if the build failed afterwards.
   /// Returns an empty `Optional` if the backend exited before reporting them.
-  static Optional<List<String>> readRequirements(ActionResult result, CacheStore store) {
+  static Optional<List<String>> readRequirements(BuildActionResult result, CacheStore store) {
     return readRequirements(result, "requires", store);
   }
 
   private static Optional<List<String>> readRequirements(
-      ActionResult result, String field, CacheStore store) {
+      BuildActionResult result, String field, CacheStore store) {
     return readJson(result, REQUIRES_FILE, store)
         .map(json ->
             json.path(field).valueStream().map(requirement -> requirement.asString("")).toList());
   }
 
-  static Optional<JsonNode> readJson(ActionResult result, String fileName, CacheStore store) {
+  static Optional<JsonNode> readJson(BuildActionResult result, String fileName, CacheStore store) {
     return result
         .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
         .filter(file -> file.digest().size() <= MAX_RESPONSE_BYTES)

@@ -13,9 +13,9 @@ import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -68,9 +68,9 @@ public record BuildFrontend(
   /// @param dynamicRequirements the additional requirements from `get_requires_for_build_wheel`
   /// @param previousAttempts the earlier calls, in which the backend reported missing requirements
   public record Attempt(
-      Action pureAction,
-      Action toolchainAction,
-      ActionResult result,
+      BuildAction pureAction,
+      BuildAction toolchainAction,
+      BuildActionResult result,
       boolean cached,
       ResolvedBuildRequirements requirements,
       Optional<PreparedEnvironment> environment,
@@ -288,7 +288,7 @@ public record BuildFrontend(
     return BuildLogs.errorWithoutLog(source, message, "tell its maintainers");
   }
 
-  private void cacheResult(Action action, Attempt attempt) throws InterruptedException {
+  private void cacheResult(BuildAction action, Attempt attempt) throws InterruptedException {
     if (!attempt.cached()) {
       runner.cache().put(action, attempt.result());
     }
@@ -298,8 +298,8 @@ public record BuildFrontend(
   ///
   /// Compilers cannot affect a pure Python wheel, so its key omits them. The backend calls that
   /// listed that wheel's build requirements are then cached without the compilers too.
-  public Action cacheResult(Attempt attempt, boolean isPure) throws InterruptedException {
-    Action action = isPure ? attempt.pureAction() : attempt.toolchainAction();
+  public BuildAction cacheResult(Attempt attempt, boolean isPure) throws InterruptedException {
+    BuildAction action = isPure ? attempt.pureAction() : attempt.toolchainAction();
     cacheResult(action, attempt);
     for (Attempt previousAttempt : isPure ? attempt.previousAttempts() : List.<Attempt>of()) {
       if (!previousAttempt.toolchainAction().equals(previousAttempt.pureAction())) {
@@ -341,7 +341,7 @@ public record BuildFrontend(
             request.provider(),
             environment.map(PreparedEnvironment::wheels),
             request.variant());
-    Action pureAction =
+    BuildAction pureAction =
         actionFactory.create(
             source,
             environment.map(PreparedEnvironment::directoryDigest),
@@ -349,8 +349,8 @@ public record BuildFrontend(
             satisfiedRequirements,
             request.goal(),
             request.variant());
-    Action action = pureAction;
-    Optional<ActionResult> cachedResult = runner.cache().get(action);
+    BuildAction action = pureAction;
+    Optional<BuildActionResult> cachedResult = runner.cache().get(action);
     if (cachedResult.isEmpty()) {
       action = actionFactory.withToolchain(runner.systemToolchain(), pureAction);
       cachedResult = runner.cache().get(action);
@@ -358,11 +358,11 @@ public record BuildFrontend(
     if (cachedResult.isEmpty() && !request.isQueryOnly() && source.isLikelySlowToBuild()) {
       listener.onEvent(new ProgressEvent.LongBuild(source.release()));
     }
-    ActionResult result =
+    BuildActionResult result =
         cachedResult.isPresent()
             ? cachedResult.get()
             : request.isQueryOnly()
-                ? runner.execute(source, ActionExecutor.BUILD_PHASE, action, environment)
+                ? runner.execute(source, BuildActionExecutor.BUILD_PHASE, action, environment)
                 : runner.executeBuild(source, action, environment);
     return new Attempt(
         pureAction,

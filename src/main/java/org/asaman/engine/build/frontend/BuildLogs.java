@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -31,12 +31,12 @@ public record BuildLogs(
     Supplier<Map<ProjectName, VersionSpecifierSet>> applicationPackages,
     PlatformBuildStrategy buildStrategy) {
 
-  public String read(ActionResult result) {
+  public String read(BuildActionResult result) {
     return store.readText(result.log());
   }
 
   /// Searches the log of a failed build for the cause of the failure.
-  public BuildFailureExplanation explain(SourcePackage source, ActionResult result) {
+  public BuildFailureExplanation explain(SourcePackage source, BuildActionResult result) {
     return explain(source, read(result));
   }
 
@@ -60,7 +60,7 @@ public record BuildLogs(
   }
 
   /// Returns the wheel that a build produced, or throws if the build failed.
-  public BuildBackendResponse.Built requireWheel(SourcePackage source, ActionResult result) {
+  public BuildBackendResponse.Built requireWheel(SourcePackage source, BuildActionResult result) {
     return switch (BuildBackendResponse.fromResult(result, store)) {
       case BuildBackendResponse.Built built -> built;
       case BuildBackendResponse.Failed(String message) -> throw buildError(source, result, message);
@@ -70,7 +70,7 @@ public record BuildLogs(
   }
 
   /// Returns the error for a failed build, including the log lines that show the cause.
-  public AsamanException buildError(SourcePackage source, ActionResult result, String message) {
+  public AsamanException buildError(SourcePackage source, BuildActionResult result, String message) {
     if (OperatingSystem.isWindows() && result.exitCode() == BuildBackendResponse.NATIVE_CODE_EXIT_CODE) {
       return nativeCodeError(source);
     }
@@ -112,15 +112,15 @@ public record BuildLogs(
 
   /// Saves a build's full log in the cache's `logs` folder and returns its path. The file name
   /// includes a hash of the content, so different logs do not overwrite each other.
-  public Path save(SourcePackage source, ActionResult result) {
+  public Path save(SourcePackage source, BuildActionResult result) {
     return source.isFolder() ? save("sdist-", result) : save(source.release(), result);
   }
 
-  public Path save(Release release, ActionResult result) {
+  public Path save(Release release, BuildActionResult result) {
     return save(release.name() + "-" + release.version() + "-", result);
   }
 
-  private Path save(String prefix, ActionResult result) {
+  private Path save(String prefix, BuildActionResult result) {
     Path logFile =
         store.root().resolve("logs").resolve(prefix + result.log().hash().substring(0, 8) + ".log");
     try {

@@ -10,8 +10,8 @@ import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionCommand;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
@@ -87,7 +87,7 @@ public record WheelLoadActionFactory(
     }
   }
 
-  Action create(
+  BuildAction create(
       WheelUnderTest wheel,
       AvailableDependencyWheels.Dependencies dependencies,
       Optional<List<String>> imports,
@@ -119,8 +119,8 @@ public record WheelLoadActionFactory(
         .available()
         .forEach(
             (name, file) -> inputRoot.addFile(workingDirectory + "/dependencies/" + name, file));
-    ActionCommand command =
-        new ActionCommand(
+    BuildActionCommand command =
+        new BuildActionCommand(
             system
                 .buildStrategy()
                 .wrapCommand(List.of(system.python().binary().toString(), "-I", "-B", "load.py")),
@@ -133,7 +133,7 @@ public record WheelLoadActionFactory(
                         .baseVariables(wheel.release(), BuildVariant.NONE)),
             workingDirectory,
             List.of(BuildActionFactory.OUTPUT_DIRECTORY));
-    return new Action(
+    return new BuildAction(
         store.put(command.toBytes()),
         inputRoot.store(store),
         buildActionFactory.hostCacheKey(toolchain),

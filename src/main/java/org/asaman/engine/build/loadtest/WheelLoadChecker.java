@@ -8,8 +8,8 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFailureHint;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.wheel.BuiltWheel;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.index.SdistFinder;
@@ -280,9 +280,9 @@ public record WheelLoadChecker(
     }
   }
 
-  private Response execute(Release release, Action action) throws InterruptedException {
-    Optional<ActionResult> cachedResult = runner.cache().get(action);
-    ActionResult result;
+  private Response execute(Release release, BuildAction action) throws InterruptedException {
+    Optional<BuildActionResult> cachedResult = runner.cache().get(action);
+    BuildActionResult result;
     try {
       result =
           cachedResult.isPresent()
@@ -401,7 +401,7 @@ public record WheelLoadChecker(
 
   /// Searches the conda packages used for the build for the missing library, and returns its path.
   private Optional<String> findPinnedLibrary(WheelLoadFailure failure, SourcePackage source) {
-    return system.libraries(source.pins()).readPinnedLibraries().keySet().stream()
+    return system.libraries(source.pins()).readCondaLibraryOwners().keySet().stream()
         .filter(path -> BundledLibrary.stemOf(path).equals(BundledLibrary.stemOf(failure.detail())))
         .map(path -> path.replaceFirst("^/\\w+/", ""))
         .findFirst();

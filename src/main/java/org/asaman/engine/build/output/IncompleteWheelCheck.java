@@ -94,7 +94,7 @@ public final class IncompleteWheelCheck {
         new Lazy<>(() ->
             new PublishedWheelPaths(
                 List.copyOf(
-                    system.libraries(wheel.source().pins()).readPinnedLibraries().keySet())));
+                    system.libraries(wheel.source().pins()).readCondaLibraryOwners().keySet())));
     missingLibraries.stream()
         .collect(
             Collectors.groupingBy(

@@ -16,7 +16,7 @@ import org.asaman.engine.build.wheel.BuiltDistribution;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.ResolvedBuildRequirements;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.lock.file.BuildLockFile;
@@ -66,7 +66,7 @@ public record ReproducibleSdistBuilder(
   /// Takes the sdist that a build produced, rewrites it in reproducible form and caches it. Throws
   /// if the build produced no sdist.
   public BuiltDistribution readSdist(
-      SourcePackage source, ActionResult result, ResolvedBuildRequirements requirements) {
+      SourcePackage source, BuildActionResult result, ResolvedBuildRequirements requirements) {
     String fileName =
         BuildBackendResponse.readJson(result, "result.json", store)
             .map(json -> json.path(SDIST).asString(""))

@@ -25,7 +25,7 @@ import org.asaman.engine.buildenv.resolver.BuildToolWheel;
 import org.asaman.engine.buildenv.resolver.PinnedBuildRequirement;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
 import org.asaman.engine.buildenv.resolver.UvRunner;
-import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.RootfsExecutionContext;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
@@ -240,7 +240,7 @@ public record PublishedWheelRebuilder(
     BuildFrontend.Attempt attempt =
         frontend.build(source, requirementProvider(source, tools), variant);
     BuildBackendResponse.Built response = frontend.logs().requireWheel(source, attempt.result());
-    Action action = frontend.cacheResult(attempt, response.isForAnyPlatform());
+    BuildAction action = frontend.cacheResult(attempt, response.isForAnyPlatform());
     RebuiltWheel rebuiltWheel = toRebuiltWheel(response, attempt, action, List.of());
     return source.buildSystem().canonical()
         ? canonicalize(
@@ -286,7 +286,7 @@ public record PublishedWheelRebuilder(
   private RebuiltWheel toRebuiltWheel(
       BuildBackendResponse.Built response,
       BuildFrontend.Attempt attempt,
-      Action action,
+      BuildAction action,
       List<BuildRecord.Graft> libraries) {
     return new RebuiltWheel(
         response.fileName(),

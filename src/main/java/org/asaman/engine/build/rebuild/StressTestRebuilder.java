@@ -17,12 +17,12 @@ import org.asaman.engine.build.wheel.BuiltDistribution;
 import org.asaman.engine.build.wheel.BuiltWheel;
 import org.asaman.engine.build.wheel.WheelBuilder;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory.PreparedEnvironment;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.remote.RemoteBuildClient;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -83,7 +83,7 @@ public record StressTestRebuilder(
   }
 
   public boolean supportsTerminal(BuiltWheel wheel) {
-    return !(runner.executorFor(wheel.source()) instanceof LocalExecutor localExecutor)
+    return !(runner.executorFor(wheel.source()) instanceof LocalActionExecutor localExecutor)
         || localExecutor.canAllocateTerminal();
   }
 
@@ -103,11 +103,11 @@ public record StressTestRebuilder(
   /// Rebuilds a wheel under changed conditions, such as another path or umask. Successful rebuilds
   /// are cached.
   public RebuildResult rebuild(BuiltWheel wheel, BuildVariant variant) throws InterruptedException {
-    Action action =
+    BuildAction action =
         actionFactory.withToolchain(runner.systemToolchain(), createAction(wheel, variant));
-    Optional<ActionResult> cachedResult =
+    Optional<BuildActionResult> cachedResult =
         cachePolicy == CachePolicy.REFRESH ? Optional.empty() : runner.cache().get(action);
-    ActionResult result =
+    BuildActionResult result =
         cachedResult.isPresent() ? cachedResult.get() : execute(wheel, variant, action);
     return toRebuildResult(wheel, result, variant);
   }
@@ -129,7 +129,7 @@ public record StressTestRebuilder(
             wheel.attempt().result());
   }
 
-  private Action createAction(BuiltWheel wheel, BuildVariant variant) {
+  private BuildAction createAction(BuiltWheel wheel, BuildVariant variant) {
     BuildFrontend.Attempt attempt = wheel.attempt();
     return actionFactory.create(
         wheel.source(),
@@ -140,10 +140,10 @@ public record StressTestRebuilder(
         wheel.source().isFolder() ? variant.forSdist() : variant);
   }
 
-  private ActionResult execute(BuiltWheel wheel, BuildVariant variant, Action action)
+  private BuildActionResult execute(BuiltWheel wheel, BuildVariant variant, BuildAction action)
       throws InterruptedException {
     boolean usesFakeClock = variant.executionProperties().clock().isPresent();
-    ActionResult result =
+    BuildActionResult result =
         runner.executeWithObserver(
             wheel.source(),
             usesFakeClock ? action.withTimeout(fakeClockTimeout(wheel, variant, action)) : action,
@@ -151,7 +151,7 @@ public record StressTestRebuilder(
             _ -> {});
     if (result.exitCode() == 0) {
       runner.cache().put(action, result);
-    } else if (usesFakeClock && result.exitCode() == ActionExecutor.TIMED_OUT) {
+    } else if (usesFakeClock && result.exitCode() == BuildActionExecutor.TIMED_OUT) {
       throw new FakeClockTimeoutException();
     }
     return result;
@@ -159,7 +159,7 @@ public record StressTestRebuilder(
 
   /// Returns a timeout based on the original build's duration. Some programs hang under a fake
   /// clock, and waiting for the full build timeout would waste time.
-  private static Duration fakeClockTimeout(BuiltWheel wheel, BuildVariant variant, Action action) {
+  private static Duration fakeClockTimeout(BuiltWheel wheel, BuildVariant variant, BuildAction action) {
     long originalSeconds = wheel.attempt().result().seconds();
     int slowdownFactor =
         variant.executionProperties().processors() == 1
@@ -173,7 +173,7 @@ public record StressTestRebuilder(
 
   /// Rebuilds a wheel on a remote cluster, without reusing or caching the build's result.
   public RebuildResult rebuildOn(
-      RemoteBuildClient cluster, BuiltWheel wheel, ActionExecutor.Observer observer)
+      RemoteBuildClient cluster, BuiltWheel wheel, BuildActionExecutor.Observer observer)
       throws InterruptedException {
     if (runner.executesRemotely() && wheel.repaired().isPresent()) {
       // auditwheel would run on the first cluster for both wheels. That cluster could then make
@@ -191,9 +191,9 @@ public record StressTestRebuilder(
 
     SystemToolchain remoteToolchain =
         cluster.toolchain(system.workerRequirements(wheel.source().pins()));
-    ActionExecutor executor = cluster.executor(system.workerRequirements(wheel.source().pins()));
+    BuildActionExecutor executor = cluster.executor(system.workerRequirements(wheel.source().pins()));
     runner.registerInputs(executor, wheel.source(), wheel.attempt().environment());
-    ActionResult result =
+    BuildActionResult result =
         executor.execute(
             actionFactory.withToolchain(remoteToolchain, createAction(wheel, BuildVariant.NONE)),
             observer);
@@ -201,7 +201,7 @@ public record StressTestRebuilder(
   }
 
   private RebuildResult toRebuildResult(
-      BuiltWheel original, ActionResult result, BuildVariant variant) throws InterruptedException {
+      BuiltWheel original, BuildActionResult result, BuildVariant variant) throws InterruptedException {
     if (original.source().isFolder() && result.exitCode() == 0) {
       try {
         BuiltDistribution sdist =

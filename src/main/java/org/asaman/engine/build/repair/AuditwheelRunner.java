@@ -12,11 +12,11 @@ import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildEnvironmentVariables;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionCommand;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.source.fetch.SourcePackage;
@@ -35,13 +35,13 @@ public record AuditwheelRunner(
     TargetSystem system,
     BuildActionFactory actionFactory,
     BuildActionRunner runner,
-    ActionTimeout timeout) {
+    BuildTimeouts timeout) {
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
 
   /// The result of one auditwheel run, with its parsed JSON output.
-  record Response(ActionResult result, JsonNode json, boolean cached) {}
+  record Response(BuildActionResult result, JsonNode json, boolean cached) {}
 
   /// Runs the auditwheel wrapper script on a wheel, or reuses a cached result.
   ///
@@ -55,18 +55,18 @@ public record AuditwheelRunner(
       String responseFile,
       BuildEnvironmentFactory.PreparedEnvironment environment,
       BuildVariant variant,
-      Predicate<ActionResult> canReuse)
+      Predicate<BuildActionResult> canReuse)
       throws InterruptedException {
-    Action action = createAction(source, wheel, parameters, environment, variant);
-    Optional<ActionResult> cachedResult = runner.cache().get(action).filter(canReuse);
-    ActionResult result =
+    BuildAction action = createAction(source, wheel, parameters, environment, variant);
+    Optional<BuildActionResult> cachedResult = runner.cache().get(action).filter(canReuse);
+    BuildActionResult result =
         cachedResult.isPresent()
             ? cachedResult.get()
             : runner.execute(source, "repair", action, Optional.of(environment));
     if (result.exitCode() != 0) {
       throw repairError(
           source,
-          result.exitCode() == ActionExecutor.TIMED_OUT
+          result.exitCode() == BuildActionExecutor.TIMED_OUT
               ? "timed out; allow more time with --timeout SECONDS"
               : "failed (exit code " + result.exitCode() + ")",
           result);
@@ -80,7 +80,7 @@ public record AuditwheelRunner(
     return new Response(result, json, cachedResult.isPresent());
   }
 
-  private Action createAction(
+  private BuildAction createAction(
       SourcePackage source,
       BuildBackendResponse.Built wheel,
       Map<String, Object> parameters,
@@ -117,8 +117,8 @@ public record AuditwheelRunner(
     // encoding.
     variables.put("PYTHONUTF8", "1");
     variant.applyTo(variables);
-    ActionCommand command =
-        new ActionCommand(
+    BuildActionCommand command =
+        new BuildActionCommand(
             system
                 .buildStrategy()
                 .wrapCommand(
@@ -126,7 +126,7 @@ public record AuditwheelRunner(
             system.python().libraryPath().addTo(variables),
             workingDirectory,
             List.of(BuildActionFactory.OUTPUT_DIRECTORY));
-    return new Action(
+    return new BuildAction(
         store.put(command.toBytes()),
         inputRoot.store(store),
         actionFactory.hostCacheKey(runner.systemToolchain()),
@@ -136,7 +136,7 @@ public record AuditwheelRunner(
 
   /// Returns the error for an auditwheel run that failed unexpectedly, including the last lines of
   /// its log.
-  AsamanException repairError(SourcePackage source, String description, ActionResult result) {
+  AsamanException repairError(SourcePackage source, String description, BuildActionResult result) {
     List<String> logLines = store.readText(result.log()).strip().lines().toList();
     return new AsamanException(
         new Problem.BuildFailed(

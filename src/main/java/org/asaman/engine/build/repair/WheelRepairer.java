@@ -11,8 +11,8 @@ import org.asaman.engine.build.frontend.BuildActionFactory;
 import org.asaman.engine.build.frontend.BuildLogs;
 import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.buildenv.venv.BuildEnvironmentFactory;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.sandbox.SystemLibraries;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.sandbox.SystemLibraryInspector;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.service.event.ProgressEvent;
 import org.asaman.engine.service.event.ProgressListener;
@@ -128,7 +128,7 @@ public record WheelRepairer(
             .result()
             .findOutput(BuildActionFactory.OUTPUT_DIRECTORY + "/" + fileName)
             .filter(_ -> fileName.endsWith(".whl"))
-            .map(ActionResult.OutputFile::digest)
+            .map(BuildActionResult.OutputFile::digest)
             .orElseThrow(() -> runner.repairError(source, "left no wheel", response.result()));
     List<RepairedWheel.BundledPackage> bundledPackages =
         response
@@ -164,7 +164,7 @@ public record WheelRepairer(
       BuildEnvironmentFactory.PreparedEnvironment environment)
       throws InterruptedException {
     String platform = settings.platform().orElseThrow();
-    SystemLibraries systemLibraries = system.libraries(source.pins());
+    SystemLibraryInspector systemLibraries = system.libraries(source.pins());
     AuditwheelRunner.Response response =
         runner.execute(
             source,
@@ -210,7 +210,7 @@ public record WheelRepairer(
 
   /// Returns true if a cached list of the system libraries that a wheel needs is still valid. Each
   /// library must still exist with the same hash. A cached failure is never reused.
-  private boolean isInspectionUpToDate(ActionResult cachedResult, SystemLibraries systemLibraries) {
+  private boolean isInspectionUpToDate(BuildActionResult cachedResult, SystemLibraryInspector systemLibraries) {
     return BuildBackendResponse.readJson(cachedResult, "found.json", runner.store())
         .filter(json -> !json.has("refused"))
         .filter(json ->
@@ -220,7 +220,7 @@ public record WheelRepairer(
         .isPresent();
   }
 
-  private static boolean isLibraryUnchanged(JsonNode library, SystemLibraries systemLibraries) {
+  private static boolean isLibraryUnchanged(JsonNode library, SystemLibraryInspector systemLibraries) {
     String sha256 = library.path("sha256").asString("");
     return library
         .path("found")

@@ -6,7 +6,7 @@ import org.asaman.engine.build.frontend.BuildBackendResponse;
 import org.asaman.engine.build.frontend.BuildFrontend;
 import org.asaman.engine.build.frontend.RustCrateProvider;
 import org.asaman.engine.build.repair.RepairedWheel;
-import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.source.fetch.SourcePackage;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.requirements.Release;
@@ -33,7 +33,7 @@ public record BuiltWheel(
     List<String> prebuiltBinaries,
     List<CanonicalizationChange> changes,
     List<String> warnings,
-    Action action,
+    BuildAction action,
     boolean cached,
     BuildFrontend.Attempt attempt,
     Optional<RepairedWheel> repaired,

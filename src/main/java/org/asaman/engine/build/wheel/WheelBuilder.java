@@ -13,7 +13,7 @@ import org.asaman.engine.build.frontend.BuildVariant;
 import org.asaman.engine.build.frontend.MarchNativeDetector;
 import org.asaman.engine.build.repair.RepairedWheel;
 import org.asaman.engine.build.repair.WheelRepairer;
-import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.plan.PackageBuildPlan;
@@ -92,7 +92,7 @@ public record WheelBuilder(
       throw BuildLogs.nativeCodeError(source);
     }
     requireTargetPlatform(source, canonicalForm.wheel(), canonicalForm);
-    Action action = frontend.cacheResult(attempt, canonicalForm.pure());
+    BuildAction action = frontend.cacheResult(attempt, canonicalForm.pure());
     ProcessedWheel processedWheel =
         postProcess(
             source, rawWheel, canonicalForm, repairSettings, BuildVariant.NONE, CachePolicy.USE);

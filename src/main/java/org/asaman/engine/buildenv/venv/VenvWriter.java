@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.LazyInputDirectory;
-import org.asaman.engine.execution.action.VerifiedDirectoryCache;
+import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.concurrent.ComputeOnceMap;
@@ -114,8 +114,8 @@ final class VenvWriter {
                 .orElseGet(() -> writeFolder(key, subset, mountPoints, reader)));
   }
 
-  private VerifiedDirectoryCache directoryCache(String key) {
-    return new VerifiedDirectoryCache(store, "trees", new FileDigestCache(store, key));
+  private ExtractedDirectoryCache directoryCache(String key) {
+    return new ExtractedDirectoryCache(store, "trees", new FileDigestCache(store, key));
   }
 
   /// Writes the entries to a temporary folder, and then atomically moves it into the cache.

@@ -4,19 +4,21 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The REAPI platform properties of an action, such as its network access, user and clock.
+/// The conditions under which a build runs, such as its network access, user and clock. Bazel's
+/// Remote Execution API calls these platform properties.
 ///
 /// @param overrides the properties that differ from the defaults, by name
 public record ExecutionProperties(SortedMap<String, String> overrides) {
   /// The properties of a regular build: no network, and a fixed user and host name.
   public static final ExecutionProperties DEFAULT = new ExecutionProperties(new TreeMap<>());
 
-  /// Allows network access, so the result no longer depends only on the action's inputs.
+  /// The property that allows network access. With it, the same inputs may give different results.
   public static final String NETWORK = "network";
 
   public static final String HOST_NAME = "host-name";
 
-  /// Sets the name and numeric ID of both the user and the group, as in `build:1000`.
+  /// The property that sets the build's user as `NAME:UID`, such as `build:1000`. The group gets
+  /// the same name and ID.
   public static final String USER = "user";
 
   /// Sets a fake clock in libfaketime syntax: an offset such as `+400d`, or a timestamp at which
@@ -28,16 +30,17 @@ public record ExecutionProperties(SortedMap<String, String> overrides) {
   /// Makes `uname` report Linux 2.6.
   public static final String KERNEL = "kernel";
 
-  /// Launches the sandbox from a process with a different umask, working directory and environment.
+  /// The property that launches the sandbox with an unusual umask, working directory and
+  /// environment. It is used to check that these do not affect the wheel.
   public static final String CALLER = "caller";
 
-  /// Gives otherwise identical actions different digests.
+  /// A property that only changes the cache key, so that an identical build runs again.
   public static final String NONCE = "turn";
 
-  /// Selects the root file system that the command sees. BuildBox servers support this property.
+  /// The property that tells a remote execution server, such as BuildBox, which root file system to
+  /// run the command in.
   public static final String ROOTFS_DIGEST = "chrootRootDigest";
 
-  /// Returns a copy with `property` set to `value`.
   public ExecutionProperties with(String property, String value) {
     SortedMap<String, String> copy = new TreeMap<>(overrides);
     copy.put(property, value);

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Builds a Merkle tree of [MerkleDirectory] messages, one path at a time.
+/// Builds a Merkle tree of files and directories, one path at a time.
 ///
 /// Paths are relative and '/'-separated. Parent directories are created implicitly.
 public final class MerkleTreeBuilder {
@@ -41,16 +41,16 @@ public final class MerkleTreeBuilder {
     put(path, new Node.Folder(directory));
   }
 
-  /// Stores all directory messages of this tree in the cache, and returns the root digest.
+  /// Stores the listing of every directory in the cache, and returns the root directory's digest.
   public Digest store(CacheStore store) {
     return serializeTree(store::put);
   }
 
-  /// Stores only the root directory's message, so that its entries can be looked up, and returns
-  /// its digest.
+  /// Stores only the root directory's listing in the cache, and returns its digest. This is enough
+  /// to look up top-level files.
   public Digest storeTopLevel(CacheStore store) {
     subdirectories.forEach((name, tree) -> nodes.put(name, new Node.Folder(tree.digest())));
-    return store.put(new MerkleDirectory(nodes).toBytes());
+    return store.put(new MerkleTreeDirectory(nodes).toBytes());
   }
 
   /// Computes the root digest without storing anything.
@@ -61,7 +61,7 @@ public final class MerkleTreeBuilder {
   private Digest serializeTree(Function<byte[], Digest> toDigest) {
     subdirectories.forEach(
         (name, tree) -> nodes.put(name, new Node.Folder(tree.serializeTree(toDigest))));
-    return toDigest.apply(new MerkleDirectory(nodes).toBytes());
+    return toDigest.apply(new MerkleTreeDirectory(nodes).toBytes());
   }
 
   /// Returns true if the cache contains a directory and all files and subdirectories below it.

@@ -10,13 +10,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.digest.Digest;
 
-/// Reads, edits and materializes the Merkle trees in the cache. Paths are relative and
-/// '/'-separated.
+/// Reads and edits the directory trees in the cache, and writes them to disk. Each tree is
+/// identified by its digest. Paths are relative and '/'-separated.
 public record MerkleTreeStore(CacheStore store) {
   public Optional<Node> findNode(Digest folder, String path) {
     Optional<Node> current = Optional.of(new Node.Folder(folder));
@@ -38,8 +38,8 @@ public record MerkleTreeStore(CacheStore store) {
                 : Optional.empty());
   }
 
-  /// Returns the digest of a copy of `folder` with a file added at `path`. The parent directories
-  /// must already exist.
+  /// Adds a file to a copy of the tree `folder`, and returns the copy's digest. The file's parent
+  /// directories must already exist.
   public Digest withFile(Digest folder, String path, Digest content) {
     SortedMap<String, Node> nodes = readEntries(folder);
     int slash = path.indexOf('/');
@@ -52,12 +52,14 @@ public record MerkleTreeStore(CacheStore store) {
       }
       nodes.put(name, new Node.Folder(withFile(subdirectory, path.substring(slash + 1), content)));
     }
-    return store.put(new MerkleDirectory(nodes).toBytes());
+    return store.put(new MerkleTreeDirectory(nodes).toBytes());
   }
 
-  /// Returns the digest of a copy of `folder` with `transform` applied to the path and content of
-  /// each regular file. A file is dropped if `transform` returns empty. All files lose their
+  /// Rewrites every regular file in a tree, and returns the new tree's digest. All files lose their
   /// executable bit.
+  ///
+  /// @param transform takes a file's path and content, and returns the new content, or empty to
+  ///   drop the file
   public Digest transformFiles(
       Digest folder, BiFunction<String, Digest, Optional<Digest>> transform) {
     SortedMap<String, Node> nodes = new TreeMap<>();
@@ -78,7 +80,7 @@ public record MerkleTreeStore(CacheStore store) {
             case Node.Link link -> nodes.put(name, link);
           }
         });
-    return store.put(new MerkleDirectory(nodes).toBytes());
+    return store.put(new MerkleTreeDirectory(nodes).toBytes());
   }
 
   /// Merges two trees recursively, and returns the new digest. On a conflict, the entry of `upper`
@@ -93,7 +95,7 @@ public record MerkleTreeStore(CacheStore store) {
                         && node instanceof Node.Folder(Digest upperChild)
                     ? new Node.Folder(merge(lowerChild, upperChild))
                     : node));
-    return store.put(new MerkleDirectory(nodes).toBytes());
+    return store.put(new MerkleTreeDirectory(nodes).toBytes());
   }
 
   /// Lists all regular files below `subpath`, relative to it. An empty `subpath` lists the whole
@@ -148,8 +150,8 @@ public record MerkleTreeStore(CacheStore store) {
     }
   }
 
-  /// Returns true if the cache contains every directory message of a tree. File contents are not
-  /// checked.
+  /// Returns true if the cache has the listings of `folder` and all its subdirectories. File
+  /// contents are not checked.
   public boolean hasAllDirectories(Digest folder) {
     return store.has(folder)
         && readEntries(folder).values().stream()
@@ -160,7 +162,7 @@ public record MerkleTreeStore(CacheStore store) {
 
   public SortedMap<String, Node> readEntries(Digest folder) {
     try {
-      return MerkleDirectory.parse(store.read(folder)).nodes();
+      return MerkleTreeDirectory.parse(store.read(folder)).nodes();
     } catch (IOException e) {
       throw new IllegalStateException("no folder: " + folder, e);
     }

@@ -1,8 +1,8 @@
 package org.asaman.engine.execution.remote;
 
 import java.util.Optional;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
@@ -14,25 +14,25 @@ import org.asaman.formats.problem.ExceptionTranslator;
 public record ActionResultCache(CacheStore store, Optional<RemoteActionCache> remote) {
   /// Looks up an action's result in the local cache, and then in the remote cache. A result with a
   /// missing log or output file counts as a miss.
-  public Optional<ActionResult> get(Action action) throws InterruptedException {
-    Optional<ActionResult> localResult = readCached(action.digest());
+  public Optional<BuildActionResult> get(BuildAction action) throws InterruptedException {
+    Optional<BuildActionResult> localResult = readCached(action.digest());
     if (localResult.isPresent() || remote.isEmpty()) {
       return localResult;
     }
-    Optional<ActionResult> cachedRemoteResult = readCached(remoteResultKey(action));
+    Optional<BuildActionResult> cachedRemoteResult = readCached(remoteResultKey(action));
     if (cachedRemoteResult.isPresent()) {
       return cachedRemoteResult;
     }
     // Every build action produces files, so treat a result without outputs as a cache miss.
-    Optional<ActionResult> remoteResult =
+    Optional<BuildActionResult> remoteResult =
         remote.get().get(action).filter(result -> !result.outputs().isEmpty());
     remoteResult.ifPresent(
         result -> store.putValue(remoteResultKey(action), result.toProto().toByteArray()));
     return remoteResult;
   }
 
-  public void put(Action action, ActionResult result) throws InterruptedException {
-    boolean ranLocally = !result.worker().equals(ActionResult.REMOTE_WORKER);
+  public void put(BuildAction action, BuildActionResult result) throws InterruptedException {
+    boolean ranLocally = !result.worker().equals(BuildActionResult.REMOTE_WORKER);
     Digest key = ranLocally ? action.digest() : remoteResultKey(action);
     store.putValue(key, result.toProto().toByteArray());
     if (remote.isPresent()) {
@@ -40,12 +40,12 @@ public record ActionResultCache(CacheStore store, Optional<RemoteActionCache> re
     }
   }
 
-  private Digest remoteResultKey(Action action) {
+  private Digest remoteResultKey(BuildAction action) {
     return Digest.ofUtf8(
         "result of " + remote.orElseThrow().serverIdentity() + "\n" + action.digest());
   }
 
-  private Optional<ActionResult> readCached(Digest key) {
+  private Optional<BuildActionResult> readCached(Digest key) {
     return store
         .findValue(key)
         .flatMap(ActionResultCache::parse)
@@ -53,7 +53,7 @@ public record ActionResultCache(CacheStore store, Optional<RemoteActionCache> re
         .filter(result -> result.outputs().stream().allMatch(file -> store.has(file.digest())));
   }
 
-  private static Optional<ActionResult> parse(byte[] bytes) {
-    return ExceptionTranslator.tryRead(() -> ActionResult.parse(bytes));
+  private static Optional<BuildActionResult> parse(byte[] bytes) {
+    return ExceptionTranslator.tryRead(() -> BuildActionResult.parse(bytes));
   }
 }

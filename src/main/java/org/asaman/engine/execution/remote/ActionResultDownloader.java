@@ -6,9 +6,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionResult.OutputFile;
-import org.asaman.engine.execution.action.DigestProtos;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
+import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
@@ -26,7 +26,7 @@ record ActionResultDownloader(CacheStore store, ContentAddressableStorageClient 
   /// Downloads the outputs and logs of a result into the local cache.
   ///
   /// @throws MissingBlobException if the server lacks one of the blobs
-  ActionResult download(Reapi.ActionResult remoteResult) throws InterruptedException {
+  BuildActionResult download(Reapi.ActionResult remoteResult) throws InterruptedException {
     if (remoteResult.getOutputDirectoriesCount() > MAX_OUTPUT_FOLDERS) {
       throw invalidResponse("more output than a build may write");
     }
@@ -49,11 +49,11 @@ record ActionResultDownloader(CacheStore store, ContentAddressableStorageClient 
             ? downloadLog(remoteResult.getStderrDigest())
             : remoteResult.getStderrRaw();
     cas.download(outputs.values().stream().map(OutputFile::digest).toList());
-    return new ActionResult(
+    return new BuildActionResult(
         List.copyOf(outputs.values()),
         remoteResult.getExitCode(),
         store.put(stdout.concat(stderr).toByteArray()),
-        ActionResult.REMOTE_WORKER,
+        BuildActionResult.REMOTE_WORKER,
         durationSeconds(remoteResult.getExecutionMetadata()));
   }
 
@@ -111,7 +111,7 @@ record ActionResultDownloader(CacheStore store, ContentAddressableStorageClient 
 
   private Digest parseDigest(Reapi.Digest digestProto) {
     try {
-      return DigestProtos.fromProto(digestProto);
+      return DigestProtobufConverter.fromProto(digestProto);
     } catch (InvalidProtocolBufferException _) {
       throw invalidResponse("a digest that is none");
     }

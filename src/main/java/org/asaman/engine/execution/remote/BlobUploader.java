@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
@@ -59,7 +59,7 @@ final class BlobUploader {
   ///
   /// @param actionBlob the serialized action
   /// @param rootfs empty if there is no root file system to upload
-  void uploadAction(Action action, UploadableBlob actionBlob, Optional<RootfsManifest> rootfs)
+  void uploadAction(BuildAction action, UploadableBlob actionBlob, Optional<RootfsManifest> rootfs)
       throws InterruptedException {
     List<UploadableBlob> blobs =
         new ArrayList<>(List.of(actionBlob, UploadableBlob.of(action.command(), store)));

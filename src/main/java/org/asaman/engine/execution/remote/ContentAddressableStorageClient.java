@@ -27,7 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
-import org.asaman.engine.execution.action.DigestProtos;
+import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -58,7 +58,7 @@ record ContentAddressableStorageClient(GrpcConnection connection, RemoteServerCa
     for (List<UploadableBlob> batch :
         blobs.stream().gather(Gatherers.windowFixed(MAX_DIGESTS_PER_REQUEST)).toList()) {
       List<Reapi.Digest> digests =
-          batch.stream().map(blob -> DigestProtos.toProto(blob.digest())).toList();
+          batch.stream().map(blob -> DigestProtobufConverter.toProto(blob.digest())).toList();
       Reapi.FindMissingBlobsRequest request =
           Reapi.FindMissingBlobsRequest.newBuilder()
               .setInstanceName(connection.instance())
@@ -72,7 +72,7 @@ record ContentAddressableStorageClient(GrpcConnection connection, RemoteServerCa
       missingDigests.addAll(response.getMissingBlobDigestsList());
     }
     return blobs.stream()
-        .filter(blob -> missingDigests.contains(DigestProtos.toProto(blob.digest())))
+        .filter(blob -> missingDigests.contains(DigestProtobufConverter.toProto(blob.digest())))
         .toList();
   }
 
@@ -119,7 +119,7 @@ record ContentAddressableStorageClient(GrpcConnection connection, RemoteServerCa
       throw cacheReadError(e);
     }
     return Reapi.BatchUpdateBlobsRequest.Request.newBuilder()
-        .setDigest(DigestProtos.toProto(blob.digest()))
+        .setDigest(DigestProtobufConverter.toProto(blob.digest()))
         .setCompressor(compressed ? Reapi.Compressor.Value.ZSTD : Reapi.Compressor.Value.IDENTITY)
         .setData(data.toByteString())
         .build();
@@ -146,7 +146,7 @@ record ContentAddressableStorageClient(GrpcConnection connection, RemoteServerCa
 
   private void downloadBatch(List<Digest> digests) throws InterruptedException {
     Map<Reapi.Digest, Digest> pendingDigests = new HashMap<>();
-    digests.forEach(digest -> pendingDigests.put(DigestProtos.toProto(digest), digest));
+    digests.forEach(digest -> pendingDigests.put(DigestProtobufConverter.toProto(digest), digest));
     Reapi.BatchReadBlobsRequest.Builder request =
         Reapi.BatchReadBlobsRequest.newBuilder()
             .setInstanceName(connection.instance())

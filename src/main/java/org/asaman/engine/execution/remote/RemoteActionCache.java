@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.DigestProtos;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
@@ -52,7 +52,7 @@ public final class RemoteActionCache {
 
   /// Looks up an action's result and downloads its files into the local cache. Returns empty if the
   /// server has no successful result, or if its files are unavailable.
-  Optional<ActionResult> get(Action action) throws InterruptedException {
+  Optional<BuildActionResult> get(BuildAction action) throws InterruptedException {
     if (disabled.get()) {
       return Optional.empty();
     }
@@ -63,7 +63,7 @@ public final class RemoteActionCache {
         // Treat a cached failure as a miss, because the action may succeed when run again.
         return Optional.empty();
       }
-      ActionResult result = server.resultDownloader.download(remoteResult.get());
+      BuildActionResult result = server.resultDownloader.download(remoteResult.get());
       actionsCachedOnServer.add(actionDigest);
       return Optional.of(result);
     } catch (MissingBlobException _) {
@@ -85,7 +85,7 @@ public final class RemoteActionCache {
     Reapi.GetActionResultRequest request =
         Reapi.GetActionResultRequest.newBuilder()
             .setInstanceName(server.connection.instance())
-            .setActionDigest(DigestProtos.toProto(actionDigest))
+            .setActionDigest(DigestProtobufConverter.toProto(actionDigest))
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
             .build();
     return server.retrier.execute(
@@ -104,7 +104,7 @@ public final class RemoteActionCache {
 
   /// Uploads a successful result and its files, unless the remote cache is read-only. A failed
   /// upload causes one warning and disables further uploads.
-  void put(Action action, ActionResult result) throws InterruptedException {
+  void put(BuildAction action, BuildActionResult result) throws InterruptedException {
     UploadableBlob actionBlob = server.serializeAction(action);
     if (readOnly.get()
         || disabled.get()
@@ -120,7 +120,7 @@ public final class RemoteActionCache {
     Reapi.UpdateActionResultRequest request =
         Reapi.UpdateActionResultRequest.newBuilder()
             .setInstanceName(server.connection.instance())
-            .setActionDigest(DigestProtos.toProto(actionBlob.digest()))
+            .setActionDigest(DigestProtobufConverter.toProto(actionBlob.digest()))
             .setActionResult(result.toProto())
             .setDigestFunction(Reapi.DigestFunction.Value.SHA256)
             .build();

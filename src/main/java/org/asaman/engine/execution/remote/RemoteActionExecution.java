@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.DigestProtos;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.formats.digest.Digest;
 
 /// Tracks the remote execution of one action until it finishes or times out. Starts it with
@@ -42,7 +42,7 @@ final class RemoteActionExecution {
   private final GrpcConnection connection;
   private final Digest actionDigest;
   private final boolean skipCacheLookup;
-  private final ActionExecutor.Observer observer;
+  private final BuildActionExecutor.Observer observer;
   private final Duration executionTimeout;
   private final Duration timeoutIncludingQueue;
 
@@ -64,7 +64,7 @@ final class RemoteActionExecution {
       boolean skipCacheLookup,
       Duration executionTimeout,
       Duration timeoutIncludingQueue,
-      ActionExecutor.Observer observer) {
+      BuildActionExecutor.Observer observer) {
     this.connection = connection;
     this.actionDigest = actionDigest;
     this.skipCacheLookup = skipCacheLookup;
@@ -105,7 +105,7 @@ final class RemoteActionExecution {
         ? stub.execute(
             Reapi.ExecuteRequest.newBuilder()
                 .setInstanceName(connection.instance())
-                .setActionDigest(DigestProtos.toProto(actionDigest))
+                .setActionDigest(DigestProtobufConverter.toProto(actionDigest))
                 .setSkipCacheLookup(skipCacheLookup)
                 .build())
         : stub.waitExecution(
@@ -168,7 +168,7 @@ final class RemoteActionExecution {
     String newPhase =
         switch (stage) {
           case CACHE_CHECK, QUEUED -> "queue";
-          default -> ActionExecutor.BUILD_PHASE;
+          default -> BuildActionExecutor.BUILD_PHASE;
         };
     if (!newPhase.equals(phase)) {
       phase = newPhase;

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.asaman.engine.execution.action.ActionExecutor;
+import org.asaman.engine.execution.action.BuildActionExecutor;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CachePolicy;
@@ -40,7 +40,7 @@ public final class RemoteBuildClient implements AutoCloseable {
 
   /// The result of a successful check of the remote workers: an executor that runs actions on them,
   /// and their compiler versions.
-  private record ProbedWorkers(ActionExecutor executor, SystemToolchain toolchain) {}
+  private record ProbedWorkers(BuildActionExecutor executor, SystemToolchain toolchain) {}
 
   RemoteBuildClient(RemoteServerSession server, Usage usage, Consumer<String> warnings) {
     this.server = server;
@@ -89,7 +89,7 @@ public final class RemoteBuildClient implements AutoCloseable {
     return usage.executesActions();
   }
 
-  public ActionExecutor executor(WorkerRequirements requirements) {
+  public BuildActionExecutor executor(WorkerRequirements requirements) {
     return (action, observer) -> probeWorkers(requirements).executor().execute(action, observer);
   }
 
@@ -117,7 +117,7 @@ public final class RemoteBuildClient implements AutoCloseable {
         });
   }
 
-  private ActionExecutor createExecutor(Optional<RootfsManifest> rootfs, CachePolicy cachePolicy) {
+  private BuildActionExecutor createExecutor(Optional<RootfsManifest> rootfs, CachePolicy cachePolicy) {
     return new RemoteExecutor(server, rootfs, actionCache, cachePolicy, usage.jobs());
   }
 

@@ -5,9 +5,9 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.digest.Digest;
 
@@ -22,10 +22,10 @@ record RemoteExecutor(
     RemoteActionCache actionCache,
     CachePolicy cachePolicy,
     int jobs)
-    implements ActionExecutor {
+    implements BuildActionExecutor {
 
   @Override
-  public ActionResult execute(Action action, ActionExecutor.Observer observer)
+  public BuildActionResult execute(BuildAction action, BuildActionExecutor.Observer observer)
       throws InterruptedException {
     UploadableBlob actionBlob = server.serializeAction(action);
     Optional<RootfsManifest> rootfsToUpload = rootfs.filter(_ -> server.needsRootfsUpload(action));
@@ -46,7 +46,7 @@ record RemoteExecutor(
         Optional<Reapi.ExecuteResponse> response = operation.run();
         if (response.isEmpty()) {
           Digest emptyLog = server.store.put(new byte[0]);
-          return new ActionResult(List.of(), TIMED_OUT, emptyLog, ActionResult.REMOTE_WORKER, 0);
+          return new BuildActionResult(List.of(), TIMED_OUT, emptyLog, BuildActionResult.REMOTE_WORKER, 0);
         }
         if (response.get().getResult().getExitCode() != 0
             && response.get().getCachedResult()
@@ -57,7 +57,7 @@ record RemoteExecutor(
           continue;
         }
         observer.onPhase("download");
-        ActionResult result = server.resultDownloader.download(response.get().getResult());
+        BuildActionResult result = server.resultDownloader.download(response.get().getResult());
         actionCache.actionsCachedOnServer.add(actionBlob.digest());
         return result;
       } catch (MissingBlobException e) {

@@ -2,7 +2,7 @@ package org.asaman.engine.execution.remote;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.host.cache.CacheStore;
 
@@ -32,11 +32,11 @@ final class RemoteServerSession {
 
   /// Serializes an action for the server, adding the user's `--remote-property` values. Any such
   /// value changes the action's digest.
-  UploadableBlob serializeAction(Action action) {
+  UploadableBlob serializeAction(BuildAction action) {
     return UploadableBlob.of(action.toBytes(platformProperties(action)));
   }
 
-  private SortedMap<String, String> platformProperties(Action action) {
+  private SortedMap<String, String> platformProperties(BuildAction action) {
     SortedMap<String, String> userProperties = connection.options.platformProperties();
     SortedMap<String, String> properties = new TreeMap<>(action.executionProperties().overrides());
     if (userProperties.containsKey(CONTAINER_IMAGE_PROPERTY)) {
@@ -48,7 +48,7 @@ final class RemoteServerSession {
 
   /// Returns true if the action's root file system must be uploaded. Returns false if there is
   /// none, or if the user chose a `container-image` for the workers instead.
-  boolean needsRootfsUpload(Action action) {
+  boolean needsRootfsUpload(BuildAction action) {
     return platformProperties(action).containsKey(ExecutionProperties.ROOTFS_DIGEST);
   }
 }

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionCommand;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// on one worker before the first build.
 ///
 /// @param executor must bypass the server's cache, so that the script runs every time
-record RemoteWorkerProbe(RemoteServerSession server, ActionExecutor executor, Consumer<String> warnings) {
+record RemoteWorkerProbe(RemoteServerSession server, BuildActionExecutor executor, Consumer<String> warnings) {
   private static final String WORK_FOLDER = "tmp/asaman-workers";
   private static final String OUTPUT_FOLDER = "out";
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -49,7 +49,7 @@ record RemoteWorkerProbe(RemoteServerSession server, ActionExecutor executor, Co
   SystemToolchain probe(WorkerRequirements requirements, Optional<RootfsManifest> rootfs)
       throws InterruptedException {
     SortedMap<String, String> hashesByPath = expectedHashes(requirements, rootfs);
-    ActionResult result = executor.execute(createProbeAction(requirements, hashesByPath), _ -> {});
+    BuildActionResult result = executor.execute(createProbeAction(requirements, hashesByPath), _ -> {});
     if (result.exitCode() != 0) {
       throw unsuitableWorkersError(
           requirements, "cannot start " + requirements.interpreter() + formatLastLogLine(result));
@@ -101,7 +101,7 @@ record RemoteWorkerProbe(RemoteServerSession server, ActionExecutor executor, Co
     return hashesByPath;
   }
 
-  private Action createProbeAction(
+  private BuildAction createProbeAction(
       WorkerRequirements requirements, SortedMap<String, String> hashesByPath) {
     Map<String, Object> request = new TreeMap<>();
     request.put("files", hashesByPath.keySet());
@@ -115,15 +115,15 @@ record RemoteWorkerProbe(RemoteServerSession server, ActionExecutor executor, Co
     inputRoot.addSymlink(WORK_FOLDER + "/python", requirements.interpreter());
     inputRoot.addFile(
         WORK_FOLDER + "/request.json", server.store.put(JSON.writeValueAsBytes(request)));
-    ActionCommand command =
-        new ActionCommand(
+    BuildActionCommand command =
+        new BuildActionCommand(
             List.of("/" + WORK_FOLDER + "/python", "-I", "look.py"),
             requirements
                 .libraryPath()
                 .addTo(Map.of("PATH", "/usr/local/bin:/usr/bin:/bin", "LC_ALL", "C.UTF-8")),
             WORK_FOLDER,
             List.of(OUTPUT_FOLDER));
-    return new Action(
+    return new BuildAction(
         server.store.put(command.toBytes()),
         inputRoot.store(server.store),
         "",
@@ -136,7 +136,7 @@ record RemoteWorkerProbe(RemoteServerSession server, ActionExecutor executor, Co
         TIMEOUT);
   }
 
-  private JsonNode readReport(ActionResult result) {
+  private JsonNode readReport(BuildActionResult result) {
     try {
       return result
           .findOutput(OUTPUT_FOLDER + "/answer.json")
@@ -157,7 +157,7 @@ record RemoteWorkerProbe(RemoteServerSession server, ActionExecutor executor, Co
     return ExceptionTranslator.read(file, () -> Digest.ofFile(file).hash());
   }
 
-  private String formatLastLogLine(ActionResult result) {
+  private String formatLastLogLine(BuildActionResult result) {
     String log = server.store.readText(result.log()).strip();
     String lastLine = log.lines().reduce("", (_, line) -> line);
     return lastLine.isEmpty() ? "" : " (" + server.retrier.sanitize(lastLine) + ")";

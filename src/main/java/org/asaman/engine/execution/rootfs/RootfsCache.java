@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.asaman.engine.execution.action.VerifiedDirectoryCache;
+import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
@@ -173,8 +173,8 @@ public record RootfsCache(CacheStore store) {
         .map(folder -> new RootfsDirectory(folder, digest));
   }
 
-  private VerifiedDirectoryCache directoryCache(Digest digest) {
-    return new VerifiedDirectoryCache(
+  private ExtractedDirectoryCache directoryCache(Digest digest) {
+    return new ExtractedDirectoryCache(
         store, CACHE_FOLDER, new FileDigestCache(store, digest.hash()));
   }
 

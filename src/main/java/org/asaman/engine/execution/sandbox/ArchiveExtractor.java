@@ -22,7 +22,8 @@ public record ArchiveExtractor(ExtractionDirectory folder) implements ArchiveMem
 
   @Override
   public void file(String path, boolean executable, InputStream content) throws IOException {
-    // Without the buffering wrapper, Java would copy files with a system call that Wine lacks.
+    // Keep the BufferedOutputStream. Without it, transferTo copies files with a system call that
+    // Wine does not implement.
     try (OutputStream out = new BufferedOutputStream(createFile(path, executable))) {
       long _ = content.transferTo(out);
     }

@@ -9,19 +9,19 @@ import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 
 /// A sandbox that uses bubblewrap (`bwrap`).
 ///
-/// With `--as-pid-1`, bubblewrap exits only after the kernel has killed every process in the
-/// sandbox.
-record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcMount procMount)
+/// No build process outlives the sandbox: with `--as-pid-1`, bubblewrap exits only after the kernel
+/// has killed all of them.
+record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcfsMountMode procMount)
     implements Sandbox {
 
   @Override
   public String name() {
-    return procMount == ProcMount.HOST ? "bwrap, host /proc" : "bwrap";
+    return procMount == ProcfsMountMode.HOST ? "bwrap, host /proc" : "bwrap";
   }
 
   @Override
   public List<String> commandLine(
-      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     String uid = "" + spec.properties().uid();
     List<String> command =
         new ArrayList<>(List.of(executable.toString(), "--die-with-parent", "--new-session"));
@@ -38,13 +38,13 @@ record BubblewrapSandbox(Path executable, SandboxLimits limits, ProcMount procMo
     command.addAll(List.of("--perms", "1777", "--size", "" + limits.sharedMemoryBytes()));
     command.addAll(List.of("--tmpfs", "/dev/shm", "--perms", "1777"));
     command.addAll(List.of("--size", "" + limits.totalFileBytes(), "--tmpfs", "/tmp"));
-    hostMounts.parentDirectories().forEach(parent -> command.addAll(List.of("--dir", parent)));
-    hostMounts.binds().forEach(bind -> command.addAll(bindArguments(bind, toAccessiblePath)));
-    hostMounts
+    systemMounts.parentDirectories().forEach(parent -> command.addAll(List.of("--dir", parent)));
+    systemMounts.binds().forEach(bind -> command.addAll(bindArguments(bind, toAccessiblePath)));
+    systemMounts
         .symlinks()
         .forEach((link, target) -> command.addAll(List.of("--symlink", target, link)));
     command.addAll(
-        procMount == ProcMount.HOST
+        procMount == ProcfsMountMode.HOST
             ? List.of("--ro-bind", "/proc", "/proc")
             : List.of("--proc", "/proc"));
     if (Files.exists(PROC_KEYS)) {

@@ -6,29 +6,29 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionResult.OutputFile;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.archive.ArchiveLimits;
 import org.asaman.formats.archive.ZipArchive;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Rejects a wheel that depends on the path of a random build directory, because other machines
-/// could not reproduce it.
+/// Rejects a wheel whose content depends on the path of its build directory. This matters when a
+/// build had to use a random directory, because nobody could reproduce such a wheel.
 ///
 /// The check compares two builds from different directories. Searching the wheel for the path would
 /// miss a hash of the path, such as a build ID.
 final class BuildPathLeakCheck {
   private BuildPathLeakCheck() {}
 
-  static boolean hasWheel(ActionResult result) {
+  static boolean hasWheel(BuildActionResult result) {
     return findWheel(result).isPresent();
   }
 
   /// Throws if the wheels of two builds differ in content. File order and timestamps are ignored,
-  /// because canonicalization removes them.
-  static void requireSameWheel(ActionResult firstBuild, ActionResult secondBuild, CacheStore store)
+  /// because asaman normalizes both afterwards.
+  static void requireSameWheel(BuildActionResult firstBuild, BuildActionResult secondBuild, CacheStore store)
       throws IOException {
     if (!hasWheel(secondBuild)) {
       return;
@@ -50,7 +50,7 @@ final class BuildPathLeakCheck {
     }
   }
 
-  private static Optional<OutputFile> findWheel(ActionResult result) {
+  private static Optional<OutputFile> findWheel(BuildActionResult result) {
     return result.outputs().stream().filter(file -> file.path().endsWith(".whl")).findFirst();
   }
 

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.asaman.engine.execution.action.BuildStepCount;
+import org.asaman.engine.execution.action.BuildStepProgress;
 
 /// Parses the progress output of Ninja, Cargo, CMake, make and setuptools from a build log. The log
 /// is untrusted, so only numbers are extracted.
@@ -28,7 +28,7 @@ final class BuildProgressParser {
 
   private final StringBuilder line = new StringBuilder();
   private int compilationCount;
-  private volatile Optional<BuildStepCount> progress = Optional.empty();
+  private volatile Optional<BuildStepProgress> progress = Optional.empty();
 
   void feed(byte[] bytes, int length) {
     for (int i = 0; i < length; i++) {
@@ -43,7 +43,7 @@ final class BuildProgressParser {
     }
   }
 
-  Optional<BuildStepCount> progress() {
+  Optional<BuildStepProgress> progress() {
     return progress;
   }
 
@@ -58,8 +58,8 @@ final class BuildProgressParser {
     } else if (percentage.matches()) {
       updateProgress(Integer.parseInt(percentage.group(1)), PERCENT_TOTAL);
     } else if (!hasStepsLeft() && COMPILATION_PATTERN.matcher(text).matches()) {
-      // Plain make, setuptools and sometimes Cargo print each compilation but no total.
-      progress = Optional.of(new BuildStepCount(++compilationCount, OptionalInt.empty()));
+      // Plain make, setuptools and sometimes Cargo print no total, so just count the compiler runs.
+      progress = Optional.of(new BuildStepProgress(++compilationCount, OptionalInt.empty()));
     }
   }
 
@@ -69,7 +69,7 @@ final class BuildProgressParser {
 
   private void updateProgress(int done, int total) {
     if (done <= total && total > 0) {
-      progress = Optional.of(new BuildStepCount(done, OptionalInt.of(total)));
+      progress = Optional.of(new BuildStepProgress(done, OptionalInt.of(total)));
     }
   }
 }

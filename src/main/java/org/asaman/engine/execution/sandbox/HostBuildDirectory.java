@@ -31,7 +31,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.ActionResult.OutputFile;
+import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FileLocks;
@@ -44,22 +44,23 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 import org.asaman.formats.project.FolderListing;
 
-/// A working directory on the host, for builds that run without mounts. The directory is private to
-/// the user, locked while in use, and deleted on close. `leftovers.py` removes directories left by
-/// killed runs.
+/// A build's working directory on the host, used with Landlock or without a sandbox. The directory
+/// is private to the user, locked while in use, and deleted on close. If asaman is killed,
+/// `leftovers.py` deletes it in a later run.
 ///
 /// On Windows the directory is in the user's temporary directory, because anyone can write to
 /// `C:\tmp`.
 ///
-/// @param actionPath the absolute working directory that the action specifies
+/// @param requestedPath the path that the build asks for, such as `/tmp/pip-wheel-build/demo-1.0`
 /// @param folder the directory that is actually used
-record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, FileChannel lock)
+record HostBuildDirectory(String requestedPath, Path folder, Semaphore semaphore, FileChannel lock)
     implements AutoCloseable {
-  /// Other users may traverse the parent directory, because builds started by root run as another
-  /// user.
+  /// Lets other users traverse the parent of the build directories. If asaman runs as root, each
+  /// build runs as another user, who must be able to reach the build directory.
   private static final String PARENT_PERMISSIONS = "rwx--x--x";
 
-  /// The parent directory of all regular builds.
+  /// Wheels are normally built below this directory, so that the build path is the same on every
+  /// machine.
   private static final String FIXED_PATH_PREFIX = "/tmp/pip-wheel-build/";
 
   private static final String RANDOM_PATH_PREFIX = "/tmp/asaman-box-";
@@ -70,44 +71,46 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
   /// process wait for each other here.
   private static final ConcurrentHashMap<Path, Semaphore> SEMAPHORES = new ConcurrentHashMap<>();
 
-  /// Waits for the lock on a working directory, then creates the directory.
-  ///
-  /// @param actionPath the absolute working directory that the action specifies
-  static HostBuildDirectory acquire(String actionPath) throws IOException, InterruptedException {
+  /// Locks and creates the build directory at the absolute path `requestedPath`. Waits if another
+  /// build is using that directory.
+  static HostBuildDirectory acquire(String requestedPath) throws IOException, InterruptedException {
     Path folder =
         OperatingSystem.isWindows()
             ? Path.of(System.getProperty("java.io.tmpdir"))
                 .toRealPath()
-                .resolve(actionPath.replaceFirst("^/(tmp/)?", ""))
-            : Path.of(actionPath);
-    return acquire(actionPath, folder);
+                .resolve(requestedPath.replaceFirst("^/(tmp/)?", ""))
+            : Path.of(requestedPath);
+    return acquire(requestedPath, folder);
   }
 
-  /// Like [#acquire], but falls back to a random directory so that another user cannot block the
-  /// build. A path outside [#FIXED_PATH_PREFIX] always gets a random directory.
-  static HostBuildDirectory acquireWithFallback(String actionPath)
+  /// Locks and creates the requested build directory. If that fails, uses a random directory
+  /// instead, so that another user cannot block the build.
+  ///
+  /// A path outside `/tmp/pip-wheel-build` is always replaced with a random one.
+  static HostBuildDirectory acquireWithFallback(String requestedPath)
       throws IOException, InterruptedException {
     try {
-      return actionPath.startsWith(FIXED_PATH_PREFIX)
-          ? acquire(actionPath)
-          : acquireRandom(actionPath);
+      return requestedPath.startsWith(FIXED_PATH_PREFIX)
+          ? acquire(requestedPath)
+          : acquireRandom(requestedPath);
     } catch (AsamanException | IOException _) {
-      return acquireRandom(actionPath);
+      return acquireRandom(requestedPath);
     }
   }
 
-  static HostBuildDirectory acquireRandom(String actionPath)
+  static HostBuildDirectory acquireRandom(String requestedPath)
       throws IOException, InterruptedException {
     String randomParent = RANDOM_PATH_PREFIX + UUID.randomUUID().toString().substring(0, 8);
-    return acquire(actionPath, Path.of(randomParent).resolve(Path.of(actionPath).getFileName()));
+    return acquire(requestedPath, Path.of(randomParent).resolve(Path.of(requestedPath).getFileName()));
   }
 
-  /// Returns true if a random directory replaces the fixed build path that other machines use.
+  /// Returns true if the build asked for a directory in `/tmp/pip-wheel-build`, but got a random
+  /// one.
   boolean isFallback() {
-    return actionPath.startsWith(FIXED_PATH_PREFIX) && !folder.startsWith(FIXED_PATH_PREFIX);
+    return requestedPath.startsWith(FIXED_PATH_PREFIX) && !folder.startsWith(FIXED_PATH_PREFIX);
   }
 
-  private static HostBuildDirectory acquire(String actionPath, Path folder)
+  private static HostBuildDirectory acquire(String requestedPath, Path folder)
       throws IOException, InterruptedException {
     if (folder.startsWith("/tmp") && !Files.isWritable(Path.of("/tmp"))) {
       throw new AsamanException(
@@ -122,7 +125,7 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
     HostBuildDirectory buildDirectory;
     try {
       buildDirectory =
-          new HostBuildDirectory(actionPath, folder, semaphore, acquireFileLock(folder));
+          new HostBuildDirectory(requestedPath, folder, semaphore, acquireFileLock(folder));
     } catch (IOException | InterruptedException | RuntimeException e) {
       semaphore.release();
       throw e;
@@ -138,10 +141,11 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
     }
   }
 
-  /// Waits for the lock on the lock file next to `folder`.
+  /// Locks the file `<folder>.lock`, waiting if another process holds the lock.
   ///
-  /// Each holder deletes the lock file on release, and its parent directory if empty, so that other
-  /// users can build too. This method therefore retries until the file it has locked still exists.
+  /// That process deletes the lock file and its empty parent directory when it finishes, so that
+  /// other users can build too. A lock on a deleted file protects nothing, so this method then
+  /// starts over.
   private static FileChannel acquireFileLock(Path folder) throws IOException, InterruptedException {
     Path file = lockFile(folder);
     while (true) {
@@ -170,11 +174,12 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
     }
   }
 
-  /// Waits for the lock on `channel`, and returns true if `file` still refers to the locked file.
+  /// Locks `channel`, which was opened from `file`. Returns false if another process has replaced
+  /// `file` in the meantime.
   ///
-  /// The check gives the locked file a random size and reads the size back by path. Comparing inode
-  /// numbers is unreliable because they are reused, and reopening the file would release the POSIX
-  /// lock.
+  /// To detect that, the method writes a random size through the channel and reads the size of
+  /// `file`. Comparing inode numbers would be unreliable, because they are reused. Reopening `file`
+  /// would release the POSIX lock.
   static boolean lockAndVerify(FileChannel channel, Path file)
       throws IOException, InterruptedException {
     var _ = FileLocks.acquire(channel);
@@ -194,14 +199,14 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
     return parent(folder).resolve(folder.getFileName() + ".lock");
   }
 
-  /// Returns the spec for running a command in this directory. Replaces `actionPath` with the
-  /// actual path in the arguments, the environment and the Cargo configuration file.
+  /// Prepares a command to run in this directory. The directory may differ from `requestedPath`, so
+  /// that path is rewritten in the arguments, the environment and `.cargo/config.toml`.
   SandboxSpec prepareSpec(
       List<String> arguments, Map<String, String> environment, ExecutionProperties properties)
       throws IOException {
     SortedMap<String, String> variables = new TreeMap<>();
     environment.forEach((name, value) -> variables.put(name, rewritePaths(value)));
-    // Without mounts the build has no writable /tmp, so move these paths into the build directory.
+    // The build may not write to the host's /tmp, so move HOME and TMPDIR into the build directory.
     Stream.of("HOME", "TMPDIR")
         .forEach(name ->
             variables.computeIfPresent(
@@ -241,9 +246,9 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
         .directory(folder.toFile());
   }
 
-  /// Replaces `actionPath` in `text` with the path of the actual directory.
+  /// Replaces each occurrence of `requestedPath` in `text` with `folder`.
   private String rewritePaths(String text) {
-    return Pattern.compile(Pattern.quote(actionPath) + "([\\w./-]*)")
+    return Pattern.compile(Pattern.quote(requestedPath) + "([\\w./-]*)")
         .matcher(text)
         .replaceAll(match ->
             Matcher.quoteReplacement(folder + match.group(1).replace('/', File.separatorChar)));
@@ -278,8 +283,8 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
   public void close() throws IOException {
     try (lock) {
       RecursiveDeleter.delete(folder);
-      // On Windows the parent directory is per user, and cannot be deleted while another build uses
-      // it.
+      // Skip this cleanup on Windows. No other user needs the parent directory there, and deleting
+      // it fails while another build is running.
       if (!OperatingSystem.isWindows()) {
         Files.deleteIfExists(lockFile(folder));
         Files.deleteIfExists(parent(folder));
@@ -307,15 +312,15 @@ record HostBuildDirectory(String actionPath, Path folder, Semaphore semaphore, F
           try (shutdownHook) {
             close();
           } catch (IOException _) {
-            // Files that cannot be deleted are left behind, as after a killed run.
+            // Cleanup is best effort, so leave the remaining files behind.
           } finally {
             completion.complete(null);
           }
         });
   }
 
-  /// Creates the parent of the build directories. If it already exists, it must be private to the
-  /// current user.
+  /// Creates the parent of the build directories. Throws if it already exists and is not private to
+  /// the current user.
   private static void ensurePrivateParent(Path parent) throws IOException {
     try {
       FilePermissions.set(FilePermissions.createPrivateFolder(parent), PARENT_PERMISSIONS);

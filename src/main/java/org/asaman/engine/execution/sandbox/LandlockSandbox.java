@@ -22,12 +22,12 @@ import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.resource.Resource;
 
 /// A sandbox for machines without user namespaces. It combines Landlock, a seccomp filter and a
-/// supervisor written in Python. It cannot mount anything, so builds run in a [HostBuildDirectory].
+/// Python process that supervises the build. It cannot mount anything, so builds run in a
+/// [HostBuildDirectory].
 ///
-/// @param python the user's interpreter, which runs the supervisor; never one supplied by a build
-/// @param scriptDirectory holds the supervisor's scripts, so that Python compiles them once for all
-///   builds
-/// @param maxAbiVersion the highest Landlock ABI version to use
+/// @param python runs the supervisor, so it must never come from an untrusted build
+/// @param scriptDirectory holds the supervisor's scripts. All builds share it, so Python compiles
+///   the scripts only once.
 record LandlockSandbox(
     Path python,
     Path scriptDirectory,
@@ -59,8 +59,8 @@ record LandlockSandbox(
   private static final List<String> NAME_RESOLUTION_FILES =
       List.of("/etc/hosts", "/etc/nsswitch.conf");
 
-  /// Returns a sandbox whose supervisor runs on the Python that launched asaman, or else on
-  /// `python3` from PATH. Returns empty if neither exists.
+  /// Creates a Landlock sandbox, or returns empty if there is no Python to run its scripts. Prefers
+  /// the Python that launched asaman to `python3` on PATH.
   static Optional<LandlockSandbox> find(
       Path scriptDirectory, Map<String, String> environment, SandboxLimits limits) {
     return PythonInterpreter.launcher()
@@ -85,8 +85,8 @@ record LandlockSandbox(
   }
 
   @Override
-  public Sandbox forPinnedRootfs() {
-    return new EmulatedRootSandbox(this);
+  public Sandbox forHermeticRootfs() {
+    return new LandlockRootfsSandbox(this);
   }
 
   @Override
@@ -103,9 +103,9 @@ record LandlockSandbox(
 
   @Override
   public List<String> commandLine(
-      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     List<String> readablePaths = new ArrayList<>();
-    hostMounts.binds().stream()
+    systemMounts.binds().stream()
         .filter(bind -> bind.source().toString().equals(bind.target()))
         .forEach(bind -> readablePaths.add(bind.target()));
     readablePaths.addAll(spec.properties().hasNetwork() ? NAME_RESOLUTION_FILES : List.of());
@@ -116,13 +116,13 @@ record LandlockSandbox(
             variables.putAll(
                 Map.of(
                     "LD_PRELOAD",
-                    Libfaketime.findOnHost().orElseThrow().toString(),
+                    LibfaketimeLocator.findOnHost().orElseThrow().toString(),
                     "FAKETIME",
                     clock)));
     try {
       Path workingDirectory = Path.of(spec.workingDirectory());
       installPythonShims(workingDirectory);
-      List<String> traversablePaths = new ArrayList<>(hostMounts.symlinks().keySet());
+      List<String> traversablePaths = new ArrayList<>(systemMounts.symlinks().keySet());
       traversablePaths.add(spec.workingDirectory());
       return commandLine(
           new SupervisorRequest(
@@ -138,10 +138,10 @@ record LandlockSandbox(
     }
   }
 
-  /// A command for the supervisor to run, with the paths that the command may access.
+  /// Tells the Python supervisor process which command to run, and which paths the command may
+  /// access.
   ///
-  /// @param writableDirectory the only directory that the command can write to
-  /// @param extraEntries additional `key=value` entries for the request file
+  /// @param extraEntries further settings for the supervisor, passed as `key=value`
   record SupervisorRequest(
       List<String> command,
       Map<String, String> variables,
@@ -154,7 +154,7 @@ record LandlockSandbox(
     Path requestFile =
         Files.writeString(scratch.resolve("request"), serializeRequest(request, properties));
     List<String> command = new ArrayList<>(List.of("env"));
-    // Pass on the variables that Python, or a shim in front of it, may need to start.
+    // Python, or a wrapper such as a pyenv shim, may need these variables to start.
     Stream.of("PATH", "HOME", "LD_LIBRARY_PATH")
         .filter(environment::containsKey)
         .forEach(name -> command.add(name + "=" + environment.get(name)));
@@ -168,8 +168,8 @@ record LandlockSandbox(
     return command;
   }
 
-  /// Serializes a request as NUL-terminated `key=value` entries. JSON is avoided because importing
-  /// `json` would double Python's startup time.
+  /// Serializes a request for the Python supervisor as NUL-terminated `key=value` entries. JSON is
+  /// avoided because importing `json` would double Python's startup time.
   private String serializeRequest(SupervisorRequest request, ExecutionProperties properties)
       throws IOException {
     List<String> readablePaths = new ArrayList<>(READABLE_PROC_FILES);
@@ -200,15 +200,15 @@ record LandlockSandbox(
     return text.toString();
   }
 
-  /// Installs a startup module into the build environment. The module emulates in Python what other
-  /// sandboxes provide through mounts, such as the build user's passwd entry.
+  /// Installs a Python startup hook into the build's virtual environment. Landlock cannot mount a
+  /// custom `/etc/passwd` or `/dev/shm`, so the hook emulates them inside Python.
   static void installPythonShims(Path workingDirectory) throws IOException {
     Path binDirectory = workingDirectory.resolve("env/bin");
     if (!Files.isDirectory(binDirectory, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
     if (Files.notExists(workingDirectory.resolve("env/lib"), LinkOption.NOFOLLOW_LINKS)) {
-      for (Path python : HostMounts.listMatching(binDirectory, "python3.*").toList()) {
+      for (Path python : SandboxSystemMounts.listMatching(binDirectory, "python3.*").toList()) {
         Path libDirectory =
             FilePermissions.createPublicFolder(workingDirectory.resolve("env/lib"))
                 .resolve(python.getFileName());
@@ -218,7 +218,7 @@ record LandlockSandbox(
       }
     }
     for (Path libDirectory :
-        HostMounts.listMatching(workingDirectory.resolve("env/lib"), "*").toList()) {
+        SandboxSystemMounts.listMatching(workingDirectory.resolve("env/lib"), "*").toList()) {
       Path sitePackages = libDirectory.resolve("site-packages");
       if (Files.isDirectory(sitePackages)
           && sitePackages.toRealPath().startsWith(workingDirectory.toRealPath())) {
@@ -230,8 +230,8 @@ record LandlockSandbox(
     }
   }
 
-  /// Writes `file` after deleting any existing entry, which could be a symlink planted by a build
-  /// tool.
+  /// Deletes `file` and writes it anew. Overwriting it in place could follow a symlink planted by a
+  /// malicious build dependency.
   private static void replaceFile(Path file, String text) throws IOException {
     Files.deleteIfExists(file);
     FilePermissions.makeWorldReadable(Files.writeString(file, text, StandardOpenOption.CREATE_NEW));

@@ -20,25 +20,26 @@ import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 import org.asaman.formats.resource.Resource;
 
-/// A root file system, extracted to a host directory that is never modified.
+/// A root file system (rootfs), such as a container image, extracted to a host directory that is
+/// never modified.
 ///
-/// @param folder the directory; symlinks in it are interpreted as if it were `/`
-/// @param digest the digest of the tree as a REAPI `Directory`
+/// @param folder the host directory. Symlinks in it are resolved as in a chroot.
+/// @param digest the Merkle tree digest of the directory's contents
 public record RootfsDirectory(Path folder, Digest digest) {
-  /// Top-level directories that are never taken from a rootfs: kernel file systems and the state of
-  /// a running machine.
+  /// Top-level directories that are ignored in a root file system, because they hold only kernel
+  /// interfaces or runtime state.
   public static final List<String> EXCLUDED_DIRECTORIES =
       List.of("proc", "sys", "dev", "run", "tmp", "home", "root");
 
   /// The kernel's limit on symlinks followed while resolving one path.
   private static final int MAX_SYMLINKS = 40;
 
-  /// The file in a rootfs that lists the environment variables its programs need, one `NAME=VALUE`
-  /// per line. For a container image, these are the image's variables.
+  /// The file in which a root file system lists its environment variables, one `NAME=VALUE` per
+  /// line. For a container image, these are the `ENV` settings.
   public static final String ENVIRONMENT_FILE = "etc/asaman/environment";
 
-  /// The file in a rootfs of conda packages that lists its libraries, one `PATH PACKAGE VERSION`
-  /// per line.
+  /// The file that records which conda package each library comes from, one `PATH PACKAGE VERSION`
+  /// per line. The path of this file is relative to the root file system.
   public static final String LIBRARIES_FILE = "etc/asaman/libraries";
 
   /// The PATH to use if the rootfs does not define one.
@@ -57,7 +58,8 @@ public record RootfsDirectory(Path folder, Digest digest) {
     return Resource.text("engine/exec/listings.py");
   }
 
-  /// Reads the additional environment variables that the programs of this rootfs need.
+  /// Reads the environment variables that this root file system defines, such as a container
+  /// image's PATH.
   public SortedMap<String, String> readEnvironment() {
     SortedMap<String, String> variables = new TreeMap<>();
     Path file = resolve(ENVIRONMENT_FILE);
@@ -96,7 +98,8 @@ public record RootfsDirectory(Path folder, Digest digest) {
         continue;
       }
       if (++symlinkCount > MAX_SYMLINKS) {
-        return folder.resolve(".too-many-links"); // This path does not exist.
+        // Report a symlink loop by returning a path that does not exist.
+        return folder.resolve(".too-many-links");
       }
       String target = readSymlink(next);
       Deque<String> targetSegments = splitPath(target);

@@ -32,8 +32,8 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.Problem;
 
-/// Runs builds and their tools in a root file system. Each program gets its own sandbox, which
-/// contains the rootfs instead of the host system.
+/// Runs programs inside a separate root file system (rootfs), such as a container image. Each
+/// program gets its own sandbox, and cannot see the host's operating system.
 public record RootfsExecutionContext(
     CacheStore store, RootfsDirectory rootfs, SandboxLauncher launcher)
     implements ProcessExecutionContext {
@@ -43,18 +43,19 @@ public record RootfsExecutionContext(
 
   private static final String BROKEN_ROOTFS_HINT = "check that coreutils and tar work in it";
 
-  /// The sandbox directory in which a program sees the host paths shared with it.
+  /// Host files that are shared with a sandboxed program appear below this directory.
   private static final String SHARED_PATH_PREFIX = "/tmp/shown/";
 
-  /// The sandbox directory for the read-only originals of writable paths. The program works on
-  /// copies of them.
+  /// A sandboxed program never writes to a host directory directly. Such directories are mounted
+  /// read-only below this path, and the program modifies copies.
   private static final String ORIGINALS_PREFIX = "/tmp/given/";
 
-  /// The file that captures a program's standard output, next to its writable directories.
+  /// The name of the file that captures a program's standard output inside the sandbox.
   private static final String STDOUT_FILE = "printed";
 
-  /// A shell script that runs a program on copies of its writable directories. It then writes a tar
-  /// archive of the copies and the program's captured output to standard output.
+  /// A shell script that lets a program edit directories without write access to the host. The
+  /// script copies the directories and runs the program. It then prints a tar archive with the
+  /// edited copies and the program's output.
   private static final String RUN_ON_COPIES_SCRIPT =
       """
       folders=$1
@@ -69,8 +70,8 @@ public record RootfsExecutionContext(
 
   private static final Duration CLOCK_PROBE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Creates a context for `rootfs`, with the strongest sandbox that `kind` allows and this machine
-  /// supports.
+  /// Creates a context that runs programs in `rootfs`. If `kind` is `AUTO`, uses the strongest
+  /// sandbox that works on this machine.
   ///
   /// @param displayName names the rootfs in error messages
   public static RootfsExecutionContext create(
@@ -80,9 +81,9 @@ public record RootfsExecutionContext(
       SandboxKind kind,
       Map<String, String> environment) {
     requirePrograms(rootfs, displayName, "install coreutils and tar in it");
-    SandboxProbe probe = SandboxProbe.forRootfs(store, prepareMounts(store, rootfs), environment);
+    SandboxSelector selector = SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
     try {
-      return new RootfsExecutionContext(store, rootfs, probe.selectSandbox(kind));
+      return new RootfsExecutionContext(store, rootfs, selector.selectSandbox(kind));
     } catch (AsamanException e) {
       if (!readElfMachine(rootfs.findProgram("sh").orElseThrow())
           .equals(readElfMachine(Path.of("/proc/self/exe")))) {
@@ -107,18 +108,18 @@ public record RootfsExecutionContext(
     }
   }
 
-  /// Like [#create], but for a rootfs made of pinned packages, which every kind of sandbox
-  /// supports.
-  public static RootfsExecutionContext createPinned(
+  /// Creates a context for `--hermetic` builds, where `rootfs` consists of pinned conda packages.
+  /// Unlike [#create], this does not require bubblewrap.
+  public static RootfsExecutionContext createHermetic(
       CacheStore store, RootfsDirectory rootfs, SandboxKind kind, Map<String, String> environment) {
     requirePrograms(rootfs, "the hermetic lock", "renew it with asaman lock --upgrade");
-    SandboxProbe probe = SandboxProbe.forRootfs(store, prepareMounts(store, rootfs), environment);
+    SandboxSelector selector = SandboxSelector.forRootfs(store, prepareMounts(store, rootfs), environment);
     return new RootfsExecutionContext(
-        store, rootfs, probe.selectSandbox(kind, Sandbox::forPinnedRootfs));
+        store, rootfs, selector.selectSandbox(kind, Sandbox::forHermeticRootfs));
   }
 
-  /// Returns a context that uses the same sandbox with another rootfs. The new rootfs must be of
-  /// the same kind, pinned or not.
+  /// Returns a copy that runs programs in `newRootfs`. The sandbox is not selected again, so do not
+  /// use this to switch between a `--root` image and a `--hermetic` root file system.
   public RootfsExecutionContext withRootfs(RootfsDirectory newRootfs) {
     return newRootfs.equals(rootfs)
         ? this
@@ -126,10 +127,10 @@ public record RootfsExecutionContext(
             store, newRootfs, launcher.withMounts(prepareMounts(store, newRootfs)));
   }
 
-  private static HostMounts prepareMounts(CacheStore store, RootfsDirectory rootfs) {
+  private static SandboxSystemMounts prepareMounts(CacheStore store, RootfsDirectory rootfs) {
     Path folder = store.createTempFolder("etc");
     try {
-      return HostMounts.forRootfs(folder.resolve("etc"), rootfs);
+      return SandboxSystemMounts.forRootfs(folder.resolve("etc"), rootfs);
     } catch (IOException e) {
       throw AsamanException.badFile(folder, "cannot prepare the sandbox", e, "");
     }
@@ -143,15 +144,15 @@ public record RootfsExecutionContext(
       boolean isElf = header.length == 20 && header[0] == 0x7f && header[1] == 'E';
       return isElf ? HexFormat.of().formatHex(header, 18, 20) : "";
     } catch (IOException _) {
-      return ""; // The caller's original error is more informative than this one.
+      return ""; // Do not throw: the caller is already reporting a more useful error.
     }
   }
 
-  /// Returns the reason why the clock cannot be faked in this rootfs, or empty if it can. Tests the
-  /// libfaketime of the rootfs, or else the host's.
+  /// Tests the fake clock by running `date` under libfaketime in this root file system. Returns the
+  /// reason for a failure, or empty on success.
   public Optional<String> fakeClockUnavailableReason() {
     Optional<String> reason =
-        Libfaketime.unavailableReason().filter(_ -> Libfaketime.findInRootfs(rootfs).isEmpty());
+        LibfaketimeLocator.unavailableReason().filter(_ -> LibfaketimeLocator.findInRootfs(rootfs).isEmpty());
     if (reason.isPresent()) {
       return reason;
     }
@@ -190,7 +191,8 @@ public record RootfsExecutionContext(
       List<BindMount> binds = new ArrayList<>();
       for (Mount sharedPath : sharedPaths) {
         if (Files.isDirectory(sharedPath.path())) {
-          // A sandbox started by root runs as another user, who needs access.
+          // If asaman is root, the program runs as another user, who must be able to enter this
+          // directory.
           FilePermissions.makeTraversable(sharedPath.path());
         }
         binds.add(
@@ -219,7 +221,7 @@ public record RootfsExecutionContext(
           sandboxedProcess.run(archive -> extractOutput(archive, outputDirectory), exceedsLimits);
       for (Path path : writablePaths) {
         Path modifiedCopy = outputDirectory.resolve(mountName(path));
-        // Otherwise, keep the original.
+        // Keep the host's directory if the program deleted its copy or replaced it with a symlink.
         if (Files.isDirectory(modifiedCopy, LinkOption.NOFOLLOW_LINKS)) {
           store.deleteTempFolder(path);
           Files.move(modifiedCopy, path);
@@ -238,8 +240,8 @@ public record RootfsExecutionContext(
     return arguments;
   }
 
-  /// Extracts the archive from [#RUN_ON_COPIES_SCRIPT], and returns the program's standard output.
-  /// The stream is empty if the sandbox failed to start the program.
+  /// Extracts the tar archive from the sandbox into `folder`, and returns the program's standard
+  /// output, which is a file in that archive. Returns an empty string if the program never started.
   private static String extractOutput(InputStream archive, Path folder) throws IOException {
     PushbackInputStream in = new PushbackInputStream(archive);
     int firstByte = in.read();

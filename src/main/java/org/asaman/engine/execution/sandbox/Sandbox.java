@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// An isolation mechanism with which an unprivileged user can run the command of a [SandboxSpec].
+/// A way to isolate a command without root privileges: bubblewrap, `unshare` or Landlock.
 interface Sandbox {
   /// The PATH for the programs that set up a sandbox. It has only system directories, which no
   /// build can write to.
@@ -16,42 +16,40 @@ interface Sandbox {
   /// Returns the name of this sandbox as it appears in build records.
   String name();
 
-  /// Returns true if this sandbox can mount files at other paths. Otherwise the working directory
-  /// must be a real directory on the host.
+  /// Returns true if this sandbox supports bind mounts. If not, the caller must create the build's
+  /// working directory on the host.
   default boolean hasMounts() {
     return true;
   }
 
-  /// Returns true if this sandbox uses Linux namespaces, created by an unprivileged user.
+  /// Returns true if this sandbox uses unprivileged Linux namespaces. Landlock does not.
   default boolean hasNamespaces() {
     return true;
   }
 
-  /// Returns the variant of this sandbox that uses pinned packages as its rootfs, without trusting
-  /// any of them.
-  default Sandbox forPinnedRootfs() {
+  /// Returns this sandbox, adapted for `--hermetic` builds. Their root file system consists of
+  /// untrusted conda packages, so its programs must not be used to set up the sandbox.
+  default Sandbox forHermeticRootfs() {
     return this;
   }
 
-  /// Returns true if the last isolation steps are run by programs of the system inside the sandbox.
-  /// That system must then be the host's, and not an untrusted rootfs.
+  /// Returns true if the isolation relies on programs inside the sandbox, such as `mount`. Such a
+  /// sandbox is safe with the host's programs, but not with an untrusted container image.
   default boolean trustsSystem() {
     return !hasMounts();
   }
 
-  /// Performs the setup that this process needs before it launches the first sandbox.
+  /// Performs one-time setup. Call this before launching the first command in this sandbox.
   default void prepare() {}
 
   /// Returns the command line that runs `spec` in this sandbox.
   ///
-  /// Unless it is killed, the launched process exits only after every process in the sandbox has
-  /// ended. It applies the seccomp filter from file descriptor [SandboxLauncher#SECCOMP_FD] to the
-  /// build.
+  /// The command line must wait for every sandboxed process to end. It must also apply the seccomp
+  /// filter, which it can read from [SandboxLauncher#SECCOMP_FD].
   ///
-  /// @param hostMounts the files to make visible besides the working directory
   /// @param scratch an empty host directory for this launch
-  /// @param toAccessiblePath maps a host path to one at which the unprivileged user can access the
-  ///   same file
+  /// @param toAccessiblePath translates a host path, such as one under `/root`, into a path that
+  ///   the sandbox's unprivileged user can open
   List<String> commandLine(
-      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath);
+      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath);
 }

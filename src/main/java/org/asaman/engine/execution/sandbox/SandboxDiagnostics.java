@@ -65,8 +65,8 @@ record SandboxDiagnostics(Path fileSystemRoot, Map<String, String> environment) 
 
   private boolean isBlockedBy(Sysctl sysctl) {
     Path file = fileSystemRoot.resolve("proc/sys").resolve(sysctl.name().replace('.', '/'));
-    // The kernel returns a numeric sysctl only on the first read, so the buffer must fit the whole
-    // value.
+    // Use a buffered reader, because the kernel returns a numeric sysctl's value only on the first
+    // read() call.
     try (BufferedReader reader = Files.newBufferedReader(file)) {
       return sysctl.blockingValue().equals(reader.readLine());
     } catch (IOException _) {

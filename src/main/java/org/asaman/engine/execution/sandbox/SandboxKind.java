@@ -15,10 +15,11 @@ public enum SandboxKind {
   LANDLOCK,
   NONE;
 
-  /// Returns the sandboxes to try, in order. Omits those whose program is not installed.
+  /// Returns the sandboxes to try, in order. Omits a sandbox if a program that it needs, such as
+  /// `bwrap`, is missing.
   ///
-  /// @param scriptDirectory an empty directory that must exist for as long as the sandboxes are
-  ///   used
+  /// @param scriptDirectory an empty directory for the Landlock sandbox's scripts, which must
+  ///   outlive the sandbox
   List<Sandbox> candidates(
       Map<String, String> environment, SandboxLimits limits, Path scriptDirectory) {
     return switch (this) {
@@ -32,13 +33,13 @@ public enum SandboxKind {
               .find("bwrap")
               .map(executable ->
                   List.<Sandbox>of(
-                      new BubblewrapSandbox(executable, limits, ProcMount.PRIVATE),
-                      new BubblewrapSandbox(executable, limits, ProcMount.HOST)))
+                      new BubblewrapSandbox(executable, limits, ProcfsMountMode.PRIVATE),
+                      new BubblewrapSandbox(executable, limits, ProcfsMountMode.HOST)))
               .orElse(List.of());
       case UNSHARE ->
           List.of(
-              new UnshareSandbox(limits, ProcMount.PRIVATE, /* trustsSystem= */ true),
-              new UnshareSandbox(limits, ProcMount.HOST, /* trustsSystem= */ true));
+              new UnshareSandbox(limits, ProcfsMountMode.PRIVATE, /* trustsSystem= */ true),
+              new UnshareSandbox(limits, ProcfsMountMode.HOST, /* trustsSystem= */ true));
       case LANDLOCK ->
           LandlockSandbox.find(scriptDirectory, environment, limits).stream()
               .map(Sandbox.class::cast)

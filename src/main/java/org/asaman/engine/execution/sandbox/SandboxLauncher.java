@@ -24,18 +24,16 @@ import org.asaman.formats.project.RealPath;
 
 /// Launches a [Sandbox] as an unprivileged user, even if asaman runs as root.
 ///
-/// Root drops its privileges before any part of the sandbox is set up. Files that only root can
-/// reach are first bind-mounted, in a private mount namespace, at paths that the unprivileged user
-/// can access.
-///
-/// @param startedAsRoot true if the launching process is root, as defined by [#isRoot]
+/// Root privileges are dropped before the sandbox is set up. The unprivileged user cannot reach
+/// some inputs, such as a cache under `/root`. These inputs are first bind-mounted under `/tmp`, in
+/// a private mount namespace.
 record SandboxLauncher(
-    HostMounts hostMounts, Sandbox sandbox, SandboxLimits limits, boolean startedAsRoot) {
+    SandboxSystemMounts systemMounts, Sandbox sandbox, SandboxLimits limits, boolean startedAsRoot) {
   /// The file descriptor from which a sandbox reads the seccomp filter.
   static final int SECCOMP_FD = 9;
 
-  /// Root runs each sandbox under a random UID from a pool at the top of the UID range, so that no
-  /// other user or build can inspect its processes.
+  /// The number of UIDs to choose from. If asaman is root, each build runs under a random UID, so
+  /// that no other user or build can inspect its processes.
   private static final int UID_POOL_SIZE = 10_000;
 
   /// UIDs stay below 2^31, because some programs treat larger ones as negative.
@@ -43,26 +41,26 @@ record SandboxLauncher(
 
   private static final long CAP_KILL = 1 << 5;
 
-  /// Makes the standard pipes accessible to the build's user. They belong to root, but a build may
-  /// reopen them, for example as `/dev/stderr`. This is safe because no other user has a path to
-  /// them.
+  /// A shell snippet that lets an unprivileged build open `/dev/stdin`, `/dev/stdout` and
+  /// `/dev/stderr`. These pipes belong to root, so it makes them accessible to everyone. This is
+  /// safe because other users cannot reach them by any path.
   private static final String SHARE_PIPES_SCRIPT =
       "for pipe in /proc/self/fd/[012]; do [ ! -p $pipe ] || chmod a+rw $pipe || :; done\n";
 
-  /// Holds the bind mounts of files that only root can reach. `/tmp` exists on every system, and
-  /// every user can traverse it.
+  /// Files that only root can reach are bind-mounted here for the unprivileged build user. `/tmp`
+  /// is used because it always exists and every user can enter it.
   private static final Path STAGING_DIRECTORY = Path.of("/tmp");
 
-  /// Returns true if this process is root and can switch to another user. In a user namespace with
-  /// few mapped UIDs, root counts as an unprivileged user.
+  /// Returns true if this process is root and can switch to another user. Returns false for root in
+  /// a user namespace that has too few UIDs to switch to.
   static boolean isRoot() {
     return Uncheck.get(() ->
         Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)
             && readIdLimit() > 2 * UID_POOL_SIZE);
   }
 
-  /// Returns true if builds would run as another user, and this process lacks CAP_KILL to signal
-  /// them.
+  /// Returns true if asaman would be unable to kill a build. This happens when root lacks CAP_KILL,
+  /// because root runs builds as another user.
   boolean cannotKillBuilds() {
     try (Stream<String> statusLines =
         Files.lines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
@@ -94,7 +92,7 @@ record SandboxLauncher(
         .orElse(0);
   }
 
-  /// Returns a random UID from the top of the range, where no real user is expected.
+  /// Returns a random UID close to the maximum, where no user account is expected.
   static long randomUnusedUid() throws IOException {
     return readIdLimit() - 2 - ThreadLocalRandom.current().nextInt(UID_POOL_SIZE);
   }
@@ -114,12 +112,12 @@ record SandboxLauncher(
         "--");
   }
 
-  /// Returns the full command line that launches `spec`, and writes its support files into
-  /// `folder`.
+  /// Returns the full command line that launches `spec`. Writes helper files, such as the seccomp
+  /// filter, into `folder`.
   List<String> commandLine(SandboxSpec spec, Path folder) throws IOException {
     Path scratch = FilePermissions.createPublicFolder(folder.resolve("root"));
-    HostMounts mounts =
-        hostMounts.forSandbox(spec, FilePermissions.createPublicFolder(folder.resolve("system")));
+    SandboxSystemMounts mounts =
+        systemMounts.forSandbox(spec, FilePermissions.createPublicFolder(folder.resolve("system")));
     Path filterFile =
         Files.write(folder.resolve("system-calls"), SeccompFilter.compileForSandbox());
     List<String> command = new ArrayList<>(List.of("setsid", "setpriv", "--pdeathsig=KILL", "--"));
@@ -154,7 +152,7 @@ record SandboxLauncher(
     return command;
   }
 
-  SandboxLauncher withMounts(HostMounts mounts) {
+  SandboxLauncher withMounts(SandboxSystemMounts mounts) {
     return new SandboxLauncher(mounts, sandbox, limits, startedAsRoot);
   }
 
@@ -179,8 +177,10 @@ record SandboxLauncher(
         + (startedAsRoot ? SHARE_PIPES_SCRIPT : "");
   }
 
-  /// Returns a path at which any user can access `source`. That is its real path if possible, or
-  /// else a path under [#STAGING_DIRECTORY], whose bind mount is added to `stagedPaths`.
+  /// Returns a path at which any user can access `source`.
+  ///
+  /// If `source` is in a private directory such as `/root`, or in `/tmp`, it needs a bind mount.
+  /// This method then records the mount in `stagedPaths`, and returns the mounted path.
   private static Path toAccessiblePath(
       Path source, Map<Path, Path> stagedPaths, Map<Path, Boolean> traversableCache) {
     Path realPath = RealPath.of(source);
@@ -203,8 +203,8 @@ record SandboxLauncher(
         .contains(PosixFilePermission.OTHERS_EXECUTE);
   }
 
-  /// Writes `fstab`, and returns a script that bind-mounts the staged paths. A single `mount` call
-  /// handles all of them, because starting the program costs more than mounting.
+  /// Returns a shell script that creates the bind mounts in `stagedPaths`. They are written to the
+  /// file `fstab`, because one `mount --all` is faster than one process per mount.
   private static String prepareStagingScript(Map<Path, Path> stagedPaths, Path scratch, Path fstab)
       throws IOException {
     StringBuilder mkdirCommand = new StringBuilder("mkdir scratch");
@@ -224,8 +224,8 @@ record SandboxLauncher(
               + " none rbind 0 0\n");
     });
     Files.writeString(fstab, fstabEntries);
-    // Prefer --move, which halves the mount table that bubblewrap reads for each bind mount. Some
-    // containers forbid it, so fall back to --rbind.
+    // Prefer `mount --move`, although some containers forbid it. The fallback, `--rbind`, doubles
+    // the mount table, which slows bubblewrap down.
     return "S="
         + UnshareSandbox.quote(scratch.toString())
         + "\nmount -n -t tmpfs -o mode=0755 tmpfs \"$S\"\ncd \"$S\"\n"

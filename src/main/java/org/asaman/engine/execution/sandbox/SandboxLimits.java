@@ -12,11 +12,11 @@ import org.asaman.engine.host.process.HardResourceLimit;
 
 /// The resource limits of a sandbox.
 ///
-/// @param memoryBytes limits both the total memory of all processes and the address space of each
-/// @param fileBytes limits the size of a single file
-/// @param maxProcesses limits concurrent processes, which the kernel counts per sandbox
-/// @param outputBytes limits the tar archive of the output directory
-/// @param logBytes limits the build log, which can be huge if a compiler warns about every line
+/// @param memoryBytes the maximum total memory, and also the maximum address space of each process
+/// @param fileBytes the maximum size of a single file
+/// @param maxProcesses the maximum number of concurrent processes in one sandbox
+/// @param outputBytes the maximum total size of the output files
+/// @param logBytes the maximum size of the build log
 record SandboxLimits(
     long memoryBytes, long fileBytes, int maxProcesses, long outputBytes, long logBytes) {
   /// Matches a process's resident and swapped memory in `/proc/PID/status`, excluding file-backed
@@ -29,9 +29,8 @@ record SandboxLimits(
   private static final Pattern PSS_PATTERN =
       Pattern.compile("(?m)^(?:Pss_Anon|Pss_Shmem|SwapPss):\\s*(\\d+)");
 
-  /// Returns the default limits: all of the host's memory (at least 4 GiB), 4 GiB per file, 4 GiB
-  /// of output, 4096 processes and 1 GiB of log. The hard resource limits of asaman's own process
-  /// can lower them.
+  /// Returns the default limits, which let a build use all of the host's memory. No limit exceeds
+  /// the corresponding `ulimit -H` of asaman's own process.
   static SandboxLimits forHost() {
     OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     long memoryBytes = Math.max(4L << 30, system.getTotalMemorySize());
@@ -43,8 +42,8 @@ record SandboxLimits(
         1L << 30);
   }
 
-  /// Returns the limit on the total size of the sandbox's files. They are held in a tmpfs, whose
-  /// default size is also half the memory.
+  /// Returns the maximum total size of the files that a build writes. They are held in a tmpfs, so
+  /// this uses the tmpfs default: half the memory.
   long totalFileBytes() {
     return memoryBytes / 2;
   }
@@ -60,9 +59,9 @@ record SandboxLimits(
     return List.of("prlimit", "--as=" + memoryBytes, "--fsize=" + fileBytes, "--core=0", "--");
   }
 
-  /// Returns a command prefix that limits the number of processes. It runs inside the sandbox,
-  /// because the kernel counts processes per user of a user namespace. Some shells call the option
-  /// `-u`, others `-p`.
+  /// Returns a command prefix that limits the number of processes, with `ulimit -u` (`-p` in some
+  /// shells). The prefix must run inside the sandbox, so that the kernel counts only the sandbox's
+  /// processes.
   List<String> ulimitPrefix() {
     String script = "{ ulimit -u $0 2> /dev/null || ulimit -p $0; } && exec \"$@\"";
     return List.of("sh", "-c", script, Integer.toString(maxProcesses));
@@ -93,7 +92,8 @@ record SandboxLimits(
           .mapToLong(match -> Long.parseLong(match.group(1)) << 10)
           .sum();
     } catch (IOException _) {
-      // The process has exited, or its smaps_rollup is unreadable.
+      // If `smaps_rollup` is unreadable, fall back to `status`. If that fails too, the process has
+      // exited.
       return fileName.equals("status") ? 0 : readMemoryBytes(procDirectory, "status", RSS_PATTERN);
     }
   }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import org.asaman.engine.host.cache.CacheStore;
 
-/// Checks that the requested sandbox works before a run does any work. Successful checks are not
-/// repeated.
+/// Checks up front that the requested sandbox works, so that asaman fails before doing any work. A
+/// successful check is not repeated.
 public final class SandboxPreflightCheck {
   private record SandboxRequest(SandboxKind kind, boolean forRootfs) {}
 
@@ -25,9 +25,9 @@ public final class SandboxPreflightCheck {
     SandboxRequest request = new SandboxRequest(kind, forRootfs);
     if (kind != SandboxKind.NONE && !verifiedRequests.contains(request)) {
       var _ =
-          new SandboxProbe(
+          new SandboxSelector(
                   store,
-                  HostMounts.forHost(List.of()),
+                  SandboxSystemMounts.forHost(List.of()),
                   !forRootfs,
                   SandboxLimits.forHost(),
                   environment)

@@ -7,15 +7,14 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.asaman.engine.execution.action.ExecutionProperties;
 
-/// Describes a command to run in a sandbox. The command sees only the system directories and the
-/// bind mounts listed here.
+/// Describes a command to run in a sandbox. The command sees only system directories such as
+/// `/usr`, and the bind mounts listed here.
 ///
-/// @param workingDirectory an absolute path, which is created in the sandbox and is empty except
-///   for the inputs
-/// @param systemBinds mounts outside the working directory that are specific to this sandbox
+/// @param workingDirectory an absolute path, which is newly created in the sandbox
+/// @param systemBinds extra mounts outside the working directory
 /// @param inputBinds mounts inside the working directory
-/// @param outputDirectory the subdirectory of the working directory whose files are returned if the
-///   command succeeds; empty for none
+/// @param outputDirectory where the command writes its results, relative to the working directory;
+///   empty if it has none
 record SandboxSpec(
     String workingDirectory,
     List<BindMount> systemBinds,
@@ -49,13 +48,13 @@ record SandboxSpec(
         properties);
   }
 
-  /// Each tar archive mounted here is extracted into a subdirectory of the working directory, named
-  /// after the archive.
+  /// The sandbox directory for inputs that are tar archives. Before the command starts,
+  /// `/run/inputs/NAME` is extracted to `NAME` in the working directory.
   static final String ARCHIVE_DIRECTORY = "/run/inputs/";
 
-  /// A shell script that runs the command. If there is an output directory, the command's log goes
-  /// to standard error, and on success a tar archive of that directory goes to standard output. The
-  /// sandbox thus needs no writable host path.
+  /// A shell script that runs the command, and then writes its output directory to stdout as a tar
+  /// archive. The command's log is redirected to stderr. This way the sandbox needs no write access
+  /// to the host.
   private static final String RUN_SCRIPT =
       """
       output=$1

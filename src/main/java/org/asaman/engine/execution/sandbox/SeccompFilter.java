@@ -17,13 +17,13 @@ import org.asaman.formats.problem.Problem;
 
 /// A seccomp filter that blocks the system calls that namespaces do not isolate.
 ///
-/// Keyrings belong to a host user regardless of namespaces, so a build could read the keys of the
-/// user who started it. Vsock sockets reach a virtual machine's host regardless of network
-/// namespaces. io_uring does the work of other system calls, bypassing any filter. The remaining
-/// calls would only help to attack the kernel.
+/// - Keyring calls would let a build read the user's keys.
+/// - Vsock sockets would reach the host of a virtual machine, even without a network.
+/// - io_uring would bypass this filter.
+/// - Calls such as `bpf` would only help to attack the kernel.
+/// - 32-bit calls have different numbers, so all of them are blocked.
 ///
-/// Blocked calls fail with ENOSYS, as do all calls of 32-bit programs, whose numbers differ. Calls
-/// blocked only for certain arguments fail with EPERM.
+/// A blocked call fails with ENOSYS, or with EPERM if only its arguments are forbidden.
 final class SeccompFilter {
   /// The system call numbers of one CPU architecture.
   ///
@@ -69,8 +69,8 @@ final class SeccompFilter {
   private static final int AF_VSOCK = 40;
   private static final int CLONE_NEWUSER = 0x10000000;
 
-  /// The prctl option that kills a sandbox when its parent dies. A build must not be able to reset
-  /// it.
+  /// The prctl option that kills the sandbox when asaman dies. The filter blocks this option, so
+  /// that a build cannot turn it off.
   private static final int PR_SET_PDEATHSIG = 1;
 
   // Field offsets in the kernel's `struct seccomp_data`.
@@ -115,7 +115,8 @@ final class SeccompFilter {
     syscalls.blockedSyscalls.forEach(syscall -> denyIf(BPF_JEQ, syscall, RET_ENOSYS));
     denyIfArgument(syscalls.socketSyscall, BPF_JEQ, AF_VSOCK);
     if (insideSandbox) {
-      // A filter cannot inspect the flags of clone3. On ENOSYS, programs fall back to clone.
+      // Block clone3 entirely, because seccomp cannot inspect its flags. Programs then fall back to
+      // clone.
       denyIf(BPF_JEQ, CLONE3, RET_ENOSYS);
       denyIfArgument(syscalls.cloneSyscall, BPF_JSET, CLONE_NEWUSER);
       denyIfArgument(syscalls.unshareSyscall, BPF_JSET, CLONE_NEWUSER);
@@ -124,14 +125,15 @@ final class SeccompFilter {
     emit(BPF_RET, 0, 0, RET_ALLOW);
   }
 
-  /// Returns the BPF program to apply once a sandbox is set up. It additionally prevents builds
-  /// from creating user namespaces, and from surviving when asaman is killed.
+  /// Returns the seccomp filter for build processes, as a BPF program. This filter also stops a
+  /// build from creating user namespaces or outliving asaman. Apply it only after the sandbox is
+  /// set up.
   static byte[] compileForSandbox() {
     return new SeccompFilter(SyscallTable.forHost(), /* insideSandbox= */ true).bytes();
   }
 
-  /// Irreversibly installs the filter in this process and all its future children. Neither asaman
-  /// nor its tools use the blocked calls.
+  /// Irreversibly installs the seccomp filter in this JVM and all its future child processes. This
+  /// is harmless, because neither asaman nor its tools use the blocked system calls.
   static synchronized void installInCurrentProcess() {
     if (!isInstalled && !tryInstall()) {
       throw new AsamanException(
@@ -146,14 +148,16 @@ final class SeccompFilter {
     SyscallTable syscalls = SyscallTable.forHost();
     byte[] filter = new SeccompFilter(syscalls, /* insideSandbox= */ false).bytes();
     Linker linker = Linker.nativeLinker();
-    MethodHandle syscall = // syscall(2), with a call number and five arguments
+    // Bind libc's syscall(2), which here takes a system call number and five arguments.
+    MethodHandle syscall =
         linker.downcallHandle(
             linker.defaultLookup().findOrThrow("syscall"),
             FunctionDescriptor.of(
                 JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
             Linker.Option.firstVariadicArg(1));
     try (Arena arena = Arena.ofConfined()) {
-      // struct sock_fprog: length, pointer
+      // Build the kernel's `struct sock_fprog`: the instruction count, then a pointer to the
+      // instructions.
       MemorySegment program = arena.allocate(16, 8);
       program.set(ValueLayout.JAVA_SHORT, 0, (short) (filter.length / Long.BYTES));
       program.set(ValueLayout.ADDRESS, 8, arena.allocateFrom(ValueLayout.JAVA_BYTE, filter));

@@ -12,16 +12,15 @@ import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.files.FilePermissions;
 
-/// Simulates the user, clock, CPU count and kernel version that an action requests for its sandbox.
+/// Fakes the user, clock, CPU count and kernel version that a sandboxed build sees.
 record SimulatedMachine(ExecutionProperties properties) {
   /// The path at which libfaketime is mounted in a sandbox with a fake clock.
   private static final String LIBFAKETIME_PATH = "/run/clock/libfaketimeMT.so.1";
 
-  /// Writes simulated system files such as `/etc/passwd` into `folder`, and returns their bind
-  /// mounts.
+  /// Writes fake system files such as `/etc/passwd` into `folder`, and returns their bind mounts.
   ///
-  /// libfaketime is loaded through `/etc/ld.so.preload` and configured by a file, which leaves the
-  /// build's environment variables almost unchanged.
+  /// For a fake clock, these files also load and configure libfaketime. Using `LD_PRELOAD` instead
+  /// would change the build's environment variables.
   List<BindMount> writeSystemFiles(Path folder, Optional<Path> rootfsLibfaketime)
       throws IOException {
     Map<String, String> files = new TreeMap<>();
@@ -37,7 +36,7 @@ record SimulatedMachine(ExecutionProperties properties) {
     if (properties.clock().isPresent()) {
       binds.add(
           new BindMount(
-              rootfsLibfaketime.or(Libfaketime::findOnHost).orElseThrow(), LIBFAKETIME_PATH));
+              rootfsLibfaketime.or(LibfaketimeLocator::findOnHost).orElseThrow(), LIBFAKETIME_PATH));
       files.put("/etc/ld.so.preload", LIBFAKETIME_PATH + "\n");
       files.put("/etc/faketimerc", properties.clock().get() + "\n");
     }
@@ -54,8 +53,8 @@ record SimulatedMachine(ExecutionProperties properties) {
     return binds;
   }
 
-  /// Returns a command prefix that pins the command to one CPU or fakes the kernel version, if the
-  /// action requests that.
+  /// Returns a command prefix that restricts the command to one CPU or fakes the kernel version, if
+  /// `properties` asks for that.
   List<String> commandPrefix() {
     List<String> prefix = new ArrayList<>();
     if (properties.processors() == 1) {

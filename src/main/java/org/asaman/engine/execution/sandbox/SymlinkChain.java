@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// The real path of a host file, and the symlinks that were followed to reach it.
+/// A path with all symlinks resolved, and the symlinks that were followed on the way.
 record SymlinkChain(Path realPath, List<Path> links) {
   /// The kernel's limit on symlinks followed while resolving one path.
   private static final int MAX_SYMLINKS = 40;

@@ -23,18 +23,19 @@ import org.asaman.engine.host.process.OperatingSystem;
 /// @param fingerprint the versions of the compilers, linker, libc, Rust, JDKs and installed
 ///   development packages, as lines of text
 public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
-  /// The empty toolchain for builds in a rootfs, where the interpreter's fingerprint already covers
-  /// the whole system.
+  /// The empty toolchain, for builds in a separate root file system. Their compilers need no
+  /// fingerprint, because the cache key already covers that whole file system.
   public static final SystemToolchain NONE = new SystemToolchain(Optional.empty(), "");
 
-  /// Probes run through `env`, which searches the child's PATH. The JVM would search its own.
+  /// Tools are started through `env`, so that they are looked up on the child process's PATH. Java
+  /// would search the JVM's own PATH.
   private static final String ENV_PROGRAM = "/usr/bin/env";
 
   private static final List<String> RUSTC_COMMAND = List.of("rustc", "--version", "--verbose");
   private static final List<String> LIBC_COMMAND = List.of("getconf", "GNU_LIBC_VERSION");
 
-  /// Lists the versions of the installed JDKs, however they were installed. Some packages are
-  /// compiled with a JDK.
+  /// A command that lists the versions of the JDKs in `/usr/lib/jvm`. They count as part of the
+  /// toolchain because some Python packages compile Java code.
   private static final List<String> JDK_COMMAND =
       List.of("sh", "-c", "grep -h '^JAVA_.*VERSION=' /usr/lib/jvm/*/release | sort -u");
 
@@ -70,10 +71,11 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
           "/lib/apk/db/installed",
           "/usr/lib/jvm");
 
-  /// The system directories on a build's PATH, which follow the build's own directories.
+  /// The system directories that are appended to a build's PATH.
   public static final String SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin";
 
-  /// The commands whose output identifies the toolchain. A missing tool contributes no output.
+  /// The commands that print the versions of the compilers and system packages. Their combined
+  /// output is the toolchain's fingerprint.
   public static final List<List<String>> PROBE_COMMANDS =
       Stream.concat(
               Stream.of(
@@ -86,7 +88,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
               PACKAGE_LIST_COMMANDS.stream())
           .toList();
 
-  /// Fingerprint labels for the commands whose program name does not say what they probe.
+  /// Each line of the fingerprint is labeled with its program's name, as in `cc: ...`. These labels
+  /// replace the unhelpful names `getconf` and `sh`.
   private static final Map<List<String>, String> FINGERPRINT_LABELS =
       Map.of(LIBC_COMMAND, "libc", JDK_COMMAND, "jdk");
 
@@ -98,7 +101,7 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
   /// @param cache holds the results of earlier probes
   public static SystemToolchain detect(Map<String, String> environment, HostFileCache cache) {
     if (OperatingSystem.isWindows()) {
-      return NONE; // No native code is compiled on Windows.
+      return NONE; // asaman does not compile native code on Windows.
     }
     Optional<Path> rustc = ExecutableSearchPath.of(environment).find("rustc");
     String home = environment.getOrDefault("HOME", "/");
@@ -124,8 +127,8 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
     return new SystemToolchain(fields[0].lines().map(Path::of).findFirst(), fields[2]);
   }
 
-  /// Returns the files whose change invalidates a cached probe: the tools themselves, and the state
-  /// of package managers.
+  /// Returns the files to watch for toolchain changes, such as the compilers and the dpkg database.
+  /// If one of them changes, the toolchain is detected again.
   private static List<Path> cacheDependencies(
       SystemToolchain toolchain, Optional<Path> rustc, Path rustupHome) {
     List<Path> files = new ArrayList<>(rustc.stream().toList());
@@ -161,7 +164,7 @@ public record SystemToolchain(Optional<Path> rustSysroot, String fingerprint) {
         computeFingerprint(outputs));
   }
 
-  /// Creates the toolchain of a remote worker from its outputs for [#PROBE_COMMANDS].
+  /// Describes the toolchain of a remote build machine, given what [#PROBE_COMMANDS] printed there.
   public static SystemToolchain fromProbeOutputs(Map<List<String>, String> outputs) {
     return new SystemToolchain(Optional.empty(), computeFingerprint(outputs));
   }

@@ -12,25 +12,25 @@ import org.asaman.formats.requirements.ShellTokenizer;
 
 /// A sandbox that uses `unshare` and `mount` from util-linux, which every Linux system has.
 ///
-/// A shell in new namespaces mounts the sandbox's files under a scratch directory, pivots into it
-/// and starts the command. The shell remains PID 1, out of the command's reach, and all other
-/// processes die with it.
+/// A setup shell starts in new namespaces, creates the mounts, calls `pivot_root` and runs the
+/// build. The shell stays alive as PID 1, out of the build's reach. When it exits, the kernel kills
+/// all remaining processes.
 ///
-/// @param trustsSystem if false, the shell keeps using the host's programs, and only the build sees
-///   the rootfs
-record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsSystem)
+/// @param trustsSystem false if the build's root file system is untrusted. The setup shell then
+///   uses only the host's programs.
+record UnshareSandbox(SandboxLimits limits, ProcfsMountMode procMount, boolean trustsSystem)
     implements Sandbox {
-  /// The mount point of the build's root directory. This path is used because nothing else is
-  /// mounted below it.
+  /// The directory that the build is chrooted into. `/dev/pts` is reused for this only because
+  /// nothing else is mounted below it.
   private static final String CHROOT_DIRECTORY = "/dev/pts";
 
   @Override
   public String name() {
-    return procMount == ProcMount.HOST ? "unshare, host /proc" : "unshare";
+    return procMount == ProcfsMountMode.HOST ? "unshare, host /proc" : "unshare";
   }
 
   @Override
-  public Sandbox forPinnedRootfs() {
+  public Sandbox forHermeticRootfs() {
     return new UnshareSandbox(limits, procMount, /* trustsSystem= */ false);
   }
 
@@ -43,19 +43,19 @@ record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsS
 
   @Override
   public List<String> commandLine(
-      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     List<String> command = new ArrayList<>(List.of("unshare", "--user", "--map-root-user"));
     command.addAll(List.of("--mount", "--pid", "--ipc", "--uts", "--cgroup"));
     if (!spec.properties().hasNetwork()) {
       command.add("--net");
     }
     command.addAll(List.of("--fork", "--kill-child=KILL", "--", "sh", "-c"));
-    command.add(setupScript(hostMounts, spec, scratch, toAccessiblePath));
+    command.add(setupScript(systemMounts, spec, scratch, toAccessiblePath));
     return command;
   }
 
   private String setupScript(
-      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     return "R=%s W=%s N=%s\n"
             .formatted(
                 quote(scratch.toString()),
@@ -64,8 +64,8 @@ record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsS
         + "set -eu\nexec %d<&-\n".formatted(SandboxLauncher.SECCOMP_FD)
         + (trustsSystem ? "" : outerRootScript(toAccessiblePath))
         + createRootScript()
-        + systemMountsScript(hostMounts, toAccessiblePath)
-        + (procMount == ProcMount.HOST
+        + systemMountsScript(systemMounts, toAccessiblePath)
+        + (procMount == ProcfsMountMode.HOST
             ? "mount --rbind /proc \"$R/proc\"\n"
             : "mount -t proc proc \"$R/proc\"\n")
         + (Files.exists(PROC_KEYS) ? "mount --bind /dev/null \"$R\"" + PROC_KEYS + "\n" : "")
@@ -77,26 +77,27 @@ record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsS
         + "\n";
   }
 
-  /// Returns a script that mounts the host's programs for the setup shell, and then points `$R` at
-  /// the build's root directory.
+  /// Returns a script that mounts the host's programs, so that the sandbox setup need not run
+  /// untrusted ones. The script ends by setting `$R` to the subdirectory that becomes the build's
+  /// `/`.
   private static String outerRootScript(UnaryOperator<Path> toAccessiblePath) {
     return "mount -t tmpfs -o mode=0755 tmpfs \"$R\"\n"
-        + systemMountsScript(HostMounts.forHost(List.of()), toAccessiblePath)
+        + systemMountsScript(SandboxSystemMounts.forHost(List.of()), toAccessiblePath)
         + "mkdir -p \"$R/proc\" \"$R/tmp\" \"$R%1$s\"\nR=$R%1$s\n".formatted(CHROOT_DIRECTORY);
   }
 
   private static String systemMountsScript(
-      HostMounts hostMounts, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts, UnaryOperator<Path> toAccessiblePath) {
     StringBuilder script = new StringBuilder("mkdir -p \"$R\"");
-    hostMounts
+    systemMounts
         .parentDirectories()
         .forEach(parent -> script.append(" \"$R\"").append(quote(parent)));
     script.append('\n');
-    hostMounts
+    systemMounts
         .symlinks()
         .forEach((link, target) ->
             script.append("ln -s -- " + quote(target) + " \"$R\"" + quote(link) + "\n"));
-    return script + bindMountsScript(hostMounts.binds(), toAccessiblePath);
+    return script + bindMountsScript(systemMounts.binds(), toAccessiblePath);
   }
 
   private List<String> chrootCommand(SandboxSpec spec) {
@@ -147,18 +148,18 @@ record UnshareSandbox(SandboxLimits limits, ProcMount procMount, boolean trustsS
         .formatted(limits.sharedMemoryBytes(), limits.totalFileBytes());
   }
 
-  /// Returns a script that detaches the host's file system, and prepares [#CHROOT_DIRECTORY] as the
-  /// build's root.
+  /// Returns the script for the last steps of the sandbox setup.
   ///
-  /// The build runs in a chroot because the kernel denies new user namespaces to chrooted
-  /// processes. It therefore cannot gain the capabilities to mount or to configure a network.
+  /// First, it sets the host name. Only the host's root user may do that through `/proc`, so the
+  /// fallback is `hostname`.
   ///
-  /// Every mount in the chroot, including submounts, becomes read-only except for `/tmp` and those
-  /// under `/dev`. A remount repeats the existing options, which an unprivileged user may not drop.
-  /// It may fail only for a mount that is hidden by another, and so unreachable.
+  /// Next, it unmounts the host's file system and prepares a chroot for the build. A chrooted
+  /// process cannot create user namespaces, so the build cannot gain the right to mount or to
+  /// configure a network.
   ///
-  /// The script falls back to `hostname` because only the host's root can write
-  /// `/proc/sys/kernel/hostname`, even in a namespace.
+  /// Finally, it remounts everything read-only, except for `/tmp` and the mounts under `/dev`.
+  /// Existing mount options are repeated, because an unprivileged user may not drop them. A failure
+  /// is ignored only if another mount hides the affected one.
   private String pivotRootScript() {
     return """
     (echo "$N" > /proc/sys/kernel/hostname) 2>/dev/null || hostname "$N"

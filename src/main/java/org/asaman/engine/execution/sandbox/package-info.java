@@ -1,6 +1,6 @@
-/// Executes build actions on this machine, isolated by bubblewrap, `unshare` or Landlock. It
-/// selects a working sandbox, mounts the host system or a rootfs, enforces resource limits and
-/// collects the outputs. It also identifies the system's toolchain and libraries.
+/// Runs builds on this machine, isolated by bubblewrap, `unshare` or Landlock. This package selects
+/// a working sandbox, sets up its mounts, enforces resource limits and collects the output files.
+/// It also identifies the installed compilers and libraries.
 ///
-/// Start at [LocalExecutor].
+/// Start at [LocalActionExecutor].
 package org.asaman.engine.execution.sandbox;

@@ -3,7 +3,7 @@ package org.asaman.engine.service.request;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.asaman.engine.buildenv.resolver.ExcludeNewerCutoff;
-import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.toolchain.WheelRepairSettings;
 import org.asaman.formats.config.ProjectConfig;
 import org.asaman.formats.problem.AsamanException;
@@ -23,7 +23,7 @@ public record BuildSettings(
     Path output,
     int jobs,
     Optional<ExcludeNewerCutoff> cutoff,
-    ActionTimeout timeout,
+    BuildTimeouts timeout,
     boolean raw,
     boolean isolation,
     BuildDepsMode buildDeps,
@@ -42,7 +42,7 @@ public record BuildSettings(
         output,
         /* jobs= */ Runtime.getRuntime().availableProcessors(),
         /* cutoff= */ Optional.empty(),
-        ActionTimeout.DEFAULT,
+        BuildTimeouts.DEFAULT,
         /* raw= */ false,
         /* isolation= */ true,
         BuildDepsMode.BINARY,

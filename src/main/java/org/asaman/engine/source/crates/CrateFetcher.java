@@ -14,12 +14,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionCommand;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.toolchain.conda.InstalledToolchain;
 import org.asaman.engine.toolchain.python.PythonSharedLibraryPath;
@@ -63,8 +63,8 @@ record CrateFetcher(
   ///
   /// @param manifestsToLock the manifests that need a `Cargo.lock` generated first
   /// @param constraints the preferred versions for the generated lock files
-  ActionResult fetch(
-      LocalExecutor executor,
+  BuildActionResult fetch(
+      LocalActionExecutor executor,
       String subject,
       Digest sourceTree,
       List<String> manifests,
@@ -105,12 +105,12 @@ record CrateFetcher(
           inputRoot.addFile(WORK_DIRECTORY + "/certificates.pem", store.putFile(realPath(file)));
           variables.put("CARGO_HTTP_CAINFO", "/" + WORK_DIRECTORY + "/certificates.pem");
         });
-    ActionCommand command =
-        new ActionCommand(
+    BuildActionCommand command =
+        new BuildActionCommand(
             List.of(python, "fetch.py"), variables, WORK_DIRECTORY, List.of(OUTPUT_DIRECTORY));
-    ActionResult result =
+    BuildActionResult result =
         executor.execute(
-            new Action(
+            new BuildAction(
                 store.put(command.toBytes()),
                 inputRoot.store(store),
                 "",
@@ -155,8 +155,8 @@ record CrateFetcher(
   }
 
   /// Returns the digest of the named output file of [#fetch], if it exists.
-  static Optional<Digest> findOutput(ActionResult result, String name) {
-    return result.findOutput(OUTPUT_DIRECTORY + "/" + name).map(ActionResult.OutputFile::digest);
+  static Optional<Digest> findOutput(BuildActionResult result, String name) {
+    return result.findOutput(OUTPUT_DIRECTORY + "/" + name).map(BuildActionResult.OutputFile::digest);
   }
 
   private SortedMap<String, String> baseVariables() {

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.engine.source.fetch.SourceFetcher;
@@ -43,7 +43,7 @@ import org.asaman.formats.toml.TomlTableReader;
 ///   were expected
 public record CrateVendorer(
     CacheStore store,
-    Supplier<LocalExecutor> executor,
+    Supplier<LocalActionExecutor> executor,
     String python,
     PythonSharedLibraryPath libraryPath,
     String salt,
@@ -179,7 +179,7 @@ public record CrateVendorer(
   /// cached, so that all builds with this cache use the same versions.
   private SortedMap<String, Digest> generateLocks(Request request) throws InterruptedException {
     SortedMap<String, Digest> locks = new TreeMap<>();
-    Optional<ActionResult> cargoResult = Optional.empty();
+    Optional<BuildActionResult> cargoResult = Optional.empty();
     List<String> manifests = request.cargoFiles().manifests();
     for (int i = 0; i < manifests.size(); i++) {
       String path = lockPathFor(manifests.get(i));
@@ -236,17 +236,17 @@ public record CrateVendorer(
         lockPaths.stream()
             .map(lockPath -> lockPath.replaceAll("Cargo\\.lock$", "Cargo.toml"))
             .toList();
-    ActionResult _ = runCargo(request, sourceTree, manifests, List.of());
+    BuildActionResult _ = runCargo(request, sourceTree, manifests, List.of());
   }
 
   /// Runs Cargo, and indexes each downloaded crate in the cache by the hash of its actual content.
-  private ActionResult runCargo(
+  private BuildActionResult runCargo(
       Request request, Digest sourceTree, List<String> manifests, List<String> manifestsToLock)
       throws InterruptedException {
     if (offlineLocation.isPresent()) {
       throw vendoringError(request, "its crates are not all " + offlineLocation.get());
     }
-    ActionResult result =
+    BuildActionResult result =
         newFetcher()
             .fetch(
                 executor.get(),

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
 import org.asaman.engine.execution.action.LazyInputDirectory;
-import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
@@ -54,7 +54,7 @@ record SdistUnpacker(CacheStore store, Function<ExtraSource, Digest> extraSource
           .readEntries(tree).entrySet().stream()
               .filter(entry -> SourceTarball.METADATA_FILES.contains(entry.getKey()))
               .allMatch(entry ->
-                  !(entry.getValue() instanceof MerkleDirectory.Node.File file)
+                  !(entry.getValue() instanceof MerkleTreeDirectory.Node.File file)
                       || store.has(file.content()));
     } catch (AsamanException _) {
       return false; // The cached directory listing is missing or corrupt.

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.asaman.engine.execution.action.MerkleTreeStore;
-import org.asaman.engine.execution.action.VerifiedDirectoryCache;
+import org.asaman.engine.execution.action.ExtractedDirectoryCache;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.cache.FileDigestCache;
 import org.asaman.engine.host.files.FilePermissions;
@@ -37,8 +37,8 @@ final class CondaFileLocator {
   /// Returns a cache for folders of conda files, such as unpacked packages or root file systems.
   ///
   /// @param cacheSubfolder their parent folder in asaman's cache: `trees` or `roots`
-  VerifiedDirectoryCache directoryCache(String cacheSubfolder) {
-    return new VerifiedDirectoryCache(store, cacheSubfolder, digestCache);
+  ExtractedDirectoryCache directoryCache(String cacheSubfolder) {
+    return new ExtractedDirectoryCache(store, cacheSubfolder, digestCache);
   }
 
   Digest digest(Path file) throws IOException {

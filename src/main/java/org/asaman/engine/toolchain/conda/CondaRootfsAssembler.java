@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.MerkleDirectory;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.RootfsDirectory;
@@ -75,7 +75,7 @@ record CondaRootfsAssembler(CacheStore store, CondaFileLocator fileLocator) {
     packageTrees.forEach((pkg, tree) -> {
       SortedMap<String, Node> topLevelEntries = treeStore.readEntries(tree);
       Node info = topLevelEntries.remove("info");
-      Digest treeWithoutInfo = store.put(new MerkleDirectory(topLevelEntries).toBytes());
+      Digest treeWithoutInfo = store.put(new MerkleTreeDirectory(topLevelEntries).toBytes());
       packages.add(new PlatformBuildStrategy.UnpackedPackage(pkg.subdir(), treeWithoutInfo));
       if (pkg.runsOn(spec.platform())) {
         targetTrees.put(pkg, treeWithoutInfo);

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.formats.config.PackageBuildConfig;
 import org.asaman.formats.digest.Digest;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.asaman.engine.execution.action.MerkleDirectory;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.toolchain.platform.LinuxTargetPlatform;
@@ -151,6 +151,6 @@ record CrossBuildRootfsAssembler(MerkleTreeStore treeStore, LinuxTargetPlatform 
   }
 
   private Digest storeDirectory(SortedMap<String, Node> nodes) {
-    return treeStore.store().put(new MerkleDirectory(nodes).toBytes());
+    return treeStore.store().put(new MerkleTreeDirectory(nodes).toBytes());
   }
 }

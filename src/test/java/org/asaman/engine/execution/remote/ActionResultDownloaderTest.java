@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeCas;
 import org.asaman.testing.FakeServer;
@@ -47,8 +47,8 @@ final class ActionResultDownloaderTest {
     Digest wheel = fakeServer.cas.put("other".getBytes(UTF_8));
     fakeServer.work = _ -> RemoteServerFixture.resultWithFile(path, wheel);
     assertRejected("an output file that lies nowhere");
-    MerkleDirectory directory =
-        new MerkleDirectory(new TreeMap<>(Map.of(path, new MerkleDirectory.Node.File(wheel))));
+    MerkleTreeDirectory directory =
+        new MerkleTreeDirectory(new TreeMap<>(Map.of(path, new MerkleTreeDirectory.Node.File(wheel))));
     if (!path.equals("out//x") && !path.startsWith("out/")) {
       fakeServer.work = _ -> resultWithDirectory(directory.toBytes());
       assertRejected("an output file that lies nowhere");

@@ -19,7 +19,7 @@ import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.asaman.engine.execution.action.Action;
+import org.asaman.engine.execution.action.BuildAction;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeCas;
@@ -192,7 +192,7 @@ final class BlobTransferTest {
 
   @Test
   void warnsAndContinuesWhenRemoteCacheStalls() throws Exception {
-    Action action = fixture.action();
+    BuildAction action = fixture.action();
     fakeServer.results.put(action.digest(), fixture.resultWithWheel(LARGE_BLOB).build());
     fakeServer.cas.breakReadAfter = 12;
     fakeServer.cas.silent = true;

@@ -13,8 +13,8 @@ import io.grpc.Status;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeServer;
@@ -42,8 +42,8 @@ final class RemoteActionCacheTest {
 
   @Test
   void sharesResultBetweenClients() throws Exception {
-    Action action = fixture.action();
-    ActionResult localResult = successfulResult();
+    BuildAction action = fixture.action();
+    BuildActionResult localResult = successfulResult();
     new ActionResultCache(fixture.store, Optional.of(fixture.optionalCache(fixture.server())))
         .put(action, localResult);
     assertThat(fakeServer.cas.blobs)
@@ -59,7 +59,7 @@ final class RemoteActionCacheTest {
               otherStore,
               Optional.of(
                   new RemoteActionCache(server, /* required= */ false, fixture.warnings::add)));
-      ActionResult downloadedResult = cache.get(action).orElseThrow();
+      BuildActionResult downloadedResult = cache.get(action).orElseThrow();
       assertThat(downloadedResult.outputs()).isEqualTo(localResult.outputs());
       assertThat(otherStore.read(downloadedResult.outputs().getFirst().digest()))
           .isEqualTo(RemoteServerFixture.WHEEL_BYTES);
@@ -72,7 +72,7 @@ final class RemoteActionCacheTest {
 
   @Test
   void treatsEvictedOutputAsCacheMiss() throws Exception {
-    Action action = fixture.action();
+    BuildAction action = fixture.action();
     fakeServer.results.put(
         action.digest(), RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone")));
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
@@ -81,7 +81,7 @@ final class RemoteActionCacheTest {
 
   @Test
   void treatsCachedFailureAsCacheMiss() throws Exception {
-    Action action = fixture.action();
+    BuildAction action = fixture.action();
     fakeServer.results.put(
         action.digest(), fixture.wheelResult().toBuilder().setExitCode(1).build());
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
@@ -104,7 +104,7 @@ final class RemoteActionCacheTest {
 
   @Test
   void warnsAndContinuesOnCorruptBlob() throws Exception {
-    Action action = fixture.action();
+    BuildAction action = fixture.action();
     fakeServer.results.put(action.digest(), fixture.wheelResult());
     fakeServer.cas.altered = content -> new byte[content.length];
     assertThat(fixture.optionalCache(fixture.server()).get(action)).isEmpty();
@@ -152,8 +152,8 @@ final class RemoteActionCacheTest {
 
   @Test
   void doesNotUploadFailedResult() throws Exception {
-    ActionResult failedResult =
-        new ActionResult(List.of(), 1, fixture.store.put("log".getBytes(UTF_8)), "bwrap", 1);
+    BuildActionResult failedResult =
+        new BuildActionResult(List.of(), 1, fixture.store.put("log".getBytes(UTF_8)), "bwrap", 1);
     fixture.optionalCache(fixture.server()).put(fixture.action(), failedResult);
     assertThat(fakeServer.calls).containsExactly("GetCapabilities");
   }
@@ -200,10 +200,10 @@ final class RemoteActionCacheTest {
     return FakeServer.usual().toBuilder().setCacheCapabilities(cache).build();
   }
 
-  private ActionResult successfulResult() {
-    return new ActionResult(
+  private BuildActionResult successfulResult() {
+    return new BuildActionResult(
         List.of(
-            new ActionResult.OutputFile(
+            new BuildActionResult.OutputFile(
                 RemoteServerFixture.WHEEL_PATH,
                 fixture.store.put(RemoteServerFixture.WHEEL_BYTES),
                 /* executable= */ false)),

@@ -27,10 +27,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.formats.digest.Digest;
 import org.asaman.testing.FakeServer;
 import org.junit.jupiter.api.AfterEach;
@@ -81,14 +81,14 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void concurrentActionsGetTheirOwnInputsAndResults() throws Exception {
-    Map<Digest, Action> actions = new HashMap<>();
+    Map<Digest, BuildAction> actions = new HashMap<>();
     for (int i = 0; i < 200; i++) {
-      Action action = fixture.action(Duration.ofMinutes(5), ("input " + i).getBytes(UTF_8));
+      BuildAction action = fixture.action(Duration.ofMinutes(5), ("input " + i).getBytes(UTF_8));
       actions.put(action.digest(), action);
     }
     fakeServer.work =
         digest -> {
-          Action action = Objects.requireNonNull(actions.get(digest));
+          BuildAction action = Objects.requireNonNull(actions.get(digest));
           boolean complete =
               fakeServer.cas.blobs.keySet().containsAll(List.of(digest, action.command()))
                   && serverHasTree(action.inputRoot());
@@ -97,8 +97,8 @@ final class RemoteExecutionFailureTest {
           }
           return fixture.resultWithWheel(digest.toString().getBytes(UTF_8)).build();
         };
-    ActionExecutor executor = fixture.executor();
-    Map<Digest, Future<ActionResult>> results = new HashMap<>();
+    BuildActionExecutor executor = fixture.executor();
+    Map<Digest, Future<BuildActionResult>> results = new HashMap<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(16)) {
       actions.forEach((digest, action) ->
           results.put(digest, threads.submit(() -> executor.execute(action, _ -> {}))));
@@ -119,13 +119,13 @@ final class RemoteExecutionFailureTest {
     if (message == null) {
       return false;
     }
-    for (MerkleDirectory.Node node : MerkleDirectory.parse(message).nodes().values()) {
+    for (MerkleTreeDirectory.Node node : MerkleTreeDirectory.parse(message).nodes().values()) {
       boolean complete =
           switch (node) {
-            case MerkleDirectory.Node.File(Digest content, boolean _) ->
+            case MerkleTreeDirectory.Node.File(Digest content, boolean _) ->
                 fakeServer.cas.blobs.containsKey(content);
-            case MerkleDirectory.Node.Folder(Digest subfolder) -> serverHasTree(subfolder);
-            case MerkleDirectory.Node.Link _ -> true;
+            case MerkleTreeDirectory.Node.Folder(Digest subfolder) -> serverHasTree(subfolder);
+            case MerkleTreeDirectory.Node.Link _ -> true;
           };
       if (!complete) {
         return false;
@@ -144,7 +144,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void givesUpOnUnavailableServerAfterFiveAttempts() throws Exception {
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     fakeServer.fail("Execute", Status.UNAVAILABLE.withDescription("down for a while"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("does not answer (down for a while)");
@@ -221,7 +221,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void givesUpWhenServerKeepsRestarting() throws Exception {
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     fakeServer.execute =
         (_, responses) -> {
           responses.onNext(
@@ -277,7 +277,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void reconnectsWhenStreamGoesIdle() throws Exception {
-    ActionExecutor executor = fixture.executor(SHORT_TIMEOUTS);
+    BuildActionExecutor executor = fixture.executor(SHORT_TIMEOUTS);
     fakeServer.execute =
         (_, responses) -> {
           String name = fakeServer.newName();
@@ -353,7 +353,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void givesUpWhenInputsAreAlwaysEvicted() throws Exception {
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     fakeServer.execute =
         (_, responses) ->
             ErrorLocation.STREAM.sendError(
@@ -365,7 +365,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void doesNotRetryWhenServerRefusesAction() throws Exception {
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     fakeServer.fail("Execute", Status.FAILED_PRECONDITION.withDescription("no worker has a moon"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("refuses the build (no worker has a moon)");
@@ -384,7 +384,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void givesUpWhenOutputsAreAlwaysEvicted() throws Exception {
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     fakeServer.work = _ -> RemoteServerFixture.resultWithFile("out/a", Digest.ofUtf8("gone"));
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("content that it had a moment ago");
@@ -408,7 +408,7 @@ final class RemoteExecutionFailureTest {
                 .setExitCode(3)
                 .setStderrRaw(ByteString.copyFromUtf8("it failed"))
                 .build();
-    ActionResult result = fixture.execute();
+    BuildActionResult result = fixture.execute();
     assertThat(result.exitCode()).isEqualTo(3);
     assertThat(fixture.readText(result.log())).isEqualTo("it failed");
     assertThat(fakeServer.count("Execute")).isEqualTo(1);
@@ -419,9 +419,9 @@ final class RemoteExecutionFailureTest {
     fakeServer.execute =
         (_, responses) ->
             responses.onNext(FakeServer.running("slow", ExecutionStage.Value.EXECUTING));
-    ActionResult result =
+    BuildActionResult result =
         fixture.executor().execute(fixture.action(Duration.ofSeconds(1)), _ -> {});
-    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
+    assertThat(result.exitCode()).isEqualTo(BuildActionExecutor.TIMED_OUT);
     assertThat(fakeServer.cancelled).containsExactly("slow");
   }
 
@@ -440,8 +440,8 @@ final class RemoteExecutionFailureTest {
                       .build()));
           responses.onCompleted();
         };
-    ActionResult result = fixture.execute();
-    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
+    BuildActionResult result = fixture.execute();
+    assertThat(result.exitCode()).isEqualTo(BuildActionExecutor.TIMED_OUT);
     assertThat(result.outputs()).isEmpty();
   }
 
@@ -469,7 +469,7 @@ final class RemoteExecutionFailureTest {
     fakeServer.execute =
         (_, responses) ->
             responses.onNext(FakeServer.running("left", ExecutionStage.Value.EXECUTING));
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     CompletableFuture<Object> outcome = new CompletableFuture<>();
     Thread thread =
         Thread.ofPlatform()
@@ -479,7 +479,7 @@ final class RemoteExecutionFailureTest {
                     executor.execute(
                         fixture.action(),
                         phase -> {
-                          if (phase.equals(ActionExecutor.BUILD_PHASE)) {
+                          if (phase.equals(BuildActionExecutor.BUILD_PHASE)) {
                             executionStarted.countDown();
                           }
                         }));
@@ -497,13 +497,13 @@ final class RemoteExecutionFailureTest {
   void reportsExecutionPhasesInOrder() throws Exception {
     List<String> phases = new java.util.ArrayList<>();
     fixture.assertHasWheel(fixture.executor().execute(fixture.action(), phases::add));
-    assertThat(phases).containsExactly("upload", "queue", ActionExecutor.BUILD_PHASE, "download");
+    assertThat(phases).containsExactly("upload", "queue", BuildActionExecutor.BUILD_PHASE, "download");
   }
 
   @ParameterizedTest
   @EnumSource
   void givesUpAfterFiveInvalidResponses(InvalidResponse invalidResponse) throws Exception {
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     fakeServer.execute =
         (_, responses) -> {
           responses.onNext(invalidResponse.operation(fakeServer.newName(), fixture));
@@ -586,7 +586,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void reportsExpiredCredentialsWithoutRetry() throws Exception {
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     fixture.assertHasWheel(executor.execute(fixture.action(), _ -> {}));
     fakeServer.fail("Execute", Status.UNAUTHENTICATED.withDescription("the token has expired"));
     assertThat(catchThrowable(() -> executor.execute(fixture.action().withSalt("other"), _ -> {})))
@@ -635,7 +635,7 @@ final class RemoteExecutionFailureTest {
                         .execute(
                             fixture.action(),
                             phase -> {
-                              if (phase.equals(ActionExecutor.BUILD_PHASE)) {
+                              if (phase.equals(BuildActionExecutor.BUILD_PHASE)) {
                                 firstUpdateReceived.countDown();
                                 // Simulate a slow consumer.
                                 sleep(Duration.ofMinutes(5));
@@ -687,7 +687,7 @@ final class RemoteExecutionFailureTest {
 
   @Test
   void reportsMalformedResponseToExecuteCall() throws Exception {
-    ActionExecutor executor = fixture.executor();
+    BuildActionExecutor executor = fixture.executor();
     fakeServer.garbled.add("Execute");
     assertThat(fixture.expectServerError(() -> executor.execute(fixture.action(), _ -> {})))
         .contains("failed when asked for the build");

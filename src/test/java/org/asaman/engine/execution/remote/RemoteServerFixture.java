@@ -18,12 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionCommand;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
-import org.asaman.engine.execution.action.MerkleDirectory;
+import org.asaman.engine.execution.action.MerkleTreeDirectory;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CachePolicy;
 import org.asaman.engine.host.cache.CacheStore;
@@ -75,10 +75,10 @@ final class RemoteServerFixture implements AutoCloseable {
   /// output.
   Reapi.ActionResult.Builder resultWithWheel(byte[] wheel) {
     Digest digest = fakeServer.cas.put(wheel);
-    MerkleDirectory folder =
-        new MerkleDirectory(
+    MerkleTreeDirectory folder =
+        new MerkleTreeDirectory(
             new TreeMap<>(
-                Map.of("demo-1.0-py3-none-any.whl", new MerkleDirectory.Node.File(digest))));
+                Map.of("demo-1.0-py3-none-any.whl", new MerkleTreeDirectory.Node.File(digest))));
     return Reapi.ActionResult.newBuilder()
         .addOutputDirectories(
             OutputDirectory.newBuilder()
@@ -99,21 +99,21 @@ final class RemoteServerFixture implements AutoCloseable {
         .build();
   }
 
-  Action action() {
+  BuildAction action() {
     return action(Duration.ofMinutes(5));
   }
 
-  Action action(Duration timeout) {
+  BuildAction action(Duration timeout) {
     return action(timeout, "input".getBytes(UTF_8));
   }
 
-  Action action(Duration timeout, byte[] input) {
+  BuildAction action(Duration timeout, byte[] input) {
     MerkleTreeBuilder tree = new MerkleTreeBuilder();
     tree.addFile("tmp/work/input.txt", store.put(input));
-    ActionCommand command =
-        new ActionCommand(
+    BuildActionCommand command =
+        new BuildActionCommand(
             List.of("/bin/true"), new TreeMap<>(Map.of("A", "b")), "tmp/work", List.of("out"));
-    return new Action(
+    return new BuildAction(
         store.put(command.toBytes()),
         tree.store(store),
         "salt",
@@ -156,15 +156,15 @@ final class RemoteServerFixture implements AutoCloseable {
   }
 
   /// Returns an executor that runs actions on the fake server, without first checking its workers.
-  ActionExecutor executor() throws InterruptedException {
+  BuildActionExecutor executor() throws InterruptedException {
     return executor(FAST_RETRIES);
   }
 
-  ActionExecutor executor(RetryPolicy retryPolicy) throws InterruptedException {
+  BuildActionExecutor executor(RetryPolicy retryPolicy) throws InterruptedException {
     return executor(server(retryPolicy), CachePolicy.USE);
   }
 
-  ActionExecutor executor(RemoteServerSession server, CachePolicy cachePolicy) {
+  BuildActionExecutor executor(RemoteServerSession server, CachePolicy cachePolicy) {
     return new RemoteExecutor(server, Optional.empty(), requiredCache(server), cachePolicy, 1);
   }
 
@@ -192,14 +192,14 @@ final class RemoteServerFixture implements AutoCloseable {
         warnings::add);
   }
 
-  ActionResult execute() throws InterruptedException {
+  BuildActionResult execute() throws InterruptedException {
     return executor().execute(action(), _ -> {});
   }
 
   /// Asserts that the action succeeded and that the sample wheel is intact in the local cache.
-  void assertHasWheel(ActionResult result) {
+  void assertHasWheel(BuildActionResult result) {
     assertThat(result.exitCode()).isZero();
-    Optional<Digest> wheel = result.findOutput(WHEEL_PATH).map(ActionResult.OutputFile::digest);
+    Optional<Digest> wheel = result.findOutput(WHEEL_PATH).map(BuildActionResult.OutputFile::digest);
     assertThat(wheel).contains(Digest.of(WHEEL_BYTES));
     assertThat(store.read(wheel.orElseThrow())).isEqualTo(WHEEL_BYTES);
   }

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.asaman.engine.execution.action.DigestProtos;
+import org.asaman.engine.execution.action.DigestProtobufConverter;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.remote.RemoteBuildClient.WorkerRequirements;
@@ -170,7 +170,7 @@ final class RemoteWorkerProbeTest {
     }
     byte[] actionBytes =
         fixture.fakeServer.cas.blobs.get(
-            DigestProtos.fromProto(fixture.fakeServer.executed.getFirst().getActionDigest()));
+            DigestProtobufConverter.fromProto(fixture.fakeServer.executed.getFirst().getActionDigest()));
     assertThat(new String(actionBytes, UTF_8))
         .contains(ExecutionProperties.ROOTFS_DIGEST, rootfs.digest().toString());
   }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.OptionalInt;
-import org.asaman.engine.execution.action.BuildStepCount;
+import org.asaman.engine.execution.action.BuildStepProgress;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,6 +31,6 @@ final class BuildProgressParserTest {
 
     assertThat(parser.progress())
         .contains(
-            new BuildStepCount(done, total == null ? OptionalInt.empty() : OptionalInt.of(total)));
+            new BuildStepProgress(done, total == null ? OptionalInt.empty() : OptionalInt.of(total)));
   }
 }

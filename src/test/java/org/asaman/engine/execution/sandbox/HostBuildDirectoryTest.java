@@ -14,7 +14,8 @@ import org.asaman.testing.Needed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the ownership checks and locking of the build path that all users of a machine share.
+/// Tests the locking and ownership checks of build directories. They are needed because all users
+/// of a machine build under the same path.
 final class HostBuildDirectoryTest {
   @TempDir Path folder;
 
@@ -42,7 +43,7 @@ final class HostBuildDirectoryTest {
   }
 
   @Test
-  void rejectsParentOwnedByAnotherUser() throws Exception {
+  void rejectsParentDirectoryOwnedByAnotherUser() throws Exception {
     Needed.require(SandboxLauncher.isRoot(), "root, to give a folder away");
     Files.setAttribute(Files.createDirectory(buildsDirectory()), "unix:uid", 65534);
     assertThatThrownBy(() -> acquire("demo-1.0")).isInstanceOf(AsamanException.class);
@@ -51,7 +52,7 @@ final class HostBuildDirectoryTest {
 
   /// Simulates a parent directory that was deleted and then recreated by another user.
   @Test
-  void rejectsLockInWorldWritableDirectory() throws Exception {
+  void rejectsLockFileInWorldWritableDirectory() throws Exception {
     Path lockFile = folder.resolve("lock");
     Files.setAttribute(folder, "unix:mode", 0777);
     try (FileChannel channel =
@@ -62,11 +63,11 @@ final class HostBuildDirectoryTest {
     }
   }
 
-  /// Another process holds the second lock and waits for the first, while this process holds the
-  /// first and waits for the second. A blocking lock call would report a deadlock, although a
-  /// separate build thread will release the first lock.
+  /// Two processes each hold one file lock and wait for the other's. The kernel would report a
+  /// deadlock on a blocking lock call. There is none, because another thread of this JVM soon
+  /// releases its lock.
   @Test
-  void avoidsFalseDeadlockBetweenProcesses() throws Exception {
+  void waitsForFileLockWithoutSpuriousDeadlockError() throws Exception {
     Path firstFile = folder.resolve("first");
     Path secondFile = folder.resolve("second");
     String script =
@@ -87,7 +88,7 @@ final class HostBuildDirectoryTest {
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       assertThat(process.getInputStream().readNBytes(5)).hasSize(5);
-      // The process is blocked on the first lock.
+      // The Python process is now waiting for the lock on firstFile.
       assertThat(process.waitFor(500, TimeUnit.MILLISECONDS)).isFalse();
       Thread build = Thread.ofPlatform().start(() -> releaseAfterDelay(firstChannel));
       assertThat(HostBuildDirectory.lockAndVerify(secondChannel, secondFile)).isTrue();
@@ -106,7 +107,8 @@ final class HostBuildDirectoryTest {
     }
   }
 
-  /// Simulates a lock holder that deletes the lock file just after another process has opened it.
+  /// Simulates a race: another process deletes and recreates the lock file after this process has
+  /// opened it.
   @Test
   void detectsReplacedLockFile() throws Exception {
     Path lockFile = folder.resolve("lock");

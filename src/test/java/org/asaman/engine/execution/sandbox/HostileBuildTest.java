@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests that each sandbox contains a malicious build. If the tests run as root, each sandbox is
-/// launched both by root and by an unprivileged user.
+/// Tests that a malicious build cannot escape any of the sandboxes. If the tests run as root, each
+/// sandbox is launched both by root and by an unprivileged user.
 final class HostileBuildTest {
   private static final SandboxLimits DEFAULT_LIMITS = SandboxLimits.forHost();
 
@@ -46,7 +46,8 @@ final class HostileBuildTest {
                 .map(kind -> new LaunchMode(kind, asRoot)));
   }
 
-  /// Excludes Landlock, which has no mounts. [LandlockSandboxTest] covers its access to host files.
+  /// Returns the launch modes for bubblewrap and `unshare`. Landlock has no mounts, so
+  /// [LandlockSandboxTest] tests its file access separately.
   static Stream<LaunchMode> launchModesWithMounts() {
     return launchModes().filter(mode -> mode.kind != SandboxKind.LANDLOCK);
   }
@@ -75,7 +76,8 @@ final class HostileBuildTest {
   void landlockKillsBuildThatExceedsDiskLimit(boolean asRoot, String unlinkCommand)
       throws Exception {
     limits = new SandboxLimits(256L << 20, 1L << 30, 4096, 1, 1);
-    // Write far more than the limit, because other tests free space on the same disk.
+    // Write far more than the limit. Usage is estimated from the free disk space, which concurrent
+    // tests may increase.
     String script =
         "exec 3> big; "
             + unlinkCommand
@@ -107,7 +109,8 @@ final class HostileBuildTest {
             "0 1 2 3 ");
   }
 
-  /// Without a writable host mount, a build cannot fill a host file or replace it with a symlink.
+  /// No host directory may be mounted writable, or a build could fill the disk or plant symlinks
+  /// there.
   @ParameterizedTest
   @MethodSource("launchModesWithMounts")
   void canWriteOnlyToInMemoryFileSystems(LaunchMode mode) throws Exception {
@@ -144,14 +147,15 @@ final class HostileBuildTest {
   /// Input files are hard links into the cache, so modifying one would corrupt the cache.
   @ParameterizedTest
   @MethodSource("launchModesWithMounts")
-  void cannotModifyCachedFileThroughHardLink(LaunchMode mode) throws Exception {
+  void cannotModifyCacheThroughHardLinkedInput(LaunchMode mode) throws Exception {
     Path inputs = FilePermissions.createPublicFolder(folder.resolve("inputs"));
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       Digest digest = store.put("content".getBytes(UTF_8));
       store.materialize(digest, inputs.resolve("file"));
       Path file = store.verifiedPath(digest);
       if (SandboxLauncher.isRoot()) {
-        // This is the build's UID on the host.
+        // Make the unprivileged build user (65534) the owner, so that ownership does not protect
+        // the file.
         Files.setAttribute(file, "unix:uid", 65534);
       }
       Object originalAttributes =
@@ -172,7 +176,8 @@ final class HostileBuildTest {
     }
   }
 
-  /// Tries keyrings, vsock sockets, io_uring and userfaultfd. Errno 38 is ENOSYS, and 1 is EPERM.
+  /// The script tries to use keyrings, vsock sockets, io_uring and userfaultfd. Each call must fail
+  /// with errno 38 (ENOSYS) or 1 (EPERM).
   @ParameterizedTest
   @MethodSource("launchModes")
   void cannotUseSyscallsThatEscapeNamespaces(LaunchMode mode) throws Exception {
@@ -199,7 +204,7 @@ final class HostileBuildTest {
 
   @ParameterizedTest
   @MethodSource("launchModes")
-  void cannotLowerOomScore(LaunchMode mode) throws Exception {
+  void cannotOptOutOfOomKiller(LaunchMode mode) throws Exception {
     assertThat(
             runInSandbox(
                 mode,
@@ -241,8 +246,8 @@ final class HostileBuildTest {
         .isBetween(20, 50);
   }
 
-  /// The exit of PID 1 kills all other processes in the sandbox. The script tries to delay that by
-  /// giving PID 1 idle priority while busy loops run.
+  /// When the sandbox's PID 1 exits, the kernel kills all other processes in it. The malicious
+  /// script tries to delay this by starving PID 1 of CPU time.
   @ParameterizedTest
   @MethodSource("launchModes")
   void leavesNoProcessesAfterExit(LaunchMode mode) throws Exception {
@@ -257,7 +262,8 @@ final class HostileBuildTest {
         """;
     Process process =
         new ProcessBuilder(sandboxCommand(mode, script.formatted(marker)))
-            // A pipe would stay open until the last process exits.
+            // Discard the output, because a pipe would stay open as long as any sandboxed process
+            // survives.
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
@@ -312,7 +318,7 @@ final class HostileBuildTest {
             ExecutionProperties.DEFAULT);
     command.addAll(
         new SandboxLauncher(
-                HostMounts.forHost(List.of()), candidates.getFirst(), limits, mode.asRoot)
+                SandboxSystemMounts.forHost(List.of()), candidates.getFirst(), limits, mode.asRoot)
             .commandLine(spec, FilePermissions.createPublicFolder(scratch.resolve("it's a box"))));
     return command;
   }

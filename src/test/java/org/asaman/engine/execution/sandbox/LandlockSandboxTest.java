@@ -39,8 +39,8 @@ final class LandlockSandboxTest {
 
   record LaunchMode(int abiVersion, boolean asRoot) {}
 
-  /// GitHub's Ubuntu 22.04 runners have Landlock ABI version 4, and its 24.04 runners have version
-  /// 7.
+  /// Returns the Landlock ABI versions to test, each with and without root. They include the
+  /// versions on GitHub's runners: 4 on Ubuntu 22.04, and 7 on 24.04.
   static Stream<LaunchMode> launchModes() {
     return Stream.of(2, 3, 4, 5, 7, Integer.MAX_VALUE)
         .flatMap(abiVersion ->
@@ -59,8 +59,8 @@ final class LandlockSandboxTest {
     assertThat(folder.resolve("outside/shown/file")).hasContent("shown");
   }
 
-  /// Asserts only a minimum count, because some file systems lack inode flags and extended
-  /// attributes.
+  /// A control test: the operations that Landlock blocks must succeed without it. The exact count
+  /// varies, because some file systems lack inode flags and extended attributes.
   @Test
   void forbiddenOperationsSucceedWithoutSandbox() throws Exception {
     assertThat(findPermittedOperations(Optional.empty()))
@@ -80,7 +80,7 @@ final class LandlockSandboxTest {
   }
 
   @Test
-  void usesRandomDirectoryWhenPathIsUnavailable() throws Exception {
+  void fallsBackToRandomBuildDirectory() throws Exception {
     try (HostBuildDirectory first =
             HostBuildDirectory.acquireWithFallback("/proc/nobody-can-make/demo-1.0");
         HostBuildDirectory second =
@@ -113,8 +113,8 @@ final class LandlockSandboxTest {
         }
       }
       FilePermissions.makeTraversable(folder);
-      // A private parent directory lets a build started by root bypass file permissions, as it must
-      // for a Python in root's home.
+      // Make this directory private, like /root. A build started by root then keeps
+      // CAP_DAC_OVERRIDE to reach its inputs, so only the sandbox protects the secret.
       FilePermissions.set(outsideDirectory, "rwx------");
       List<String> command =
           List.of(
@@ -162,7 +162,7 @@ final class LandlockSandboxTest {
     sandbox.prepare();
     return asUser(
         mode.asRoot,
-        new SandboxLauncher(HostMounts.forHost(List.of()), sandbox, limits, mode.asRoot)
+        new SandboxLauncher(SandboxSystemMounts.forHost(List.of()), sandbox, limits, mode.asRoot)
             .commandLine(spec, FilePermissions.createPublicFolder(folder.resolve("scratch"))));
   }
 

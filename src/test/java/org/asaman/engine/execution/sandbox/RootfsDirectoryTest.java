@@ -52,7 +52,7 @@ class RootfsDirectoryTest {
   }
 
   @Test
-  void resolvesSymlinkLoopToMissingFile() {
+  void treatsSymlinkLoopAsMissingFile() {
     assertThat(rootfs.findProgram("loop")).isEmpty();
     assertThat(Files.exists(rootfs.resolve("/etc/loop"))).isFalse();
   }

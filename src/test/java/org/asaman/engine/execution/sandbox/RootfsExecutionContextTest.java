@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests how a program in a rootfs can change a host directory that is shared with it as writable.
+/// Tests how a sandboxed program's changes to a shared directory are copied back to the host.
 class RootfsExecutionContextTest {
   @TempDir Path folder;
 
@@ -63,7 +63,7 @@ class RootfsExecutionContextTest {
   }
 
   @Test
-  void returnsOutputAndCopiesChangesToHost() throws Exception {
+  void copiesFilesChangedInSandboxBackToHost() throws Exception {
     ChildProcess.ProcessResult result =
         run(
             """
@@ -88,7 +88,7 @@ class RootfsExecutionContextTest {
   }
 
   @Test
-  void ignoresSharedDirectoryReplacedBySymlink() throws Exception {
+  void programCannotReplaceHostDirectoryWithSymlink() throws Exception {
     ChildProcess.ProcessResult result =
         run("cd /tmp; mv $HERE /tmp/away; cp -P /tmp/away/link $HERE");
     assertThat(result.exitCode()).as(result.stderr()).isZero();

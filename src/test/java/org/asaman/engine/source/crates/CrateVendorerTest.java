@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
-import org.asaman.engine.execution.sandbox.LocalExecutor;
+import org.asaman.engine.execution.sandbox.LocalActionExecutor;
 import org.asaman.engine.execution.sandbox.SandboxKind;
 import org.asaman.engine.execution.sandbox.SystemToolchain;
 import org.asaman.engine.host.cache.CacheStore;
@@ -351,7 +351,7 @@ class CrateVendorerTest {
         new CrateVendorer(
             store,
             () ->
-                LocalExecutor.create(
+                LocalActionExecutor.create(
                     store,
                     SandboxKind.AUTO,
                     List.of(python.basePrefix(), python.prefix()),

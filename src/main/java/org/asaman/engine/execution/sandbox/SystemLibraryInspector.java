@@ -19,13 +19,13 @@ import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Hashes the libraries of a system, and finds the system packages that own them.
+/// Hashes shared libraries, and finds the deb, rpm, apk or conda package that installed each one.
 ///
-/// A package database is queried with the system's own tools, which know its format. For a rootfs,
-/// those tools run in a sandbox.
+/// Lookups use the system's own tools, such as `dpkg-query`. The tools of a container image are
+/// untrusted, so they run in a sandbox.
 ///
-/// @param context the host, or the rootfs that builds run in
-public record SystemLibraries(ProcessExecutionContext context) {
+/// @param context the system to inspect: the host or a separate root file system
+public record SystemLibraryInspector(ProcessExecutionContext context) {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
   private static final long MAX_LIBRARY_BYTES = 512L << 20;
   private static final long MAX_TEXT_BYTES = 1L << 20;
@@ -86,20 +86,21 @@ public record SystemLibraries(ProcessExecutionContext context) {
     return context.toHostPath(Path.of(path));
   }
 
-  /// Resolves symlinks on the host. For a rootfs, [#toHostPath] has already resolved them.
+  /// Resolves the symlinks in a host library's path. A path in a separate root file system is
+  /// returned unchanged, because [#toHostPath] has already resolved it.
   private Path resolveSymlinks(Path file) {
-    // A missing file has no real path.
+    // toRealPath fails for a missing file, so keep the original path in that case.
     return context.isHost() ? ExceptionTranslator.tryRead(file::toRealPath).orElse(file) : file;
   }
 
   private Optional<SystemPackage> findCondaOwner(String path) {
-    return Optional.ofNullable(readPinnedLibraries().get(path));
+    return Optional.ofNullable(readCondaLibraryOwners().get(path));
   }
 
-  /// Returns the file names of the libraries in a conda-forge package, including its ABI-versioned
-  /// subpackage such as `libxml2-16`.
+  /// Returns the file names of the libraries in a conda-forge package. Versioned subpackages count
+  /// too: `libxml2` includes `libxml2-16`.
   public List<String> listCondaLibraries(String packageName) {
-    return readPinnedLibraries().entrySet().stream()
+    return readCondaLibraryOwners().entrySet().stream()
         .filter(entry ->
             entry.getValue().name().matches("(lib)?" + Pattern.quote(packageName) + "(-?\\d+)?"))
         .map(entry -> entry.getKey().replaceFirst(".*/", ""))
@@ -107,9 +108,9 @@ public record SystemLibraries(ProcessExecutionContext context) {
         .toList();
   }
 
-  /// Maps the path of each library in a hermetic rootfs to its conda package. Returns an empty map
-  /// for any other system.
-  public SortedMap<String, SystemPackage> readPinnedLibraries() {
+  /// Maps the path of each library to the conda package that installed it. The map is empty except
+  /// in `--hermetic` builds.
+  public SortedMap<String, SystemPackage> readCondaLibraryOwners() {
     Path listFile = toHostPath("/" + RootfsDirectory.LIBRARIES_FILE);
     SortedMap<String, SystemPackage> ownersByPath = new TreeMap<>();
     try {

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.asaman.engine.execution.action.LazyInputDirectory;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.execution.sandbox.SandboxSpec.BindMount;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.formats.digest.Digest;
 
-/// Turns the inputs of an action into the mounts of its sandbox.
-final class SandboxInputs {
+/// Collects the bind mounts that make a build's input files visible in its sandbox.
+final class SandboxInputMounts {
   final List<BindMount> binds = new ArrayList<>();
   final List<BindMount> archives = new ArrayList<>();
 
@@ -24,14 +24,14 @@ final class SandboxInputs {
 
   private final Path scratch;
 
-  SandboxInputs(CacheStore store, Map<Digest, LazyInputDirectory> lazyInputs, Path scratch) {
+  SandboxInputMounts(CacheStore store, Map<Digest, LazyInputDirectory> lazyInputs, Path scratch) {
     this.store = store;
     this.lazyInputs = lazyInputs;
 
     this.scratch = scratch;
   }
 
-  /// Adds a mount under `workingDirectory` for each file and subdirectory of the Merkle directory
+  /// Adds a mount under `workingDirectory` for each file and subdirectory in the cached directory
   /// `inputs`.
   void add(Digest inputs, String workingDirectory) throws IOException {
     for (var input : new MerkleTreeStore(store).readEntries(inputs).entrySet()) {

@@ -14,8 +14,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.execution.action.ActionResult.OutputFile;
-import org.asaman.engine.execution.action.BuildStepCount;
+import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
+import org.asaman.engine.execution.action.BuildStepProgress;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.formats.archive.ArchiveLimits;
@@ -27,9 +27,9 @@ import org.asaman.formats.digest.Digest;
 /// Reads the output of a sandbox: the build log and a tar archive of the output directory.
 ///
 /// Both are streamed through pipes, so that a build needs no write access to any host file.
-final class SandboxOutput {
-  /// The archive reader needs no size limit, because [SizeLimitedStream] enforces one. The action's
-  /// timeout limits the time.
+final class SandboxOutputReader {
+  /// The limits for reading the tar archive of output files. The size is unlimited here, because
+  /// [SizeLimitedStream] already limits it.
   private static final ArchiveLimits ARCHIVE_LIMITS = new ArchiveLimits(Long.MAX_VALUE, 4096, 1000);
 
   private static final long MAX_BATCHED_LOG_BYTES = 1 << 20;
@@ -46,7 +46,7 @@ final class SandboxOutput {
   /// Starts reading the log and the archive on background threads.
   ///
   /// @param outputDirectory the prefix for the paths of the output files
-  SandboxOutput(
+  SandboxOutputReader(
       Process process,
       InputStream log,
       InputStream archive,
@@ -87,7 +87,7 @@ final class SandboxOutput {
     return totalBytes;
   }
 
-  Optional<BuildStepCount> progress() {
+  Optional<BuildStepProgress> progress() {
     return progressParser.progress();
   }
 
@@ -107,13 +107,14 @@ final class SandboxOutput {
     try {
       long _ = logTask.get(1, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException _) {
-      // Without a sandbox, an orphaned process may keep the pipe open. Its output is not needed.
+      // Use the log as read so far. Without a sandbox, an orphaned process may keep the pipe open
+      // forever.
     }
     return store.put(logTail.bytes());
   }
 
-  /// Waits for the archive, and returns the regular files directly in the output directory.
-  /// Symlinks and subdirectories are ignored.
+  /// Waits until the sandbox has sent all output files, and returns them. Symlinks and
+  /// subdirectories of the output directory are ignored.
   List<OutputFile> awaitOutputs() throws IOException, InterruptedException {
     try {
       return outputsTask.get(1, TimeUnit.MINUTES);

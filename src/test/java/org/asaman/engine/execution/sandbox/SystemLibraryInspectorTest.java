@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
-import org.asaman.engine.execution.sandbox.SystemLibraries.SystemPackage;
+import org.asaman.engine.execution.sandbox.SystemLibraryInspector.SystemPackage;
 import org.asaman.engine.host.process.ChildProcess;
 import org.asaman.engine.host.process.ProcessExecutionContext;
 import org.asaman.formats.digest.Digest;
@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests package lookups against a fake rootfs with a minimal dpkg database.
-final class SystemLibrariesTest {
+final class SystemLibraryInspectorTest {
   @TempDir Path rootfs;
 
   @Test
-  void findsOwningPackageUnderLibAndUsrLib() throws IOException {
+  void findsDebianPackageOfLibraryViaSymlinkedPath() throws IOException {
     Needed.require(Files.exists(Path.of("/usr/bin/dpkg-query")), "dpkg-query");
     Files.createDirectories(rootfs.resolve("usr/lib"));
     Files.createSymbolicLink(rootfs.resolve("lib"), Path.of("usr/lib"));
@@ -40,13 +40,13 @@ final class SystemLibrariesTest {
         Description: a library
         """);
     writeFile("var/lib/dpkg/info/libold1.list", "/.\n/lib\n/lib/libold.so.1.2\n");
-    SystemLibraries libraries = new SystemLibraries(new FakeRootfsContext(rootfs));
+    SystemLibraryInspector inspector = new SystemLibraryInspector(new FakeRootfsContext(rootfs));
     SystemPackage owner = new SystemPackage("deb", "small", "libold1", "2:1.2-3");
-    assertThat(libraries.findOwner("/lib/libold.so.1.2")).contains(owner);
-    assertThat(libraries.findOwner("/usr/lib/libold.so.1.2")).contains(owner);
-    assertThat(libraries.findOwner("/usr/lib/libother.so.1")).isEmpty();
-    assertThat(libraries.digest("/lib/libold.so.1")).contains(Digest.ofUtf8("old"));
-    assertThat(libraries.digest("/lib/libother.so.1")).isEmpty();
+    assertThat(inspector.findOwner("/lib/libold.so.1.2")).contains(owner);
+    assertThat(inspector.findOwner("/usr/lib/libold.so.1.2")).contains(owner);
+    assertThat(inspector.findOwner("/usr/lib/libother.so.1")).isEmpty();
+    assertThat(inspector.digest("/lib/libold.so.1")).contains(Digest.ofUtf8("old"));
+    assertThat(inspector.digest("/lib/libother.so.1")).isEmpty();
   }
 
   /// Runs the host's `dpkg-query` against the package database of the fake rootfs.

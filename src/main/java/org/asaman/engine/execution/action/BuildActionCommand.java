@@ -4,17 +4,18 @@ import build.bazel.remote.execution.v2.Reapi;
 import java.util.List;
 import java.util.SortedMap;
 
-/// A REAPI `Command`: the program that an action runs.
+/// The command line and environment of a build action. This is the `Command` of Bazel's Remote
+/// Execution API.
 ///
-/// @param workingDirectory relative to the input root
+/// @param workingDirectory relative to the root of the action's input files
 /// @param outputPaths relative to the working directory
-public record ActionCommand(
+public record BuildActionCommand(
     List<String> arguments,
     SortedMap<String, String> environment,
     String workingDirectory,
     List<String> outputPaths) {
 
-  public ActionCommand {
+  public BuildActionCommand {
     outputPaths = outputPaths.stream().sorted().toList();
   }
 

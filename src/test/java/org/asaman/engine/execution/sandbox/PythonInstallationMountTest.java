@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ActionResult;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionCommand;
+import org.asaman.engine.execution.action.BuildActionResult;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.host.cache.CacheStore;
@@ -22,12 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests which files in the interpreter's installation prefix a build can see.
-final class InterpreterPrefixMountTest {
+/// Tests which files under Python's `sys.prefix` a sandboxed build can see.
+final class PythonInstallationMountTest {
   @TempDir Path folder;
 
-  /// A prefix can contain secrets: virtual environments are often created in a project directory,
-  /// and Python is often installed into a home directory.
+  /// Python's `sys.prefix` can contain secrets, because it is often a project or home directory.
   @ParameterizedTest
   @CsvSource({
     "BWRAP,python3",
@@ -35,7 +34,7 @@ final class InterpreterPrefixMountTest {
     "BWRAP,/usr/bin/python3",
     "UNSHARE,/usr/bin/python3"
   })
-  void hidesUnrelatedFilesInInterpreterPrefix(SandboxKind kind, String python) throws Exception {
+  void hidesPrivateFilesInVirtualenvFromBuild(SandboxKind kind, String python) throws Exception {
     Path project = folder.resolve("a project");
     runOnHost(python, "-m", "venv", "--without-pip", project.toString());
     for (String secret : List.of(".ssh/key", "share/keyrings/login", "ssl/private.pem", "notes")) {
@@ -82,23 +81,23 @@ final class InterpreterPrefixMountTest {
     try (CacheStore store = CacheStore.open(folder.resolve("store"))) {
       MerkleTreeBuilder tree = new MerkleTreeBuilder();
       tree.addFile("tmp/work/script.py", store.put(script.getBytes(UTF_8)));
-      ActionCommand command =
-          new ActionCommand(
+      BuildActionCommand command =
+          new BuildActionCommand(
               List.of(python.executable().toString(), "script.py"),
               new TreeMap<>(Map.of("PATH", "/usr/bin:/bin")),
               "tmp/work",
               List.of("out"));
       Digest commandDigest = store.put(command.toBytes());
-      LocalExecutor executor =
-          LocalExecutor.create(
+      LocalActionExecutor executor =
+          LocalActionExecutor.create(
               store,
               kind,
               List.of(python.basePrefix(), python.prefix()),
               SystemToolchain.NONE,
               System.getenv());
-      ActionResult result =
+      BuildActionResult result =
           executor.execute(
-              new Action(
+              new BuildAction(
                   commandDigest,
                   tree.store(store),
                   "",

@@ -18,16 +18,17 @@ import org.asaman.engine.host.files.UnixFileStat;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.ExceptionTranslator;
 
-/// Caches extracted directories, and verifies each one before a run uses it.
+/// Caches extracted directories, such as toolchains, and checks them for corruption before use.
 ///
-/// A build may mistake a corrupt compiler for a missing one, and silently omit an extension. The
-/// check therefore covers the names, contents, modes and symlink targets of all entries. A corrupt
-/// directory is removed, and the caller extracts it again.
+/// The check matters because a build may treat a corrupt compiler as missing, and silently omit a C
+/// extension. It covers file names, contents, modes and symlink targets. A corrupt directory is
+/// deleted, so that the caller extracts it again.
 ///
 /// @param section the subdirectory of the cache, such as `roots`
-public record VerifiedDirectoryCache(
+public record ExtractedDirectoryCache(
     CacheStore store, String section, FileDigestCache digestCache) {
-  /// Returns a cached directory if it is unchanged since [#put], or if its tree hash equals `name`.
+  /// Returns the cached directory `name`, or empty if it is missing or corrupt. The directory is
+  /// intact if its hash was recorded by [#put], or equals `name`.
   public Optional<Path> find(String name) {
     Optional<Path> folder =
         find(
@@ -40,9 +41,10 @@ public record VerifiedDirectoryCache(
     return folder;
   }
 
-  /// Returns a cached directory if its files and symlinks match `treeDigest` exactly. Empty
-  /// subdirectories and directory modes are not checked, so this directory must not be exposed to a
-  /// build directly.
+  /// Returns the cached directory `name` if its files and symlinks match `treeDigest`.
+  ///
+  /// Do not mount the result into a sandbox. Empty subdirectories and directory modes are not
+  /// checked, and they could affect a build.
   public Optional<Path> findWithExactFiles(String name, Digest treeDigest) {
     return find(name, /* includeDirectories= */ false, treeDigest::equals);
   }
@@ -59,12 +61,13 @@ public record VerifiedDirectoryCache(
               return true;
             }
           } catch (NoSuchFileException | NotDirectoryException | AccessDeniedException _) {
-            // These errors also indicate corruption. Others, such as too many open files, do not.
+            // A missing or inaccessible entry means that the directory is corrupt. Other I/O
+            // errors, such as too many open files, do not.
           } catch (IOException e) {
             throw store.ioError(e);
           }
-          // Keep the directory if another run has replaced it meanwhile, as that run may be
-          // building in it.
+          // Delete the corrupt directory only if its inode is unchanged. Otherwise another process
+          // has already replaced it, and may be using the new one.
           if (inode.equals(inode(folder))) {
             store.removeFolder(folder);
           }
@@ -89,8 +92,8 @@ public record VerifiedDirectoryCache(
         : store.commitFolder(folder, section, name);
   }
 
-  /// Returns the cache key that marks `treeDigest` as valid content for `name`. A name can have
-  /// several valid trees, because concurrent runs may compile different bytecode.
+  /// Returns the cache key that records `treeDigest` as a valid hash for the directory `name`.
+  /// Several hashes can be valid, because concurrent runs may generate different `.pyc` files.
   private Digest integrityKey(String name, Digest treeDigest) {
     return Digest.ofLines("folder seal 1", section, name, treeDigest.toString());
   }
@@ -106,13 +109,13 @@ public record VerifiedDirectoryCache(
       return digest(scanEntries(folder, UnixFileStat.of(folder)));
     }
 
-    private static Digest digest(SortedMap<String, MerkleDirectory.Node> nodes) {
-      return Digest.of(new MerkleDirectory(nodes).toBytes());
+    private static Digest digest(SortedMap<String, MerkleTreeDirectory.Node> nodes) {
+      return Digest.of(new MerkleTreeDirectory(nodes).toBytes());
     }
 
-    private SortedMap<String, MerkleDirectory.Node> scanEntries(
+    private SortedMap<String, MerkleTreeDirectory.Node> scanEntries(
         Path folder, UnixFileStat folderStatus) throws IOException {
-      SortedMap<String, MerkleDirectory.Node> nodes = new TreeMap<>();
+      SortedMap<String, MerkleTreeDirectory.Node> nodes = new TreeMap<>();
       if (includeDirectories && !folderStatus.hasStandardMode()) {
         addModeMarker(nodes, "", folderStatus);
       }
@@ -122,17 +125,17 @@ public record VerifiedDirectoryCache(
           UnixFileStat status = UnixFileStat.of(entry);
           if (status.isSymlink()) {
             nodes.put(
-                name, new MerkleDirectory.Node.Link(Files.readSymbolicLink(entry).toString()));
+                name, new MerkleTreeDirectory.Node.Link(Files.readSymbolicLink(entry).toString()));
           } else if (status.isDirectory()) {
-            SortedMap<String, MerkleDirectory.Node> children = scanEntries(entry, status);
+            SortedMap<String, MerkleTreeDirectory.Node> children = scanEntries(entry, status);
             if (includeDirectories || !children.isEmpty()) {
-              nodes.put(name, new MerkleDirectory.Node.Folder(digest(children)));
+              nodes.put(name, new MerkleTreeDirectory.Node.Folder(digest(children)));
             }
           } else {
             if (status.isRegularFile()) {
               nodes.put(
                   name,
-                  new MerkleDirectory.Node.File(digestFile(entry, status), status.isExecutable()));
+                  new MerkleTreeDirectory.Node.File(digestFile(entry, status), status.isExecutable()));
             }
             if (!status.isRegularFile() || !status.hasStandardMode()) {
               addModeMarker(nodes, name, status);
@@ -143,12 +146,12 @@ public record VerifiedDirectoryCache(
       return nodes;
     }
 
-    /// Records an unusual file mode, which a [MerkleDirectory] cannot express, as an extra entry
-    /// whose name no real file can have.
+    /// Makes an unusual file mode change the tree's hash. The tree has no field for modes, so this
+    /// adds a fake entry `NAME/mode`. The slash prevents a clash with any file name.
     private static void addModeMarker(
-        Map<String, MerkleDirectory.Node> nodes, String name, UnixFileStat status) {
+        Map<String, MerkleTreeDirectory.Node> nodes, String name, UnixFileStat status) {
       nodes.put(
-          name + "/mode", new MerkleDirectory.Node.Link(Integer.toOctalString(status.mode())));
+          name + "/mode", new MerkleTreeDirectory.Node.Link(Integer.toOctalString(status.mode())));
     }
 
     private Digest digestFile(Path file, UnixFileStat status) throws IOException {

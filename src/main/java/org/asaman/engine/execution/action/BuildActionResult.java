@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.Optional;
 import org.asaman.formats.digest.Digest;
 
-/// A REAPI `ActionResult`: the output files, exit code and log of an action.
+/// The output files, exit code and log of a build action. This is the `ActionResult` of Bazel's
+/// Remote Execution API.
 ///
 /// @param outputs the output files, with paths relative to the working directory
 /// @param log the interleaved standard output and standard error
 /// @param worker the name of the sandbox that ran the action, or [#REMOTE_WORKER]
 /// @param seconds the run time, or 0 if unknown
-public record ActionResult(
+public record BuildActionResult(
     List<OutputFile> outputs, int exitCode, Digest log, String worker, long seconds) {
 
-  /// The worker name of a result from another machine, whose sandbox is unknown.
+  /// The value of `worker` if another machine ran the action, so that the sandbox is unknown.
   public static final String REMOTE_WORKER = "remote";
 
-  /// A regular file that the action wrote to an output path.
   public record OutputFile(String path, Digest digest, boolean executable) {}
 
-  public ActionResult {
+  public BuildActionResult {
     outputs = outputs.stream().sorted(Comparator.comparing(OutputFile::path)).toList();
   }
 
@@ -37,7 +37,7 @@ public record ActionResult(
     Reapi.ActionResult.Builder message =
         Reapi.ActionResult.newBuilder()
             .setExitCode(exitCode)
-            .setStdoutDigest(DigestProtos.toProto(log))
+            .setStdoutDigest(DigestProtobufConverter.toProto(log))
             .setExecutionMetadata(
                 Reapi.ExecutedActionMetadata.newBuilder()
                     .setWorker(worker)
@@ -46,25 +46,25 @@ public record ActionResult(
       message.addOutputFiles(
           Reapi.OutputFile.newBuilder()
               .setPath(file.path())
-              .setDigest(DigestProtos.toProto(file.digest()))
+              .setDigest(DigestProtobufConverter.toProto(file.digest()))
               .setIsExecutable(file.executable()));
     }
     return message.build();
   }
 
-  public static ActionResult parse(byte[] bytes) throws IOException {
+  public static BuildActionResult parse(byte[] bytes) throws IOException {
     Reapi.ActionResult message = Reapi.ActionResult.parseFrom(bytes);
     List<OutputFile> outputs = new ArrayList<>();
     for (Reapi.OutputFile file : message.getOutputFilesList()) {
       outputs.add(
           new OutputFile(
-              file.getPath(), DigestProtos.fromProto(file.getDigest()), file.getIsExecutable()));
+              file.getPath(), DigestProtobufConverter.fromProto(file.getDigest()), file.getIsExecutable()));
     }
     Reapi.ExecutedActionMetadata metadata = message.getExecutionMetadata();
-    return new ActionResult(
+    return new BuildActionResult(
         outputs,
         message.getExitCode(),
-        DigestProtos.fromProto(message.getStdoutDigest()),
+        DigestProtobufConverter.fromProto(message.getStdoutDigest()),
         metadata.getWorker(),
         metadata.getVirtualExecutionDuration().getSeconds());
   }

@@ -6,19 +6,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.formats.digest.Digest;
 import org.junit.jupiter.api.Test;
 
-/// Pins the serialized form of actions, because any change would invalidate all cached results.
-final class ActionTest {
+/// Checks that the digests of build actions never change, because a change would invalidate all
+/// cached results.
+final class BuildActionTest {
   private static final Digest SAMPLE_DIGEST = Digest.ofUtf8("x");
   private static final Digest EMPTY_DIGEST = Digest.ofUtf8("");
 
   @Test
   void directoryDigestIsStable() {
-    MerkleDirectory folder =
-        new MerkleDirectory(
+    MerkleTreeDirectory folder =
+        new MerkleTreeDirectory(
             new TreeMap<>(
                 Map.of(
                     "ü", new Node.File(SAMPLE_DIGEST, /* executable= */ true),
@@ -33,8 +34,8 @@ final class ActionTest {
 
   @Test
   void commandDigestIsStable() {
-    ActionCommand command =
-        new ActionCommand(
+    BuildActionCommand command =
+        new BuildActionCommand(
             List.of("a", "", "c\n"),
             new TreeMap<>(Map.of("A", "", "B", "x y")),
             "tmp/w",
@@ -45,8 +46,8 @@ final class ActionTest {
 
   @Test
   void actionDigestIsStable() {
-    Action action =
-        new Action(
+    BuildAction action =
+        new BuildAction(
             SAMPLE_DIGEST,
             EMPTY_DIGEST,
             "salt\nü",
@@ -56,8 +57,8 @@ final class ActionTest {
         .hasToString("d7168c09585fe52a14802578f1841751358aa8e256d93a1172b057944fcb2f6f/147");
     ExecutionProperties properties =
         ExecutionProperties.DEFAULT.with("network", "").with("x", "true");
-    Action actionWithProperties =
-        new Action(SAMPLE_DIGEST, SAMPLE_DIGEST, "", properties, Duration.ofSeconds(4));
+    BuildAction actionWithProperties =
+        new BuildAction(SAMPLE_DIGEST, SAMPLE_DIGEST, "", properties, Duration.ofSeconds(4));
     assertThat(actionWithProperties.digest())
         .hasToString("32ee5dfa4cbce715e70a7a5af0e5d31d6525f82a192ef08eea12c6c4e54f0518/166");
   }

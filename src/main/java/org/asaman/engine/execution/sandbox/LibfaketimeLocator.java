@@ -7,19 +7,19 @@ import java.util.stream.Stream;
 
 /// Locates libfaketime, which gives a sandbox a fake clock.
 ///
-/// Statically linked programs still see the real clock, and the kernel still sets real file
-/// timestamps. The Rust compiler hangs under libfaketime.
-public final class Libfaketime {
+/// The library has limits: it affects neither statically linked programs nor the file timestamps
+/// that the kernel sets, and it makes the Rust compiler hang.
+public final class LibfaketimeLocator {
   private static final String LIBRARY_NAME = "libfaketimeMT.so.1";
 
-  private Libfaketime() {}
+  private LibfaketimeLocator() {}
 
   /// Returns an installation hint if the host lacks libfaketime, and otherwise empty.
   public static Optional<String> unavailableReason() {
     return findOnHost().isPresent() ? Optional.empty() : Optional.of("install libfaketime");
   }
 
-  /// Finds libfaketime in a rootfs made of conda packages.
+  /// Looks for libfaketime at the path where its conda package installs it in `rootfs`.
   static Optional<Path> findInRootfs(RootfsDirectory rootfs) {
     return Optional.of(rootfs.resolve("/usr/lib/faketime/" + LIBRARY_NAME))
         .filter(Files::isRegularFile);
@@ -29,7 +29,7 @@ public final class Libfaketime {
     return Stream.of("/usr/lib", "/usr/lib64", "/usr/local/lib")
         .map(Path::of)
         .flatMap(folder ->
-            Stream.concat(Stream.of(folder), HostMounts.listMatching(folder, "*-linux-*")))
+            Stream.concat(Stream.of(folder), SandboxSystemMounts.listMatching(folder, "*-linux-*")))
         .flatMap(folder ->
             Stream.of(
                 folder.resolve("faketime").resolve(LIBRARY_NAME), folder.resolve(LIBRARY_NAME)))

@@ -6,8 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.asaman.formats.digest.Digest;
 
-/// A REAPI `Directory`: the entries of one directory in a Merkle tree, by name.
-public record MerkleDirectory(SortedMap<String, Node> nodes) {
+/// The entries of one directory in a Merkle tree, by name. This is the `Directory` of Bazel's
+/// Remote Execution API.
+public record MerkleTreeDirectory(SortedMap<String, Node> nodes) {
 
   public sealed interface Node {
     record File(Digest content, boolean executable) implements Node {
@@ -19,8 +20,8 @@ public record MerkleDirectory(SortedMap<String, Node> nodes) {
 
     /// A subdirectory.
     ///
-    /// @param message the digest of the subdirectory's REAPI `Directory` message (this name is
-    ///   stored, and must not change)
+    /// @param message the digest of the serialized subdirectory. Do not rename this field: its name
+    ///   is part of stored data.
     record Folder(Digest message) implements Node {}
 
     record Link(String target) implements Node {}
@@ -34,13 +35,13 @@ public record MerkleDirectory(SortedMap<String, Node> nodes) {
             directory.addFiles(
                 Reapi.FileNode.newBuilder()
                     .setName(name)
-                    .setDigest(DigestProtos.toProto(content))
+                    .setDigest(DigestProtobufConverter.toProto(content))
                     .setIsExecutable(executable));
         case Node.Folder(Digest digest) ->
             directory.addDirectories(
                 Reapi.DirectoryNode.newBuilder()
                     .setName(name)
-                    .setDigest(DigestProtos.toProto(digest)));
+                    .setDigest(DigestProtobufConverter.toProto(digest)));
         case Node.Link(String target) ->
             directory.addSymlinks(Reapi.SymlinkNode.newBuilder().setName(name).setTarget(target));
       }
@@ -48,19 +49,19 @@ public record MerkleDirectory(SortedMap<String, Node> nodes) {
     return directory.build().toByteArray();
   }
 
-  public static MerkleDirectory parse(byte[] bytes) throws IOException {
+  public static MerkleTreeDirectory parse(byte[] bytes) throws IOException {
     Reapi.Directory directory = Reapi.Directory.parseFrom(bytes);
     SortedMap<String, Node> nodes = new TreeMap<>();
     for (var file : directory.getFilesList()) {
-      Digest content = DigestProtos.fromProto(file.getDigest());
+      Digest content = DigestProtobufConverter.fromProto(file.getDigest());
       nodes.put(file.getName(), new Node.File(content, file.getIsExecutable()));
     }
     for (var folder : directory.getDirectoriesList()) {
-      nodes.put(folder.getName(), new Node.Folder(DigestProtos.fromProto(folder.getDigest())));
+      nodes.put(folder.getName(), new Node.Folder(DigestProtobufConverter.fromProto(folder.getDigest())));
     }
     directory
         .getSymlinksList()
         .forEach(link -> nodes.put(link.getName(), new Node.Link(link.getTarget())));
-    return new MerkleDirectory(nodes);
+    return new MerkleTreeDirectory(nodes);
   }
 }

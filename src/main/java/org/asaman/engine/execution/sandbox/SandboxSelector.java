@@ -23,10 +23,11 @@ import org.asaman.formats.problem.Problem;
 
 /// Finds the strongest sandbox that works on this machine, by launching each candidate in turn.
 ///
-/// @param isSystemTrusted true if the programs in `hostMounts` may be used to set up the sandbox
-record SandboxProbe(
+/// @param isSystemTrusted true if the mounted programs are the host's own, and can safely be used
+///   to set up the sandbox
+record SandboxSelector(
     CacheStore store,
-    HostMounts hostMounts,
+    SandboxSystemMounts systemMounts,
     boolean isSystemTrusted,
     SandboxLimits limits,
     Map<String, String> environment) {
@@ -45,9 +46,9 @@ record SandboxProbe(
     return selectSandbox(kind, UnaryOperator.identity());
   }
 
-  /// Returns a launcher for the first candidate that works, and throws if none does.
+  /// Returns a launcher for the first sandbox that works, and throws if none does.
   ///
-  /// @param adapter maps each candidate to the variant to try, as [Sandbox#forPinnedRootfs] does
+  /// @param adapter adjusts each sandbox before it is tried, for example for `--hermetic` builds
   SandboxLauncher selectSandbox(SandboxKind kind, UnaryOperator<Sandbox> adapter) {
     if (OperatingSystem.current() != OperatingSystem.LINUX) {
       throw new AsamanException(
@@ -69,7 +70,7 @@ record SandboxProbe(
     for (Sandbox candidate : candidates) {
       candidate.prepare();
       SandboxLauncher launcher =
-          new SandboxLauncher(hostMounts, candidate, limits, SandboxLauncher.isRoot());
+          new SandboxLauncher(systemMounts, candidate, limits, SandboxLauncher.isRoot());
       Optional<String> failure = findLaunchFailure(launcher);
       if (failure.isEmpty()) {
         return launcher;
@@ -141,8 +142,9 @@ record SandboxProbe(
               ExecutionProperties.DEFAULT);
       ChildProcess.ProcessResult result =
           launcher.createProcess(spec, scratch.path(), "", PROBE_TIMEOUT).run();
-      // A noexec cache does not matter if a namespace sandbox has failed: the fallback, Landlock,
-      // copies the tools out of the cache.
+      // This sandbox runs tools from the cache directory, which must not be mounted noexec. Skip
+      // the check if bubblewrap or unshare failed: Landlock is tried next, and copies the tools
+      // elsewhere.
       if (buildDirectory == null
           && (result.exitCode() == 0 || !launcher.sandbox().hasNamespaces())) {
         NoexecMountCheck.requireExecAllowed(
@@ -161,10 +163,10 @@ record SandboxProbe(
     }
   }
 
-  /// Returns a probe for a root file system, whose programs are not trusted to set up the sandbox.
-  static SandboxProbe forRootfs(
-      CacheStore store, HostMounts rootfsMounts, Map<String, String> environment) {
-    return new SandboxProbe(
+  /// Returns a selector for builds in an untrusted root file system, such as a container image.
+  static SandboxSelector forRootfs(
+      CacheStore store, SandboxSystemMounts rootfsMounts, Map<String, String> environment) {
+    return new SandboxSelector(
         store, rootfsMounts, /* isSystemTrusted= */ false, SandboxLimits.forHost(), environment);
   }
 }

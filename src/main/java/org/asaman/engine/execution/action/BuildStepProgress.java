@@ -5,4 +5,4 @@ import java.util.OptionalInt;
 /// The progress of a build, as parsed from its log.
 ///
 /// @param total empty if the log does not report the number of steps
-public record BuildStepCount(int done, OptionalInt total) {}
+public record BuildStepProgress(int done, OptionalInt total) {}

@@ -21,16 +21,16 @@ import org.asaman.engine.host.files.FilePermissions;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
-/// The read-only system mounts that every sandbox gets.
+/// The read-only mounts that provide the operating system inside a sandbox.
 ///
-/// For the host, these are the system directories, the files in `/etc` that toolchains read, and
-/// parts of interpreters and toolchains installed elsewhere (see [#PREFIX_GLOBS]). A rootfs is
-/// mounted whole.
+/// By default they come from the host: directories such as `/usr`, a few files in `/etc`, and the
+/// Python and Rust installations. With `--root` or `--hermetic`, they come from a separate root
+/// file system (rootfs).
 ///
 /// @param networkBinds DNS configuration and certificates, mounted only if the sandbox has network
 ///   access
 /// @param libfaketime the libfaketime library of the rootfs, if it has one
-record HostMounts(
+record SandboxSystemMounts(
     List<BindMount> binds,
     List<BindMount> networkBinds,
     Map<String, String> symlinks,
@@ -47,9 +47,9 @@ record HostMounts(
 
   private static final String NETWORK_CONFIG_GLOB = "{resolv.conf,ssl,pki,ca-certificates}";
 
-  /// The entries to mount from the installation prefix of Python, PyPy, conda or Rust, as a glob
-  /// per subdirectory. A prefix can be a project or home directory, whose other files a build must
-  /// not see.
+  /// Selects the parts of a Python, PyPy, conda or Rust installation to mount, with one glob per
+  /// subdirectory. Mounting everything could expose private files, because Python may be installed
+  /// directly in a project or home directory.
   private static final Map<String, String> PREFIX_GLOBS =
       Map.of(
           "",
@@ -60,14 +60,16 @@ record HostMounts(
           "ssl",
           "{cacert.pem,cert.pem,openssl.cnf}");
 
-  /// The files in `/etc` that a sandbox may replace with its own version.
+  /// The files in `/etc` that asaman may mount over, for example to fake the user name or the
+  /// clock.
   private static final List<String> OVERRIDABLE_ETC_FILES =
       List.of("passwd group hosts nsswitch.conf resolv.conf ld.so.preload faketimerc".split(" "));
 
-  /// Returns the mounts for the host system, plus the needed parts of any installation `prefixes`
-  /// outside the system directories. Prefixes are mounted at their real paths, and the symlinks
-  /// that lead to them are recreated in the sandbox.
-  static HostMounts forHost(List<Path> prefixes) {
+  /// Returns the mounts for a build that uses the host's operating system.
+  ///
+  /// @param prefixes Python or Rust installations to mount as well, such as `/opt/python`. If such
+  ///   a path contains symlinks, they are recreated in the sandbox.
+  static SandboxSystemMounts forHost(List<Path> prefixes) {
     List<SymlinkChain> chains = prefixes.stream().distinct().map(SymlinkChain::resolve).toList();
     Stream<Path> prefixEntries =
         chains.stream()
@@ -87,21 +89,21 @@ record HostMounts(
         .withSymlinks(chains);
   }
 
-  private HostMounts withSymlinks(List<SymlinkChain> chains) {
+  private SandboxSystemMounts withSymlinks(List<SymlinkChain> chains) {
     Map<String, String> mergedSymlinks = new TreeMap<>(symlinks);
     chains.stream()
         .flatMap(chain -> chain.links().stream())
         .filter(link -> !link.equals(Path.of("/tmp"))) // The sandbox has its own /tmp.
         .filter(link -> binds.stream().noneMatch(bind -> link.startsWith(bind.target())))
         .forEach(link -> mergedSymlinks.put(link.toString(), RootfsDirectory.readSymlink(link)));
-    return new HostMounts(binds, networkBinds, mergedSymlinks, libfaketime);
+    return new SandboxSystemMounts(binds, networkBinds, mergedSymlinks, libfaketime);
   }
 
-  /// Returns the mounts for a rootfs. The only host file is `resolv.conf`, for sandboxes with
-  /// network access.
+  /// Returns the mounts for a build that uses `rootfs` instead of the host's operating system. Only
+  /// `resolv.conf` comes from the host, and only if the build has network access.
   ///
-  /// @param etcCopy a directory to create, which is mounted as `/etc`
-  static HostMounts forRootfs(Path etcCopy, RootfsDirectory rootfs) throws IOException {
+  /// @param etcCopy a new directory that receives a copy of the rootfs's `/etc`
+  static SandboxSystemMounts forRootfs(Path etcCopy, RootfsDirectory rootfs) throws IOException {
     copyEtc(rootfs.folder().resolve("etc"), FilePermissions.createPublicFolder(etcCopy));
     return of(
         listMatching(rootfs.folder(), "*")
@@ -111,11 +113,12 @@ record HostMounts(
                     String.valueOf(entry.getFileName()))),
         List.of(new BindMount(etcCopy, "/etc")),
         bindAtSamePaths(listMatching(ETC, "resolv.conf")),
-        Libfaketime.findInRootfs(rootfs));
+        LibfaketimeLocator.findInRootfs(rootfs));
   }
 
-  /// Copies the `/etc` of a rootfs, with an empty placeholder for each of [#OVERRIDABLE_ETC_FILES].
-  /// A bind mount needs an existing mount point, and none can be created once `/etc` is read-only.
+  /// Copies the `/etc` of a root file system, but leaves files such as `passwd` empty. asaman later
+  /// mounts its own versions over them. The empty files must be created now, because `/etc` is
+  /// read-only by then.
   private static void copyEtc(Path source, Path target) throws IOException {
     if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
       try (Stream<Path> files = Files.walk(source)) {
@@ -142,7 +145,7 @@ record HostMounts(
 
   /// Creates mounts that place each of `topLevelEntries` directly under `/`. An entry that is a
   /// symlink stays a symlink.
-  private static HostMounts of(
+  private static SandboxSystemMounts of(
       Stream<Path> topLevelEntries,
       List<BindMount> extraBinds,
       List<BindMount> networkBinds,
@@ -158,7 +161,7 @@ record HostMounts(
       }
     });
     binds.addAll(extraBinds);
-    return new HostMounts(binds, networkBinds, symlinks, libfaketime);
+    return new SandboxSystemMounts(binds, networkBinds, symlinks, libfaketime);
   }
 
   /// Lists the entries of `folder` that match `glob`, or nothing if the folder does not exist.
@@ -176,10 +179,10 @@ record HostMounts(
     return paths.filter(Files::exists).map(path -> new BindMount(path, path.toString())).toList();
   }
 
-  /// Returns these mounts plus the system files specific to one sandbox.
+  /// Returns a copy with the extra mounts that `spec` needs, such as a generated `/etc/passwd`.
   ///
-  /// @param scratch a directory for generated files such as `/etc/passwd`
-  HostMounts forSandbox(SandboxSpec spec, Path scratch) throws IOException {
+  /// @param scratch receives the generated files
+  SandboxSystemMounts forSandbox(SandboxSpec spec, Path scratch) throws IOException {
     List<BindMount> sandboxBinds = new ArrayList<>(binds);
     if (spec.properties().hasNetwork()) {
       sandboxBinds.addAll(networkBinds);
@@ -187,11 +190,11 @@ record HostMounts(
     sandboxBinds.addAll(
         new SimulatedMachine(spec.properties()).writeSystemFiles(scratch, libfaketime));
     sandboxBinds.addAll(spec.systemBinds());
-    return new HostMounts(sandboxBinds, List.of(), symlinks, libfaketime);
+    return new SandboxSystemMounts(sandboxBinds, List.of(), symlinks, libfaketime);
   }
 
-  /// Returns the parent directories of all mount points and symlinks. They must be created
-  /// explicitly, because bubblewrap would make them accessible only to root.
+  /// Returns the parent directories of all mount points and symlinks, for the caller to create. If
+  /// bubblewrap created them implicitly, only root could access them.
   SortedSet<String> parentDirectories() {
     return Stream.concat(binds.stream().map(BindMount::target), symlinks.keySet().stream())
         .map(path -> String.valueOf(Path.of(path).getParent()))

@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionCommand;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionCommand;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.MerkleTreeBuilder;
 import org.asaman.engine.execution.remote.ActionResultCache;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests that every kind of sandbox gives the same guarantees.
-final class LocalExecutorTest {
+final class LocalActionExecutorTest {
   private static final String WORKING_DIRECTORY = "tmp/pip-wheel-build/demo-1.0";
 
   @TempDir Path folder;
@@ -59,7 +59,7 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void providesFixedUserHostNameAndEnvironment(SandboxKind kind) throws Exception {
+  void runsBuildWithFixedUidHostnameAndEnvironment(SandboxKind kind) throws Exception {
     String output =
         run(
             kind,
@@ -99,7 +99,7 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void sandboxSetupIgnoresProgramsFromBuildEnvironment(SandboxKind kind) throws Exception {
+  void buildCannotShadowSandboxSetupPrograms(SandboxKind kind) throws Exception {
     String output =
         run(
             kind,
@@ -111,7 +111,7 @@ final class LocalExecutorTest {
   @ParameterizedTest
   @EnumSource
   void passesStdinWithoutCachingIt(SandboxKind kind) throws Exception {
-    ActionResult result =
+    BuildActionResult result =
         execute(
             kind, "tr a-z A-Z", Duration.ofSeconds(60), ExecutionProperties.DEFAULT, "password\n");
     assertThat(readText(result.log())).isEqualTo("PASSWORD\n");
@@ -125,7 +125,7 @@ final class LocalExecutorTest {
   @ParameterizedTest
   @EnumSource
   void collectsFilesFromOutputDirectory(SandboxKind kind) throws Exception {
-    ActionResult result =
+    BuildActionResult result =
         execute(
             kind,
             "echo made > out/made; chmod 755 out/made; ln -s /etc/passwd out/link; mkdir out/dir",
@@ -140,22 +140,22 @@ final class LocalExecutorTest {
 
   @Test
   void logOutputResetsIdleTimeout() throws Exception {
-    ActionTimeout timeout = new ActionTimeout(Duration.ofSeconds(4), Duration.ofMinutes(5));
+    BuildTimeouts timeout = new BuildTimeouts(Duration.ofSeconds(4), Duration.ofMinutes(5));
     String script = "for step in $(seq 25); do echo $step; sleep 0.2; done; sleep 200";
 
-    ActionResult result =
+    BuildActionResult result =
         execute(SandboxKind.NONE, script, timeout, ExecutionProperties.DEFAULT, "");
 
-    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
+    assertThat(result.exitCode()).isEqualTo(BuildActionExecutor.TIMED_OUT);
     assertThat(readText(result.log())).contains("25\n");
   }
 
   @ParameterizedTest
   @EnumSource
   void killsBuildOnTimeout(SandboxKind kind) throws Exception {
-    ActionResult result =
+    BuildActionResult result =
         execute(kind, "echo began; (sleep 300 &) ; sleep 300", Duration.ofSeconds(2));
-    assertThat(result.exitCode()).isEqualTo(ActionExecutor.TIMED_OUT);
+    assertThat(result.exitCode()).isEqualTo(BuildActionExecutor.TIMED_OUT);
     assertThat(readText(result.log())).startsWith("began\n");
   }
 
@@ -163,12 +163,12 @@ final class LocalExecutorTest {
   @EnumSource
   void enforcesOutputLimitsEvenIfBuildExitsQuickly(SandboxKind kind) throws Exception {
     limits = new SandboxLimits(limits.memoryBytes(), limits.fileBytes(), 4096, 1 << 20, 1 << 20);
-    ActionResult largeFilesResult =
+    BuildActionResult largeFilesResult =
         execute(kind, "truncate -s 700K out/a; truncate -s 700K out/b", Duration.ofMinutes(1));
-    assertThat(largeFilesResult.exitCode()).isEqualTo(ActionExecutor.OUTPUT_LIMIT_EXCEEDED);
+    assertThat(largeFilesResult.exitCode()).isEqualTo(BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED);
     assertThat(largeFilesResult.outputs()).isEmpty();
-    ActionResult largeLogResult = execute(kind, "yes | head -c 2M", Duration.ofMinutes(1));
-    assertThat(largeLogResult.exitCode()).isEqualTo(ActionExecutor.OUTPUT_LIMIT_EXCEEDED);
+    BuildActionResult largeLogResult = execute(kind, "yes | head -c 2M", Duration.ofMinutes(1));
+    assertThat(largeLogResult.exitCode()).isEqualTo(BuildActionExecutor.OUTPUT_LIMIT_EXCEEDED);
   }
 
   @ParameterizedTest
@@ -181,25 +181,25 @@ final class LocalExecutorTest {
     assertThat(execute(kind, memoryHog.repeat(2) + "sleep 2", Duration.ofMinutes(1)).exitCode())
         .isZero();
     assertThat(execute(kind, memoryHog.repeat(8) + "wait", Duration.ofMinutes(1)).exitCode())
-        .isEqualTo(ActionExecutor.RESOURCE_LIMIT_EXCEEDED);
+        .isEqualTo(BuildActionExecutor.RESOURCE_LIMIT_EXCEEDED);
   }
 
   @ParameterizedTest
   @EnumSource
-  void collectsOnlyTopLevelRegularFiles(SandboxKind kind) throws Exception {
+  void collectsOnlyTopLevelRegularFilesAsOutputs(SandboxKind kind) throws Exception {
     String script =
         """
         cd out; mkfifo pipe; ln -s /etc/passwd link; mkdir folder; echo x > folder/deep
         echo x > one; ln one two
         """;
-    ActionResult result = execute(kind, script, Duration.ofMinutes(1));
+    BuildActionResult result = execute(kind, script, Duration.ofMinutes(1));
     assertThat(result.outputs())
-        .extracting(ActionResult.OutputFile::path)
+        .extracting(BuildActionResult.OutputFile::path)
         .containsExactly("out/one", "out/two");
   }
 
   @Test
-  void landlockSimulatesHostNameCpusAndKernel() throws Exception {
+  void fakesHostnameCpuCountAndKernelUnderLandlock() throws Exception {
     ExecutionProperties properties =
         ExecutionProperties.DEFAULT
             .with(ExecutionProperties.HOST_NAME, "elsewhere")
@@ -227,7 +227,7 @@ final class LocalExecutorTest {
 
   @Test
   void keepsOnlyTailOfLongLog() throws Exception {
-    ActionResult result =
+    BuildActionResult result =
         execute(SandboxKind.AUTO, "yes | head -c 50M; echo end", Duration.ofMinutes(1));
     assertThat(result.log().size()).isEqualTo(16L << 20);
     assertThat(readText(result.log())).endsWith("y\nend\n");
@@ -237,7 +237,7 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE"})
-  void exposesInterpreterInstalledUnderTmp(SandboxKind kind) throws Exception {
+  void buildCanReadPythonInstalledUnderTmp(SandboxKind kind) throws Exception {
     Path interpreter = Files.createTempDirectory(Path.of("/tmp"), "it's an interpreter ");
     try {
       Files.setPosixFilePermissions(interpreter, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -253,7 +253,7 @@ final class LocalExecutorTest {
   }
 
   @Test
-  void serializesUnsandboxedBuildsInSameDirectory() throws Exception {
+  void unsandboxedBuildsInSameDirectoryRunOneAtATime() throws Exception {
     String script = "mkdir there && sleep 0.2 && rmdir there";
     List<Thread> threads = new ArrayList<>();
     List<Object> outcomes = Collections.synchronizedList(new ArrayList<>());
@@ -286,7 +286,7 @@ final class LocalExecutorTest {
   }
 
   @Test
-  void deletesDirectoryAfterUnsandboxedBuild() throws Exception {
+  void deletesWorkingDirectoryAfterUnsandboxedBuild() throws Exception {
     String output = run(SandboxKind.NONE, "pwd; cat input/a.txt; echo $GREETING");
     assertThat(output.lines()).containsExactly("/" + WORKING_DIRECTORY, "content of a", "hello");
     assertThat(Path.of("/" + WORKING_DIRECTORY)).doesNotExist();
@@ -304,19 +304,19 @@ final class LocalExecutorTest {
   }
 
   @Test
-  void emptyDirectoryHasDigestOfEmptyBlob() {
+  void emptyDirectoryHashesLikeEmptyFile() {
     assertThat(new MerkleTreeBuilder().store(store).hash())
         .isEqualTo("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
   }
 
   @Test
-  void actionCacheMissesWhenBlobIsDeleted() throws IOException, InterruptedException {
+  void ignoresCachedResultIfItsLogWasDeleted() throws IOException, InterruptedException {
     ActionResultCache cache = new ActionResultCache(store, Optional.empty());
     Digest emptyTree = new MerkleTreeBuilder().store(store);
-    Action action =
-        new Action(emptyTree, emptyTree, "", ExecutionProperties.DEFAULT, Duration.ZERO);
-    ActionResult result =
-        new ActionResult(List.of(), 0, store.put("log".getBytes(UTF_8)), "none", 7);
+    BuildAction action =
+        new BuildAction(emptyTree, emptyTree, "", ExecutionProperties.DEFAULT, Duration.ZERO);
+    BuildActionResult result =
+        new BuildActionResult(List.of(), 0, store.put("log".getBytes(UTF_8)), "none", 7);
     cache.put(action, result);
     assertThat(cache.get(action)).contains(result);
     Files.delete(store.verifiedPath(result.log()));
@@ -334,7 +334,7 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE", "LANDLOCK"})
-  void appliesExecutionPropertiesWithoutChangingEnvironment(SandboxKind kind) throws Exception {
+  void fakesUserAndMachineWithoutChangingEnvVars(SandboxKind kind) throws Exception {
     ExecutionProperties properties =
         ExecutionProperties.DEFAULT
             .with(ExecutionProperties.HOST_NAME, "elsewhere")
@@ -367,9 +367,9 @@ final class LocalExecutorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"AUTO", "NONE"})
-  void supportsShiftedAndFrozenClock(SandboxKind kind) throws Exception {
+  void canShiftOrFreezeClockInSandbox(SandboxKind kind) throws Exception {
     assumeTrue(
-        Libfaketime.findOnHost().isPresent() || "true".equals(System.getenv("CI")),
+        LibfaketimeLocator.findOnHost().isPresent() || "true".equals(System.getenv("CI")),
         "install libfaketime");
     assertThat(
             run(
@@ -407,35 +407,35 @@ final class LocalExecutorTest {
 
   private String run(SandboxKind kind, String script, ExecutionProperties properties)
       throws Exception {
-    ActionResult result = execute(kind, script, Duration.ofSeconds(60), properties, "");
+    BuildActionResult result = execute(kind, script, Duration.ofSeconds(60), properties, "");
     assertThat(result.exitCode()).as(readText(result.log())).isZero();
     return readText(result.log());
   }
 
   private String run(SandboxKind kind, String script) throws Exception {
-    ActionResult result = execute(kind, script, Duration.ofSeconds(60));
+    BuildActionResult result = execute(kind, script, Duration.ofSeconds(60));
     assertThat(result.exitCode()).as(readText(result.log())).isZero();
     return readText(result.log());
   }
 
-  private ActionResult execute(SandboxKind kind, String script, Duration timeout) throws Exception {
+  private BuildActionResult execute(SandboxKind kind, String script, Duration timeout) throws Exception {
     return execute(kind, script, timeout, ExecutionProperties.DEFAULT, "");
   }
 
-  private ActionResult execute(
+  private BuildActionResult execute(
       SandboxKind kind,
       String script,
       Duration timeout,
       ExecutionProperties properties,
       String stdin)
       throws Exception {
-    return execute(kind, script, ActionTimeout.of(timeout), properties, stdin);
+    return execute(kind, script, BuildTimeouts.of(timeout), properties, stdin);
   }
 
-  private ActionResult execute(
+  private BuildActionResult execute(
       SandboxKind kind,
       String script,
-      ActionTimeout timeout,
+      BuildTimeouts timeout,
       ExecutionProperties properties,
       String stdin)
       throws Exception {
@@ -455,8 +455,8 @@ final class LocalExecutorTest {
       tree.addExecutable(WORKING_DIRECTORY + "/env/bin/" + shadowedProgram, store.put(program));
     }
     tree.addFile(WORKING_DIRECTORY + "/run.sh", store.put(script.getBytes(UTF_8)));
-    ActionCommand command =
-        new ActionCommand(
+    BuildActionCommand command =
+        new BuildActionCommand(
             List.of("/bin/sh", "run.sh"),
             new TreeMap<>(
                 Map.of(
@@ -466,14 +466,14 @@ final class LocalExecutorTest {
                     "/" + WORKING_DIRECTORY + "/env/bin:/usr/bin:/bin")),
             WORKING_DIRECTORY,
             List.of("out"));
-    Action action =
-        new Action(store.put(command.toBytes()), tree.store(store), "", properties, timeout);
+    BuildAction action =
+        new BuildAction(store.put(command.toBytes()), tree.store(store), "", properties, timeout);
     return createExecutor(kind, System.getenv()).execute(action, stdin);
   }
 
-  private LocalExecutor createExecutor(SandboxKind kind, Map<String, String> environment)
+  private LocalActionExecutor createExecutor(SandboxKind kind, Map<String, String> environment)
       throws InterruptedException {
-    return LocalExecutor.create(
+    return LocalActionExecutor.create(
         store, kind, interpreterPrefixes, SystemToolchain.NONE, environment, limits);
   }
 

@@ -4,9 +4,9 @@ import build.bazel.remote.execution.v2.Reapi;
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.asaman.formats.digest.Digest;
 
-/// Converts digests to and from REAPI protobuf messages.
-public final class DigestProtos {
-  private DigestProtos() {}
+/// Converts digests to and from the protobuf messages of Bazel's Remote Execution API.
+public final class DigestProtobufConverter {
+  private DigestProtobufConverter() {}
 
   public static Reapi.Digest toProto(Digest digest) {
     return Reapi.Digest.newBuilder().setHash(digest.hash()).setSizeBytes(digest.size()).build();

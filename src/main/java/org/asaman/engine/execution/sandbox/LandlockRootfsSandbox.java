@@ -14,11 +14,13 @@ import org.asaman.engine.host.files.WindowsFileRetry;
 import org.asaman.formats.problem.AsamanException;
 import org.asaman.formats.project.FolderListing;
 
-/// A Landlock sandbox that emulates a root file system made of pinned packages.
+/// The Landlock sandbox for `--hermetic` builds, which see a root file system of conda packages
+/// instead of the host's.
 ///
-/// Landlock cannot mount, so the files to mount are copied into a directory, which
-/// `emulated_root.py` presents to the build as `/`. Only `/usr` is symlinked instead of copied.
-record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
+/// Landlock cannot mount anything. The files are therefore copied into one directory, and
+/// `emulated_root.py` makes that directory appear as `/`. Only `/usr` is symlinked instead of
+/// copied.
+record LandlockRootfsSandbox(LandlockSandbox landlock) implements Sandbox {
   private static final String USR_DIRECTORY = "/usr";
 
   @Override
@@ -38,7 +40,7 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
 
   @Override
   public List<String> commandLine(
-      HostMounts hostMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
+      SandboxSystemMounts systemMounts, SandboxSpec spec, Path scratch, UnaryOperator<Path> toAccessiblePath) {
     try {
       Path folder = FilePermissions.createPublicFolder(scratch.resolve("files")).toRealPath();
       FilePermissions.set(
@@ -49,10 +51,10 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
         FilePermissions.set(createDirectories(writableDirectory), "rwxrwxrwx");
       }
       for (BindMount bind :
-          Stream.concat(hostMounts.binds().stream(), spec.inputBinds().stream()).toList()) {
+          Stream.concat(systemMounts.binds().stream(), spec.inputBinds().stream()).toList()) {
         emulateBindMount(bind, rootfs);
       }
-      for (var link : hostMounts.symlinks().entrySet()) {
+      for (var link : systemMounts.symlinks().entrySet()) {
         Files.createSymbolicLink(resolveInRootfs(rootfs, link.getKey()), Path.of(link.getValue()));
       }
       LandlockSandbox.installPythonShims(workingDirectory);
@@ -100,8 +102,8 @@ record EmulatedRootSandbox(LandlockSandbox landlock) implements Sandbox {
     }
   }
 
-  /// Creates a directory and its parents. Never writes through a symlink, which a build tool could
-  /// have supplied.
+  /// Creates a directory and its parents. Never follows a symlink, because a malicious build
+  /// dependency could use one to redirect the write.
   private static Path createDirectories(Path folder) throws IOException {
     if (Files.exists(folder) && folder.toRealPath().equals(folder)) {
       return folder;

@@ -13,14 +13,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.asaman.engine.execution.action.Action;
-import org.asaman.engine.execution.action.ActionExecutor;
-import org.asaman.engine.execution.action.ActionResult;
-import org.asaman.engine.execution.action.ActionResult.OutputFile;
-import org.asaman.engine.execution.action.ActionTimeout;
+import org.asaman.engine.execution.action.BuildAction;
+import org.asaman.engine.execution.action.BuildActionExecutor;
+import org.asaman.engine.execution.action.BuildActionResult;
+import org.asaman.engine.execution.action.BuildActionResult.OutputFile;
+import org.asaman.engine.execution.action.BuildTimeouts;
 import org.asaman.engine.execution.action.ExecutionProperties;
 import org.asaman.engine.execution.action.LazyInputDirectory;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.FilePermissions;
@@ -29,17 +29,17 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.problem.AsamanException;
 
-/// Executes actions on this machine, each in its own sandbox.
+/// Runs build actions on this machine, each in its own sandbox.
 ///
-/// The inputs in an action's working directory are read-only in the sandbox. The files in its first
-/// output path are collected after the command exits.
+/// Input files are mounted read-only. When the command exits, the files in the action's first
+/// output directory are stored in the cache.
 ///
-/// Call this executor from a platform thread that lives as long as the call, because a sandbox is
-/// killed when the thread that started it ends.
-public final class LocalExecutor implements ActionExecutor {
+/// Do not call this class from a virtual thread: Linux kills a sandbox when the OS thread that
+/// started it ends.
+public final class LocalActionExecutor implements BuildActionExecutor {
   private static final long POLL_INTERVAL_MILLIS = 500;
 
-  private static final Map<String, String> VARIED_CALLER_ENVIRONMENT =
+  private static final Map<String, String> UNUSUAL_ENVIRONMENT =
       Map.of(
           "HOME", "/nonexistent/caller",
           "USER", "caller",
@@ -63,7 +63,7 @@ public final class LocalExecutor implements ActionExecutor {
   private final SandboxLimits limits;
   private final Map<Digest, LazyInputDirectory> lazyInputs = new ConcurrentHashMap<>();
 
-  private LocalExecutor(
+  private LocalActionExecutor(
       CacheStore store,
       Optional<Path> rustSysroot,
       Optional<SandboxLauncher> launcher,
@@ -74,11 +74,12 @@ public final class LocalExecutor implements ActionExecutor {
     this.limits = limits;
   }
 
-  /// Creates an executor with the strongest sandbox that `kind` allows and this machine supports.
+  /// Creates an executor that uses the given kind of sandbox. `AUTO` selects the strongest one that
+  /// works on this machine.
   ///
-  /// The `interpreterPrefixes` and the Rust sysroot are visible in every sandbox, even if they are
-  /// outside the system directories.
-  public static LocalExecutor create(
+  /// @param interpreterPrefixes the Python installations that builds may read
+  /// @param toolchain provides the Rust installation that builds may read
+  public static LocalActionExecutor create(
       CacheStore store,
       SandboxKind kind,
       List<Path> interpreterPrefixes,
@@ -88,7 +89,7 @@ public final class LocalExecutor implements ActionExecutor {
         store, kind, interpreterPrefixes, toolchain, environment, SandboxLimits.forHost());
   }
 
-  static LocalExecutor create(
+  static LocalActionExecutor create(
       CacheStore store,
       SandboxKind kind,
       List<Path> interpreterPrefixes,
@@ -96,20 +97,20 @@ public final class LocalExecutor implements ActionExecutor {
       Map<String, String> environment,
       SandboxLimits limits) {
     if (kind == SandboxKind.NONE) {
-      return new LocalExecutor(store, toolchain.rustSysroot(), Optional.empty(), limits);
+      return new LocalActionExecutor(store, toolchain.rustSysroot(), Optional.empty(), limits);
     }
     List<Path> prefixes = new ArrayList<>(interpreterPrefixes);
     toolchain.rustSysroot().ifPresent(prefixes::add);
-    SandboxProbe probe =
-        new SandboxProbe(
-            store, HostMounts.forHost(prefixes), /* isSystemTrusted= */ true, limits, environment);
-    return new LocalExecutor(
-        store, toolchain.rustSysroot(), Optional.of(probe.selectSandbox(kind)), limits);
+    SandboxSelector selector =
+        new SandboxSelector(
+            store, SandboxSystemMounts.forHost(prefixes), /* isSystemTrusted= */ true, limits, environment);
+    return new LocalActionExecutor(
+        store, toolchain.rustSysroot(), Optional.of(selector.selectSandbox(kind)), limits);
   }
 
-  /// Creates an executor whose builds see a rootfs instead of the host system.
-  public static LocalExecutor create(CacheStore store, RootfsExecutionContext rootfsContext) {
-    return new LocalExecutor(
+  /// Creates an executor whose builds see a separate root file system instead of the host's.
+  public static LocalActionExecutor create(CacheStore store, RootfsExecutionContext rootfsContext) {
+    return new LocalActionExecutor(
         store, Optional.empty(), Optional.of(rootfsContext.launcher()), SandboxLimits.forHost());
   }
 
@@ -124,17 +125,17 @@ public final class LocalExecutor implements ActionExecutor {
   }
 
   @Override
-  public ActionResult execute(Action action, Observer observer) throws InterruptedException {
+  public BuildActionResult execute(BuildAction action, Observer observer) throws InterruptedException {
     return execute(action, "", observer);
   }
 
   /// Executes an action with the given standard input. Use `stdin` for credentials: unlike the
   /// action's inputs it is not cached, and unlike arguments it is hidden from other users.
-  public ActionResult execute(Action action, String stdin) throws InterruptedException {
+  public BuildActionResult execute(BuildAction action, String stdin) throws InterruptedException {
     return execute(action, stdin, _ -> {});
   }
 
-  private ActionResult execute(Action action, String stdin, Observer observer)
+  private BuildActionResult execute(BuildAction action, String stdin, Observer observer)
       throws InterruptedException {
     Path scratch = store.createTempFolder("action");
     try {
@@ -163,8 +164,8 @@ public final class LocalExecutor implements ActionExecutor {
                 observer);
         return executeInHostDirectory(parsedAction, "/" + workingDirectory, scratch);
       }
-      SandboxInputs inputs =
-          new SandboxInputs(
+      SandboxInputMounts inputs =
+          new SandboxInputMounts(
               store, lazyInputs, FilePermissions.createPublicFolder(scratch.resolve("inputs")));
       inputs.add(inputDirectory, workingDirectory);
       SandboxSpec spec =
@@ -177,8 +178,8 @@ public final class LocalExecutor implements ActionExecutor {
               outputDirectory,
               action.executionProperties());
       Process process = sandboxedProcessBuilder(spec, scratch).start();
-      SandboxOutput sandboxOutput =
-          new SandboxOutput(
+      SandboxOutputReader outputReader =
+          new SandboxOutputReader(
               process,
               process.getErrorStream(),
               process.getInputStream(),
@@ -187,11 +188,11 @@ public final class LocalExecutor implements ActionExecutor {
               store);
       return awaitResult(
           process,
-          sandboxOutput,
+          outputReader,
           stdin,
           action,
           observer,
-          () -> Optional.of(sandboxOutput.awaitOutputs()));
+          () -> Optional.of(outputReader.awaitOutputs()));
     } catch (IOException e) {
       throw AsamanException.badFile(scratch, "the build cannot be run", e, "");
     } finally {
@@ -199,9 +200,9 @@ public final class LocalExecutor implements ActionExecutor {
     }
   }
 
-  /// An action with its decoded REAPI command and everything else needed to run it.
+  /// A build action, with its arguments, environment and directories decoded from protobuf.
   private record ParsedAction(
-      Action action,
+      BuildAction action,
       List<String> arguments,
       SortedMap<String, String> environment,
       String stdin,
@@ -209,9 +210,11 @@ public final class LocalExecutor implements ActionExecutor {
       String outputDirectory,
       Observer observer) {}
 
-  /// Executes an action without mounts. If a wheel had to be built in a random fallback directory,
-  /// builds it again in another one, to check that the path does not affect the wheel.
-  private ActionResult executeInHostDirectory(
+  /// Runs an action in a directory on the host, under Landlock or without a sandbox.
+  ///
+  /// If the usual build directory is unavailable, Landlock uses a random one. The wheel is then
+  /// built twice, to check that the random path does not affect its content.
+  private BuildActionResult executeInHostDirectory(
       ParsedAction parsedAction, String workingDirectory, Path scratch)
       throws IOException, InterruptedException {
     if (launcher.isEmpty()) {
@@ -219,7 +222,7 @@ public final class LocalExecutor implements ActionExecutor {
         return runInDirectory(parsedAction, buildDirectory, scratch);
       }
     }
-    ActionResult result;
+    BuildActionResult result;
     HostBuildDirectory buildDirectory = HostBuildDirectory.acquireWithFallback(workingDirectory);
     try {
       result = runInDirectory(parsedAction, buildDirectory, scratch);
@@ -230,7 +233,7 @@ public final class LocalExecutor implements ActionExecutor {
       return result;
     }
     try (HostBuildDirectory secondDirectory = HostBuildDirectory.acquireRandom(workingDirectory)) {
-      ActionResult secondResult =
+      BuildActionResult secondResult =
           runInDirectory(
               parsedAction,
               secondDirectory,
@@ -240,13 +243,13 @@ public final class LocalExecutor implements ActionExecutor {
     }
   }
 
-  private ActionResult runInDirectory(
+  private BuildActionResult runInDirectory(
       ParsedAction parsedAction, HostBuildDirectory buildDirectory, Path scratch)
       throws IOException, InterruptedException {
-    new HostInputCopier(store, buildDirectory.folder(), OperatingSystem.current())
+    new BuildInputCopier(store, buildDirectory.folder(), OperatingSystem.current())
         .copyInputs(parsedAction.inputDirectory, lazyInputs);
-    // A build started by root runs as another user, who must be able to write here. The enclosing
-    // directory keeps everyone else out.
+    // Make the output directory world-writable, because the build runs as another user if asaman is
+    // root. This is safe because the parent directory is private.
     FilePermissions.set(
         Files.createDirectories(buildDirectory.folder().resolve(parsedAction.outputDirectory)),
         "rwxrwxrwx");
@@ -261,8 +264,8 @@ public final class LocalExecutor implements ActionExecutor {
                 : sandboxedProcessBuilder(spec, scratch))
             .redirectErrorStream(true)
             .start();
-    SandboxOutput sandboxOutput =
-        new SandboxOutput(
+    SandboxOutputReader outputReader =
+        new SandboxOutputReader(
             process,
             process.getInputStream(),
             InputStream.nullInputStream(),
@@ -271,7 +274,7 @@ public final class LocalExecutor implements ActionExecutor {
             store);
     return awaitResult(
         process,
-        sandboxOutput,
+        outputReader,
         parsedAction.stdin,
         parsedAction.action,
         parsedAction.observer,
@@ -284,7 +287,7 @@ public final class LocalExecutor implements ActionExecutor {
       throws IOException {
     List<String> command = launcher.orElseThrow().commandLine(spec, scratch);
     return spec.properties().overrides().containsKey(ExecutionProperties.CALLER)
-        ? variedCallerProcessBuilder(command)
+        ? unusualProcessBuilder(command)
         : processBuilder(command);
   }
 
@@ -297,14 +300,15 @@ public final class LocalExecutor implements ActionExecutor {
     return builder.directory(Path.of("/").toFile());
   }
 
-  /// Returns a process builder that launches the sandbox with a different umask, priority, working
-  /// directory and environment. This tests that none of the caller's state leaks into the build.
-  private static ProcessBuilder variedCallerProcessBuilder(List<String> commandLine) {
+  /// Returns a process builder with an unusual umask, priority, working directory and environment.
+  /// Reproducibility checks launch the sandbox this way, to show that these settings do not affect
+  /// the build.
+  private static ProcessBuilder unusualProcessBuilder(List<String> commandLine) {
     List<String> command =
         new ArrayList<>(List.of("sh", "-c", "umask 0077; exec nice -n 5 \"$@\"", "sh"));
     command.addAll(commandLine);
     ProcessBuilder builder = processBuilder(command);
-    builder.environment().putAll(VARIED_CALLER_ENVIRONMENT);
+    builder.environment().putAll(UNUSUAL_ENVIRONMENT);
     return builder.directory(Path.of("/usr").toFile());
   }
 
@@ -314,42 +318,42 @@ public final class LocalExecutor implements ActionExecutor {
     Optional<List<OutputFile>> collect() throws IOException, InterruptedException;
   }
 
-  private ActionResult awaitResult(
+  private BuildActionResult awaitResult(
       Process process,
-      SandboxOutput sandboxOutput,
+      SandboxOutputReader outputReader,
       String stdin,
-      Action action,
+      BuildAction action,
       Observer observer,
       OutputCollector outputCollector)
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     ChildProcess.writeStdin(process, stdin);
-    int exitCode = awaitExitCode(process, sandboxOutput, action.timeouts(), observer);
+    int exitCode = awaitExitCode(process, outputReader, action.timeouts(), observer);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
     Optional<List<OutputFile>> outputs =
         exitCode == 0 ? outputCollector.collect() : Optional.of(List.of());
     String sandboxName =
         launcher.map(sandboxLauncher -> sandboxLauncher.sandbox().name()).orElse("none");
-    return new ActionResult(
+    return new BuildActionResult(
         outputs.orElse(List.of()),
         outputs.isPresent() ? exitCode : OUTPUT_LIMIT_EXCEEDED,
-        sandboxOutput.storeLog(),
+        outputReader.storeLog(),
         sandboxName,
         seconds);
   }
 
   private int awaitExitCode(
-      Process process, SandboxOutput sandboxOutput, ActionTimeout timeout, Observer observer)
+      Process process, SandboxOutputReader outputReader, BuildTimeouts timeout, Observer observer)
       throws InterruptedException {
     long deadline = System.nanoTime() + timeout.total().toNanos();
     try {
       while (!process.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-        sandboxOutput.progress().ifPresent(observer::onProgress);
+        outputReader.progress().ifPresent(observer::onProgress);
         if (System.nanoTime() > deadline
-            || sandboxOutput.idleTime().compareTo(timeout.silent()) > 0) {
+            || outputReader.idleTime().compareTo(timeout.idle()) > 0) {
           return TIMED_OUT;
         }
-        if (sandboxOutput.exceedsLimit()) {
+        if (outputReader.exceedsLimit()) {
           return OUTPUT_LIMIT_EXCEEDED;
         }
         if (launcher.isPresent() && limits.areExceededBy(process)) {
@@ -357,7 +361,7 @@ public final class LocalExecutor implements ActionExecutor {
         }
       }
       ChildProcess.awaitInterruptIfSigint(process.exitValue());
-      return sandboxOutput.exceedsLimit() ? OUTPUT_LIMIT_EXCEEDED : process.exitValue();
+      return outputReader.exceedsLimit() ? OUTPUT_LIMIT_EXCEEDED : process.exitValue();
     } finally {
       ChildProcess.killTree(process);
     }

@@ -1,7 +1,8 @@
 package org.asaman.engine.execution.action;
 
-/// Executes REAPI actions. Local and remote implementations produce the same result.
-public interface ActionExecutor {
+/// Runs build actions, either on this machine or on a remote execution server. Both give the same
+/// result.
+public interface BuildActionExecutor {
 
   /// Executes an action and returns its result. A failed command does not throw, but yields a
   /// result with its exit code.
@@ -10,7 +11,7 @@ public interface ActionExecutor {
   ///
   /// @throws org.asaman.formats.problem.AsamanException if the action could not be run at all
   /// @throws InterruptedException if the calling thread is interrupted; the action is stopped first
-  ActionResult execute(Action action, Observer observer) throws InterruptedException;
+  BuildActionResult execute(BuildAction action, Observer observer) throws InterruptedException;
 
   /// Receives progress updates from a running action.
   interface Observer {
@@ -18,7 +19,7 @@ public interface ActionExecutor {
     void onPhase(String phase);
 
     /// Called with the latest progress parsed from the log of a local action.
-    default void onProgress(BuildStepCount progress) {}
+    default void onProgress(BuildStepProgress progress) {}
   }
 
   /// Makes an input directory available to later actions.
@@ -28,7 +29,8 @@ public interface ActionExecutor {
 
   String BUILD_PHASE = "build";
 
-  /// The exit code of an action that timed out. No real command exits with this code.
+  /// The exit code of an action that timed out. It is above 255, so it cannot be confused with a
+  /// Unix exit code.
   int TIMED_OUT = 1124;
 
   /// The exit code of an action whose log or output files exceeded their size limit.

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.asaman.engine.execution.action.LazyInputDirectory;
-import org.asaman.engine.execution.action.MerkleDirectory.Node;
+import org.asaman.engine.execution.action.MerkleTreeDirectory.Node;
 import org.asaman.engine.execution.action.MerkleTreeStore;
 import org.asaman.engine.host.cache.CacheStore;
 import org.asaman.engine.host.files.ExtractionDirectory;
@@ -30,17 +30,18 @@ import org.asaman.formats.archive.RootfsArchiveReader;
 import org.asaman.formats.digest.Digest;
 import org.asaman.formats.project.FolderListing;
 
-/// Copies the inputs of an action into a [HostBuildDirectory], for builds that cannot mount them.
+/// Copies a build's input files into its [HostBuildDirectory]. This is needed with Landlock or
+/// without a sandbox, where nothing can be mounted.
 ///
-/// Windows has no executable bit, and most users cannot create symlinks. On Windows, executables
-/// are therefore listed in a file named `executables`, and each symlink becomes a copy of its
-/// target.
-final class HostInputCopier {
+/// Windows needs two workarounds. It has no executable bit, so executables are listed in a file
+/// named `executables`. Most Windows users cannot create symlinks, so each symlink becomes a copy
+/// of its target.
+final class BuildInputCopier {
   private static final ArchiveLimits ARCHIVE_LIMITS =
       new ArchiveLimits(Long.MAX_VALUE, Integer.MAX_VALUE, 1000);
 
-  /// Limits the files copied in place of symlinks. A symlink can point to a directory with more
-  /// symlinks, so the copies can multiply.
+  /// Limits how many files are copied to emulate symlinks on Windows. A symlink can point to a
+  /// directory with more symlinks, so the copies can multiply.
   private static final int MAX_SYMLINK_COPIES = 100_000;
 
   private final CacheStore store;
@@ -49,13 +50,13 @@ final class HostInputCopier {
   private final Set<Path> executables = new TreeSet<>();
   private int symlinkCopyCount;
 
-  HostInputCopier(CacheStore store, Path folder, OperatingSystem operatingSystem) {
+  BuildInputCopier(CacheStore store, Path folder, OperatingSystem operatingSystem) {
     this.store = store;
     this.folder = folder;
     this.isWindows = operatingSystem == OperatingSystem.WINDOWS;
   }
 
-  /// Copies the contents of the Merkle directory `inputs` into the build directory.
+  /// Copies the cached directory with the digest `inputs` into the build directory.
   void copyInputs(Digest inputs, Map<Digest, LazyInputDirectory> lazyInputs) throws IOException {
     for (var input : new MerkleTreeStore(store).readEntries(inputs).entrySet()) {
       Path target = folder.resolve(input.getKey());
@@ -120,8 +121,11 @@ final class HostInputCopier {
     }
   }
 
-  /// Materializes each symlink as a copy of its target, once the symlinks inside that target are
-  /// done. Skips symlinks that dangle, form a cycle or point outside `inputDirectory`.
+  /// Emulates each symlink with a copy of its target. Skips symlinks that dangle, form a cycle or
+  /// point outside `inputDirectory`.
+  ///
+  /// This can take several passes: if a target directory contains symlinks, those are handled
+  /// first.
   private void copySymlinkTargets(SortedMap<Path, Path> pendingSymlinks, Path inputDirectory)
       throws IOException {
     for (int previousCount = -1; previousCount != pendingSymlinks.size(); ) {

@@ -13,7 +13,7 @@ import org.asaman.engine.host.process.OperatingSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HostInputCopierTest {
+class BuildInputCopierTest {
   @TempDir Path folder;
 
   private Path copyInputs(OperatingSystem operatingSystem) throws IOException {
@@ -26,7 +26,7 @@ class HostInputCopierTest {
       tree.addSymlink("input/tools/again", "run");
       tree.addSymlink("input/circle", ".");
       tree.addSymlink("input/outside", "../../store/CACHEDIR.TAG");
-      new HostInputCopier(store, buildDirectory, operatingSystem)
+      new BuildInputCopier(store, buildDirectory, operatingSystem)
           .copyInputs(tree.store(store), Map.of());
     }
     return buildDirectory;
@@ -40,7 +40,7 @@ class HostInputCopierTest {
   }
 
   @Test
-  void copiesSymlinkTargetsAndListsExecutablesOnWindows() throws IOException {
+  void emulatesSymlinksAndExecutableBitOnWindows() throws IOException {
     Path buildDirectory = copyInputs(OperatingSystem.WINDOWS);
     assertThat(buildDirectory.resolve("input").toFile().list())
         .containsExactlyInAnyOrder("a", "data", "tools");
